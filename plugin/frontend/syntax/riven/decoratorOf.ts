@@ -17,7 +17,7 @@ export interface RivenDecorator {
 }
 
 /** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
-const DECORATORS: ReadonlySet<string> = new Set([
+export const DECORATORS: ReadonlySet<string> = new Set([
   ...["Role", "On", "Every", "After", "OnStart", "OnRecover"],
   ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
 ]);

@@ -1,0 +1,180 @@
+/** Assembles the instructions of one function. */
+import { ts } from "ts-morph";
+import type {
+  BinaryOperator,
+  Code,
+  Constant,
+  Instruction,
+  Label,
+  Region,
+  Slot,
+  Temp,
+  UnaryOperator,
+} from "../../core/ir/ir.ts";
+import type { Span } from "../../model/span.ts";
+import type { Bindings } from "./bindings.ts";
+import type { Mentions } from "./mentions.ts";
+
+/** What the functions of one program share. The translations recurse into each other through it. */
+export interface Unit {
+  readonly bindings: Bindings;
+  readonly mentions: Mentions;
+  readonly span: (node: ts.Node) => Span;
+  readonly expression: (b: Builder, node: ts.Expression) => Temp;
+  readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;
+  /** Returns a function, or the constructor of a class. */
+  readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration) => Code;
+}
+
+type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never;
+type Producer = Extract<Instruction, { readonly to: Temp }>;
+
+/** A `try` whose `finally` must run before control reaches a label that is older than `firstLabel`. */
+interface Finalizer {
+  readonly firstLabel: Label;
+  /** For each such label, the block that is left instead, and the first jump that leaves it. */
+  readonly exits: Map<Label, { readonly label: Label; readonly node: ts.Node }>;
+}
+
+/** The label of the function's body. */
+export const RETURN: Label = 0;
+
+/** Each method takes the node whose span the instruction gets. */
+export class Builder {
+  readonly bindings: Bindings;
+  readonly breaks = new Map<ts.Node, Label>();
+  readonly continues = new Map<ts.Node, Label>();
+  readonly finalizers: Finalizer[] = [];
+  /** In a derived constructor, its `super(...)` call and the code that initialises the fields after it. */
+  superCall: { readonly node: ts.Node; readonly initialize: (self: Temp) => void } | undefined;
+  private body: Instruction[] = [];
+  private temps = 0;
+  private labels = RETURN + 1;
+
+  constructor(readonly unit: Unit) {
+    this.bindings = unit.bindings;
+  }
+
+  temp(): Temp {
+    return this.temps++;
+  }
+
+  label(): Label {
+    return this.labels++;
+  }
+
+  emit(node: ts.Node, instruction: Without<Exclude<Instruction, Producer>, "span">): void {
+    this.body.push({ ...instruction, span: this.unit.span(node) });
+  }
+
+  compute(node: ts.Node, instruction: Without<Producer, "span" | "to">): Temp {
+    const to = this.temp();
+    this.body.push({ ...instruction, to, span: this.unit.span(node) });
+    return to;
+  }
+
+  /** Collects what `build` emits. If it returns a temporary, that is the region's result. */
+  region(build: () => Temp | void): Region {
+    const [outer, body] = [this.body, new Array<Instruction>()];
+    this.body = body;
+    const result = build();
+    this.body = outer;
+    return typeof result === "number" ? { body, result } : { body };
+  }
+
+  /** Emits the instructions of a region that was built ahead. */
+  splice(region: Region): void {
+    this.body.push(...region.body);
+  }
+
+  value(node: ts.Expression): Temp {
+    return this.unit.expression(this, node);
+  }
+
+  constant(node: ts.Node, value: Constant): Temp {
+    return this.compute(node, { op: "const", value });
+  }
+
+  unary(node: ts.Node, operator: UnaryOperator, operand: Temp): Temp {
+    return this.compute(node, { op: "unary", operator, operand });
+  }
+
+  binary(node: ts.Node, operator: BinaryOperator, left: Temp, right: Temp): Temp {
+    return this.compute(node, { op: "binary", operator, left, right });
+  }
+
+  isNullish(node: ts.Node, value: Temp): Temp {
+    return this.binary(node, "==", value, this.constant(node, undefined));
+  }
+
+  get(node: ts.Node, slot: Slot): Temp {
+    return this.compute(node, { op: "get", slot });
+  }
+
+  declare(node: ts.Node, slot: Slot): void {
+    if (slot.global === undefined) this.emit(node, { op: "declare", slot });
+  }
+
+  initialize(node: ts.Node, slot: Slot, value: Temp): void {
+    this.emit(node, { op: "set", slot, value, initializes: true });
+  }
+
+  load(node: ts.Node, object: Temp, key: string | number): Temp {
+    return this.compute(node, { op: "load", object, key: this.constant(node, key) });
+  }
+
+  callLibrary(node: ts.Node, name: string, argument: Temp): Temp {
+    return this.compute(node, { op: "call", callee: this.compute(node, { op: "library", name }), args: [argument] });
+  }
+
+  closure(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration): Temp {
+    const { unit } = this;
+    return this.compute(node, { op: "closure", code: () => unit.code(node) });
+  }
+
+  opaque(node: ts.Node, why: string, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
+    return this.compute(node, { op: "opaque", why, values, mentions });
+  }
+
+  branch(node: ts.Node, test: Temp, then: () => Temp | void, otherwise: () => Temp | void = () => undefined): Temp {
+    // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
+    return this.compute(node, { op: "if", test, then: this.region(then), otherwise: this.region(otherwise) });
+  }
+
+  block(node: ts.Node, build: (label: Label) => Temp | void): Temp {
+    const label = this.label();
+    return this.compute(node, { op: "block", label, region: this.region(() => build(label)) });
+  }
+
+  each(node: ts.Node, iterable: Temp, build: (item: Temp, label: Label) => void): void {
+    const [label, item] = [this.label(), this.temp()];
+    this.emit(node, { op: "each", label, iterable, item, region: this.region(() => build(item, label)) });
+  }
+
+  /** Branches to a label, by way of the `finally` blocks in between. */
+  jump(node: ts.Node, target: Label, value?: Temp): void {
+    let label = target;
+    const finalizer = this.finalizers.at(-1);
+    if (finalizer !== undefined && target < finalizer.firstLabel) {
+      const exit = finalizer.exits.get(target) ?? { label: this.label(), node };
+      finalizer.exits.set(target, exit);
+      label = exit.label;
+    }
+    this.emit(node, value === undefined ? { op: "br", label } : { op: "br", label, value });
+  }
+
+  /** Wraps what `build` emits in a `statement`, which itself declares the variables `declared`. */
+  statement<T extends Temp | void>(node: ts.Node, declared: readonly Slot[], build: () => T): T {
+    if (this.bindings.isLibrary) return build();
+    const { body, result } = this.region(build);
+    const uses = this.unit.mentions.free(node).filter((slot) => slot.global === undefined && !declared.includes(slot));
+    this.emit(node, { op: "statement", body, uses });
+    return result as T;
+  }
+}
+
+/** Names a kind of syntax for a diagnostic: "the await expression". */
+export function describe(node: ts.Node): string {
+  const names = Object.keys(ts.SyntaxKind).filter((name) => Reflect.get(ts.SyntaxKind, name) === node.kind);
+  return `the ${(names[0] ?? "syntax").replaceAll(/\B[A-Z]/g, " $&").toLowerCase()}`;
+}

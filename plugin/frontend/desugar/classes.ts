@@ -1,0 +1,168 @@
+/** Class definitions and constructors. */
+import { ts } from "ts-morph";
+import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
+import { Builder, RETURN, type Unit } from "./builder.ts";
+import { hoistVars, varSlots } from "./declarations.ts";
+import { bindParameters, completeCode, functionBody, isSimple, nameOf, parametersOf, type Head } from "./functions.ts";
+import { defineMethod } from "./literals.ts";
+import { baseOf, hasModifier, isErased, isStatic } from "./nodes.ts";
+import { isSuper, propertyKey } from "./places.ts";
+import { statements } from "./statements.ts";
+
+/** Defines a class and, for a declaration, initialises its variable. */
+export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
+  const members = membersOf(b, node);
+  const [inner, parent] = [b.bindings.hidden(node, "class"), b.bindings.hidden(node, "super")];
+  const outer = ts.isClassDeclaration(node) ? b.bindings.declaredBy(node) : undefined;
+  b.declare(node, inner);
+  for (const slot of keySlots(b, members)) b.declare(node, slot);
+  const heritage = baseOf(node);
+  const base = heritage && b.value(heritage);
+  if (base !== undefined) {
+    b.declare(node, parent);
+    b.initialize(node, parent, base);
+  }
+  const prototype = b.compute(node, { op: "alloc", kind: "record" });
+  const constructs = b.closure(node);
+  b.emit(node, { op: "class", constructs, prototype, ...(base !== undefined && { base }) });
+  for (const member of members) {
+    if (ts.isMethodDeclaration(member) || ts.isAccessor(member)) {
+      defineMethod(b, isStatic(member) ? constructs : prototype, member, members);
+    } else if (ts.isPropertyDeclaration(member) && ts.isComputedPropertyName(member.name)) {
+      b.initialize(member.name, b.bindings.hidden(member, "key", node), propertyKey(b, member.name));
+    }
+  }
+  b.initialize(node, inner, constructs);
+  // A global class has one slot, which also serves as the binding inside its body.
+  if (outer?.global !== undefined) b.initialize(node, outer, constructs);
+  for (const member of members.filter(isStatic)) {
+    if (ts.isPropertyDeclaration(member)) defineField(b, constructs, member);
+    if (!ts.isClassStaticBlockDeclaration(member)) continue;
+    hoistVars(b, member, varSlots(b, member));
+    statements(b, member.body.statements);
+  }
+  if (outer !== undefined && outer.global === undefined) b.initialize(node, outer, constructs);
+  let result = constructs;
+  for (const [part, why] of unsupportedParts(b, node)) {
+    result = b.opaque(part, why, [result], [...b.unit.mentions.free(part), ...(outer ? [outer] : [])]);
+  }
+  return result;
+}
+
+function unsupportedParts(b: Builder, node: ts.ClassLikeDeclaration): readonly (readonly [ts.Node, string])[] {
+  const parameters = node.members.flatMap((member) => (ts.isFunctionLike(member) ? member.parameters : []));
+  const decorators = [node, ...node.members, ...parameters]
+    .flatMap((part) => (ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : []))
+    .filter((decorator) => !b.unit.mentions.isRivenDecorator(decorator));
+  const accessors = node.members.filter((member) => hasModifier(member, ts.SyntaxKind.AccessorKeyword));
+  return [
+    ...decorators.map((part) => [part, "a decorator that is not Riven's"] as const),
+    ...accessors.map((part) => [part, "an `accessor` field"] as const),
+  ];
+}
+
+/** Tests whether fields have the semantics of JavaScript, rather than being assignments in the constructor. */
+function definesFields(b: Builder): boolean {
+  const { useDefineForClassFields, target = ts.ScriptTarget.ESNext } = b.bindings.program.getCompilerOptions();
+  return useDefineForClassFields ?? target >= ts.ScriptTarget.ES2022;
+}
+
+function membersOf(b: Builder, node: ts.ClassLikeDeclaration): readonly ts.ClassElement[] {
+  const isOnlyType = (member: ts.ClassElement): boolean =>
+    ts.isPropertyDeclaration(member) &&
+    !member.initializer &&
+    !ts.isPrivateIdentifier(member.name) &&
+    !definesFields(b);
+  return node.members.filter((member) => !isErased(member) && !isOnlyType(member));
+}
+
+/** The computed name of a field is evaluated once, with the class. */
+function keySlots(b: Builder, members: readonly ts.ClassElement[]): readonly Slot[] {
+  return members
+    .filter((member) => ts.isPropertyDeclaration(member) && ts.isComputedPropertyName(member.name))
+    .map((member) => b.bindings.hidden(member, "key", member.parent));
+}
+
+function defineField(b: Builder, object: Temp, node: ts.PropertyDeclaration): void {
+  const [computed] = keySlots(b, [node]);
+  const key = computed === undefined ? propertyKey(b, node.name) : b.get(node.name, computed);
+  const value = node.initializer === undefined ? b.constant(node, undefined) : b.value(node.initializer);
+  if (ts.isPrivateIdentifier(node.name)) b.emit(node, { op: "define", object, key, value, hidden: true });
+  else b.emit(node, { op: definesFields(b) ? "define" : "store", object, key, value });
+}
+
+export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code {
+  const b = new Builder(unit);
+  const members = membersOf(b, node);
+  const written = members.find(ts.isConstructorDeclaration);
+  const fields = members.filter(ts.isPropertyDeclaration).filter((field) => !isStatic(field));
+  const [self, target] = [b.bindings.hidden(node, "this"), b.bindings.hidden(node, "new.target")];
+  const parent = baseOf(node) && b.bindings.hidden(node, "super");
+  const parts = [...fields.map((field) => field.initializer), written].filter((part) => part !== undefined);
+  const mentions = new Set([...parts.flatMap((part) => unit.mentions.free(part)), ...keySlots(b, fields)]);
+  if (parent !== undefined) mentions.add(parent);
+  mentions.delete(self);
+  const kind = parent === undefined ? "base" : "derived";
+  const head: Head = {
+    name: nameOf(node),
+    span: unit.span(written ?? node),
+    kind,
+    self,
+    target,
+    mentions: [...mentions],
+  };
+  if (written !== undefined) return completeCode(b, head, written, () => constructorBody(b, written, fields));
+  const rest = b.bindings.hidden(node, "arguments");
+  const region = b.region(() => {
+    if (parent !== undefined) {
+      const [callee, args] = [b.get(node, parent), { spread: b.get(node, rest) }];
+      b.initialize(node, self, b.compute(node, { op: "construct", callee, args, target: b.get(node, target) }));
+    }
+    const object = b.get(node, self);
+    for (const field of fields) defineField(b, object, field);
+  });
+  return { ...head, parameters: [], ...(parent && { rest }), label: RETURN, region };
+}
+
+function constructorBody(b: Builder, node: ts.ConstructorDeclaration, fields: readonly ts.PropertyDeclaration[]): void {
+  const self = b.bindings.hidden(node.parent, "this");
+  const isDerived = baseOf(node.parent) !== undefined;
+  const properties = parametersOf(node).flatMap((each) => (ts.isParameterPropertyDeclaration(each, node) ? each : []));
+  const writeProperties = (op: "define" | "store", object: Temp, isEmpty = false): void => {
+    for (const property of properties) {
+      const { name } = property;
+      const value = isEmpty ? b.constant(name, undefined) : b.get(name, b.bindings.variable(name));
+      b.emit(property, { op, object, key: b.constant(name, name.text), value });
+    }
+  };
+  // A parameter property is an empty field that the constructor assigns. If nothing can see it empty, it is defined once.
+  const isDirect =
+    !isDerived &&
+    parametersOf(node).every(isSimple) &&
+    !fields.some((field) => b.unit.mentions.free(field).includes(self));
+  const beforeParameters = (object: Temp): void => {
+    if (!definesFields(b)) return;
+    writeProperties("define", object, !isDirect);
+    for (const field of fields) defineField(b, object, field);
+  };
+  const afterParameters = (object: Temp): void => {
+    if (!definesFields(b) || !isDirect) writeProperties("store", object);
+    if (!definesFields(b)) for (const field of fields) defineField(b, object, field);
+  };
+  const object = isDerived ? undefined : b.get(node, self);
+  if (object !== undefined) beforeParameters(object);
+  bindParameters(b, node);
+  if (object !== undefined) afterParameters(object);
+  const call = node.body?.statements
+    .flatMap((statement) => (ts.isExpressionStatement(statement) ? statement.expression : []))
+    .find((expression) => ts.isCallExpression(expression) && isSuper(expression.expression));
+  if (isDerived && call !== undefined) {
+    const initialize = (created: Temp): void => {
+      b.initialize(call, self, created);
+      beforeParameters(created);
+      afterParameters(created);
+    };
+    b.superCall = { node: call, initialize };
+  }
+  functionBody(b, node);
+}

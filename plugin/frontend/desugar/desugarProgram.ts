@@ -1,0 +1,145 @@
+/**
+ * Translates strict-mode TypeScript into the IR. The translation is an allow-list: any other construct, and any malformed
+ * one, becomes an `opaque` instruction. It works on the compiler's own nodes and asks the checker for symbols; only
+ * `termination.ts` asks for a type.
+ */
+import { ts } from "ts-morph";
+import { LIBRARY_FILE, type Code, type Program, type Slot, type Temp } from "../../core/ir/ir.ts";
+import { MODELS } from "../../core/library/models.ts";
+import type { Span } from "../../model/span.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+import { placeIn } from "../syntax/source/spanOf.ts";
+import { Bindings } from "./bindings.ts";
+import { Builder, RETURN, type Unit } from "./builder.ts";
+import { constructorCode, defineClass } from "./classes.ts";
+import { enterScope, hoistVars, varSlots } from "./declarations.ts";
+import { expression } from "./expressions.ts";
+import { functionCode, nameOf } from "./functions.ts";
+import { Mentions } from "./mentions.ts";
+import { evaluationOrder } from "./modules.ts";
+import { statement } from "./statements.ts";
+
+export interface Desugared extends Program {
+  /** Follows imports. A symbol that is not a variable of the project gets a slot that is never initialised. */
+  readonly slotOf: (symbol: ts.Symbol) => Slot;
+  readonly classSlot: (node: ts.ClassDeclaration) => Slot;
+  /** Returns a function without parameters that evaluates an expression, which may mention only module-level names. */
+  readonly expression: (node: ts.Expression) => Code;
+  /** Returns the top-level code of a file, which need not be among `modules`. It does not load the file's imports. */
+  readonly module: (file: ts.SourceFile) => Code;
+  /** Returns the node of a span of this program's instructions and functions, by identity. */
+  readonly nodeOf: (span: Span) => ts.Node | undefined;
+}
+
+/**
+ * Desugars the entries and the project files that they load. If imports form a cycle, a module can call a function of one
+ * that has not run yet; `modules` then lists each file twice, first with only its hoisted declarations.
+ *
+ * @param root The absolute path of the project, to which the files of spans are relative.
+ */
+export function desugarProgram(program: ts.Program, entries: readonly ts.SourceFile[], root: string): Desugared {
+  const pathOf = memoize((file: ts.SourceFile) => relativePath(root, file.fileName));
+  const bindings = new Bindings(program, pathOf, false);
+  const nodes = new Map<Span, ts.Node>();
+  const unit = createUnit(bindings, nodes);
+  const { files, cyclic } = evaluationOrder(program, entries);
+  const linked = cyclic ? files : [];
+  const module = memoize((file: ts.SourceFile) =>
+    topLevel(unit, file, (b) => {
+      if (!linked.includes(file)) hoist(b, file);
+      for (const node of file.statements) statement(b, node);
+    }),
+  );
+  return {
+    modules: [...linked.map((file) => topLevel(unit, file, (b) => hoist(b, file))), ...files.map(module)],
+    model,
+    module,
+    slotOf: memoize((symbol: ts.Symbol) => {
+      const binding = bindings.ofSymbol(bindings.checker.getExportSymbolOfSymbol(symbol));
+      return binding.kind === "slot" ? binding.slot : { name: symbol.name, mutable: false };
+    }),
+    classSlot: (node) => bindings.declaredBy(node),
+    expression: memoize((node: ts.Expression) => topLevel(unit, node, (b) => b.value(node))),
+    nodeOf: (span) => nodes.get(span),
+  };
+}
+
+function hoist(b: Builder, file: ts.SourceFile): void {
+  hoistVars(b, file, varSlots(b, file));
+  enterScope(b, file.statements);
+}
+
+function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Temp | void): Code {
+  const b = new Builder(unit);
+  const span = unit.span(node);
+  const region = b.region(() => build(b));
+  return {
+    name: span.file,
+    span,
+    kind: "arrow",
+    parameters: [],
+    label: RETURN,
+    region,
+    mentions: unit.mentions.free(node),
+  };
+}
+
+function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>): Unit {
+  const unit: Unit = {
+    bindings,
+    mentions: new Mentions(bindings),
+    expression,
+    defineClass,
+    code: memoize((node) => (ts.isClassLike(node) ? constructorCode(unit, node) : functionCode(unit, node))),
+    span: memoize((node) => {
+      const file = node.getSourceFile();
+      const span = placeIn(file, node.getStart(file), node.end, bindings.pathOf(file));
+      nodes.set(span, node);
+      return span;
+    }),
+  };
+  return unit;
+}
+
+let models: ReadonlyMap<string, () => Code> | undefined;
+
+function model(name: string): Code {
+  models ??= parseModels();
+  const code = models.get(name);
+  if (code === undefined) throw new Error(`The library has no model of ${name}.`);
+  return code();
+}
+
+function parseModels(): ReadonlyMap<string, () => Code> {
+  const fileName = "/models.ts";
+  const file = ts.createSourceFile(fileName, `${MODELS}\nexport {};`, ts.ScriptTarget.ES2022, true);
+  const host: ts.CompilerHost = {
+    getSourceFile: (name) => (name === fileName ? file : undefined),
+    fileExists: (name) => name === fileName,
+    readFile: () => undefined,
+    writeFile: () => undefined,
+    getDefaultLibFileName: () => "/lib.d.ts",
+    getCurrentDirectory: () => "/",
+    getCanonicalFileName: (name) => name,
+    useCaseSensitiveFileNames: () => true,
+    getNewLine: () => "\n",
+  };
+  const program = ts.createProgram([fileName], { noLib: true, types: [], target: ts.ScriptTarget.ES2022 }, host);
+  const unit = createUnit(new Bindings(program, () => LIBRARY_FILE, true), new Map());
+  const methods = file.statements
+    .flatMap((node) => (ts.isVariableStatement(node) ? node.declarationList.declarations : []))
+    .flatMap(({ initializer }) =>
+      initializer && ts.isObjectLiteralExpression(initializer) ? initializer.properties : [],
+    )
+    .filter(ts.isMethodDeclaration);
+  return new Map(methods.map((method) => [nameOf(method), () => unit.code(method)]));
+}
+
+function memoize<Key, Value extends object | string>(compute: (key: Key) => Value): (key: Key) => Value {
+  const cache = new Map<Key, Value>();
+  return (key) => {
+    let value = cache.get(key);
+    if (value === undefined) cache.set(key, (value = compute(key)));
+    return value;
+  };
+}

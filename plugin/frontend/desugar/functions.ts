@@ -1,0 +1,106 @@
+/** Functions and their parameters. */
+import { ts } from "ts-morph";
+import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
+import { Builder, RETURN, type Unit } from "./builder.ts";
+import { hoistVars, varSlots } from "./declarations.ts";
+import { boundNames, hasModifier, isErased } from "./nodes.ts";
+import { assign, withDefault } from "./patterns.ts";
+import { statements } from "./statements.ts";
+
+/** The parts of a function that its parameters and body do not determine. */
+export type Head = Pick<Code, "name" | "span" | "kind" | "self" | "target" | "mentions">;
+
+export function functionCode(unit: Unit, node: ts.FunctionLikeDeclaration): Code {
+  const b = new Builder(unit);
+  const ownName = ts.isFunctionExpression(node) && node.name !== undefined ? b.bindings.declaredBy(node) : undefined;
+  const isPlain = ts.isFunctionDeclaration(node) || ts.isFunctionExpression(node);
+  const head: Head = {
+    name: nameOf(node),
+    span: unit.span(node),
+    ...(ts.isArrowFunction(node)
+      ? { kind: "arrow" }
+      : { kind: isPlain ? "function" : "method", self: b.bindings.hidden(node, "this") }),
+    mentions: unit.mentions.inside(node).filter((slot) => slot === ownName || b.bindings.scopeOf(slot) !== node),
+  };
+  return completeCode(b, head, node, () => {
+    bindParameters(b, node);
+    return functionBody(b, node);
+  });
+}
+
+export function nameOf(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration): string {
+  const name = ts.getNameOfDeclaration(node);
+  return name !== undefined && (ts.isMemberName(name) || ts.isLiteralExpression(name)) ? name.text : "(anonymous)";
+}
+
+/** Adds the parameters and what `build` emits, or a single `opaque` if the function has no translation. */
+export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclaration, build: () => Temp | void): Code {
+  const declared = parametersOf(node);
+  const parameters = declared.filter((each) => !each.dotDotDotToken).map((each) => argumentSlot(b, each));
+  const last = declared.find((each) => each.dotDotDotToken);
+  const why = whyOpaque(b, node);
+  if (why === undefined) {
+    return {
+      ...head,
+      parameters,
+      ...(last && { rest: argumentSlot(b, last) }),
+      label: RETURN,
+      region: b.region(build),
+    };
+  }
+  const rest = b.bindings.hidden(node, "arguments");
+  const region = b.region(() => {
+    const values = [...parameters, rest].map((slot) => b.get(node, slot));
+    return b.opaque(node, why, values, [...head.mentions, ...(head.self ? [head.self] : []), ...parameters, rest]);
+  });
+  return { ...head, parameters, rest, label: RETURN, region };
+}
+
+function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): string | undefined {
+  if (node.asteriskToken !== undefined) return "a generator function";
+  if (hasModifier(node, ts.SyntaxKind.AsyncKeyword)) return "an async function";
+  if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
+    return "a function that uses `arguments` or `eval`";
+  }
+  if (parametersOf(node).every(isSimple)) return undefined;
+  // The body would get a second variable of that name, which the checker does not distinguish from the parameter.
+  const vars = varSlots(b, node);
+  return parameterSlots(b, node).some((slot) => vars.has(slot)) ? "a `var` that redeclares a parameter" : undefined;
+}
+
+export function parametersOf(node: ts.FunctionLikeDeclaration): readonly ts.ParameterDeclaration[] {
+  return node.parameters.filter((parameter) => !isErased(parameter));
+}
+
+export function isSimple(node: ts.ParameterDeclaration): boolean {
+  return ts.isIdentifier(node.name) && node.initializer === undefined;
+}
+
+function argumentSlot(b: Builder, node: ts.ParameterDeclaration): Slot {
+  if (ts.isIdentifier(node.name) && isSimple(node)) return b.bindings.variable(node.name);
+  return b.bindings.hidden(node, "argument", node.parent);
+}
+
+function parameterSlots(b: Builder, node: ts.FunctionLikeDeclaration): readonly Slot[] {
+  return parametersOf(node).flatMap((each) => boundNames(each.name).map((name) => b.bindings.variable(name)));
+}
+
+/** Applies the defaults and patterns of the parameters. */
+export function bindParameters(b: Builder, node: ts.FunctionLikeDeclaration): void {
+  const complex = parametersOf(node).filter((parameter) => !isSimple(parameter));
+  for (const name of complex.flatMap((each) => boundNames(each.name))) b.declare(name, b.bindings.variable(name));
+  for (const parameter of complex) {
+    const { name, initializer } = parameter;
+    assign(b, parameter, name, () => withDefault(b, name, b.get(name, argumentSlot(b, parameter)), initializer));
+  }
+}
+
+export function functionBody(b: Builder, node: ts.FunctionLikeDeclaration): Temp | undefined {
+  const { body } = node;
+  if (body === undefined || !ts.isBlock(body)) return body && b.value(body);
+  const parameters = parameterSlots(b, node);
+  const vars = [...varSlots(b, node)].filter((slot) => !parameters.includes(slot));
+  hoistVars(b, body, vars);
+  statements(b, body.statements);
+  return undefined;
+}

@@ -1,0 +1,76 @@
+/** The module graph. */
+import { ts } from "ts-morph";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { forEachOperand } from "./nodes.ts";
+
+/** Returns the project file that a specifier names, or undefined for a package, a declaration file or JSON. */
+export function projectFile(program: ts.Program, specifier: ts.Expression): ts.SourceFile | undefined {
+  if (!ts.isStringLiteralLike(specifier) || specifier.text.split("/")[0] === RIVEN) return undefined;
+  const file = program.getTypeChecker().getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
+  if (file === undefined || file.isDeclarationFile || file.fileName.endsWith(".json")) return undefined;
+  return !specifier.text.startsWith(".") && file.fileName.includes("/node_modules/") ? undefined : file;
+}
+
+/** Lists the entries and the project files that they load, in the order of evaluation. */
+export function evaluationOrder(
+  program: ts.Program,
+  entries: readonly ts.SourceFile[],
+): { readonly files: readonly ts.SourceFile[]; readonly cyclic: boolean } {
+  const [started, finished] = [new Set<ts.SourceFile>(), new Set<ts.SourceFile>()];
+  let cyclic = false;
+  const visit = (file: ts.SourceFile): void => {
+    if (started.has(file)) {
+      cyclic ||= !finished.has(file);
+      return;
+    }
+    started.add(file);
+    for (const statement of file.statements) {
+      if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) continue;
+      const loaded = statement.moduleSpecifier && projectFile(program, statement.moduleSpecifier);
+      if (loaded !== undefined && !isElided(program, statement)) visit(loaded);
+    }
+    finished.add(file);
+  };
+  entries.forEach(visit);
+  return { files: [...finished], cyclic };
+}
+
+/** Without `verbatimModuleSyntax`, the compiler also drops an import whose names are never used as values. */
+function isElided(program: ts.Program, node: ts.ImportDeclaration | ts.ExportDeclaration): boolean {
+  const verbatim = program.getCompilerOptions().verbatimModuleSyntax === true;
+  if (ts.isExportDeclaration(node)) {
+    const names = node.exportClause;
+    if (node.isTypeOnly || verbatim || names === undefined || !ts.isNamedExports(names)) return node.isTypeOnly;
+    return names.elements.every((element) => element.isTypeOnly);
+  }
+  const clause = node.importClause;
+  if (clause?.phaseModifier === ts.SyntaxKind.TypeKeyword) return true;
+  return clause !== undefined && !verbatim && !usedImports(program.getTypeChecker(), node.getSourceFile()).has(clause);
+}
+
+const USED_IMPORTS = new WeakMap<ts.TypeChecker, Map<ts.SourceFile, ReadonlySet<ts.Node>>>();
+
+function usedImports(checker: ts.TypeChecker, file: ts.SourceFile): ReadonlySet<ts.Node> {
+  const files = USED_IMPORTS.get(checker) ?? new Map<ts.SourceFile, ReadonlySet<ts.Node>>();
+  const known = files.get(file);
+  if (known !== undefined) return known;
+  const clauses = new Set<ts.Node>();
+  const visit = (node: ts.Node): void => {
+    if (ts.isIdentifier(node)) {
+      const clause = ts.findAncestor(variableSymbol(checker, node)?.declarations?.[0], ts.isImportClause);
+      if (clause !== undefined) clauses.add(clause);
+    } else if (ts.isExportDeclaration(node) && node.moduleSpecifier === undefined && !node.isTypeOnly) {
+      const elements = node.exportClause && ts.isNamedExports(node.exportClause) ? node.exportClause.elements : [];
+      for (const element of elements) if (!element.isTypeOnly) visit(element.propertyName ?? element.name);
+    } else forEachOperand(node, visit);
+  };
+  visit(file);
+  USED_IMPORTS.set(checker, files.set(file, clauses));
+  return clauses;
+}
+
+/** Looks a name up in the scopes around it. Unlike `getSymbolAtLocation`, it finds the variable in `{ id }`. */
+export function variableSymbol(checker: ts.TypeChecker, name: ts.ModuleExportName): ts.Symbol | undefined {
+  const symbol = checker.resolveName(name.text, name, ts.SymbolFlags.Value | ts.SymbolFlags.ExportValue, false);
+  return symbol && checker.getExportSymbolOfSymbol(symbol);
+}

@@ -1,0 +1,144 @@
+/** Questions that the syntax alone answers. */
+import { ts } from "ts-morph";
+
+const Kind = ts.SyntaxKind;
+
+export type Access = ts.PropertyAccessExpression | ts.ElementAccessExpression;
+
+/** Removes parentheses and the syntax that only concerns types. */
+export function unwrap(node: ts.Expression): ts.Expression {
+  return isWrapper(node) ? unwrap(node.expression) : node;
+}
+
+function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
+  return (
+    ts.isParenthesizedExpression(node) ||
+    ts.isAssertionExpression(node) ||
+    ts.isSatisfiesExpression(node) ||
+    ts.isNonNullExpression(node) ||
+    ts.isExpressionWithTypeArguments(node)
+  );
+}
+
+export function isAccess(node: ts.Node): node is Access {
+  return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
+}
+
+export function isAssignment(node: ts.Node): node is ts.BinaryExpression {
+  if (!ts.isBinaryExpression(node)) return false;
+  return node.operatorToken.kind >= Kind.FirstAssignment && node.operatorToken.kind <= Kind.LastAssignment;
+}
+
+export function isUpdate(node: ts.Node): node is ts.PrefixUnaryExpression | ts.PostfixUnaryExpression {
+  if (!ts.isPrefixUnaryExpression(node) && !ts.isPostfixUnaryExpression(node)) return false;
+  return node.operator === Kind.PlusPlusToken || node.operator === Kind.MinusMinusToken;
+}
+
+/** Tests whether the value of an expression is discarded. */
+export function isUnused(node: ts.Node): boolean {
+  const { parent } = node;
+  if (isWrapper(parent)) return isUnused(parent);
+  if (ts.isForStatement(parent)) return parent.condition !== node;
+  if (ts.isBinaryExpression(parent) && parent.operatorToken.kind === Kind.CommaToken) {
+    return parent.left === node || isUnused(parent);
+  }
+  return ts.isExpressionStatement(parent) || ts.isVoidExpression(parent);
+}
+
+export function hasModifier(node: ts.Node, kind: ts.SyntaxKind): boolean {
+  return ts.canHaveModifiers(node) && node.modifiers?.some((modifier) => modifier.kind === kind) === true;
+}
+
+export function isStatic(member: ts.Node): boolean {
+  return ts.isClassStaticBlockDeclaration(member) || hasModifier(member, Kind.StaticKeyword);
+}
+
+/** Tests whether a node, with everything in it, is absent from the compiled JavaScript. */
+export function isErased(node: ts.Node): boolean {
+  if (ts.isExpressionWithTypeArguments(node)) return false;
+  if (ts.isHeritageClause(node)) return node.token === Kind.ImplementsKeyword;
+  if (ts.isTypeNode(node) || ts.isTypeParameterDeclaration(node)) return true;
+  if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return true;
+  if (hasModifier(node, Kind.DeclareKeyword)) return true;
+  if (ts.isFunctionLike(node)) return !("body" in node) || node.body === undefined;
+  if (ts.isParameter(node)) return ts.isIdentifier(node.name) && node.name.text === "this";
+  if (ts.isModuleDeclaration(node)) return node.body === undefined || isErased(node.body);
+  if (ts.isModuleBlock(node)) return node.statements.every(isErased);
+  return ts.isPropertyDeclaration(node) && hasModifier(node, Kind.AbstractKeyword);
+}
+
+/** Tests whether a node or one of its descendants satisfies `test`. */
+export function contains(node: ts.Node, test: (node: ts.Node) => boolean): boolean {
+  return test(node) || ts.forEachChild(node, (child) => contains(child, test)) === true;
+}
+
+/** Visits the children that are evaluated or that name a variable, which excludes types, labels and property names. */
+export function forEachOperand(node: ts.Node, visit: (child: ts.Node) => void): void {
+  if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isImportEqualsDeclaration(node)) return;
+  ts.forEachChild(node, (child) => {
+    if (ts.isIdentifier(child) ? isVariable(child, node) : !isErased(child)) visit(child);
+  });
+}
+
+function isVariable(name: ts.Identifier, parent: ts.Node): boolean {
+  if (ts.isBindingElement(parent)) return parent.propertyName !== name;
+  if (ts.isShorthandPropertyAssignment(parent) || ts.isVariableDeclaration(parent) || ts.isParameter(parent)) {
+    return true;
+  }
+  if (ts.isLabeledStatement(parent) || ts.isBreakOrContinueStatement(parent)) return false;
+  return !("name" in parent) || parent.name !== name;
+}
+
+/** Lists the variables that a name or pattern declares. */
+export function boundNames(name: ts.BindingName): readonly ts.Identifier[] {
+  if (ts.isIdentifier(name)) return [name];
+  return name.elements.flatMap((element) => (ts.isOmittedExpression(element) ? [] : boundNames(element.name)));
+}
+
+export function isVar(node: ts.Node): boolean {
+  return ts.isVariableDeclarationList(node) && (node.flags & ts.NodeFlags.BlockScoped) === 0;
+}
+
+/** Tests whether a node is the scope of the `var` declarations in it. */
+export function isVarScope(node: ts.Node): boolean {
+  return (
+    ts.isFunctionLike(node) || ts.isClassStaticBlockDeclaration(node) || ts.isSourceFile(node) || ts.isModuleBlock(node)
+  );
+}
+
+/** Returns the function, field or static block that determines `this` at a node. */
+export function thisContainer(node: ts.Node): ts.Node | undefined {
+  for (let child = node; !ts.isSourceFile(child); child = child.parent) {
+    const { parent } = child;
+    if (ts.isComputedPropertyName(child) || ts.isDecorator(child) || ts.isArrowFunction(parent)) continue;
+    if (ts.isFunctionLike(parent) || ts.isPropertyDeclaration(parent)) return parent;
+    if (ts.isClassStaticBlockDeclaration(parent)) return parent;
+  }
+  return undefined;
+}
+
+export function baseOf(node: ts.ClassLikeDeclaration): ts.Expression | undefined {
+  return node.heritageClauses?.find((clause) => clause.token === Kind.ExtendsKeyword)?.types[0]?.expression;
+}
+
+/** Returns the key of a property whose name is not computed. */
+export function literalKey(name: ts.PropertyName): string | undefined {
+  if (ts.isPrivateIdentifier(name)) return privateKey(name);
+  if (ts.isComputedPropertyName(name))
+    return ts.isStringLiteralLike(name.expression) ? name.expression.text : undefined;
+  return ts.isBigIntLiteral(name) ? bigintOf(name)?.toString() : name.text;
+}
+
+/** The key of a private member is its name, a lone surrogate, and the place of the class that declares it. */
+export function privateKey(name: ts.PrivateIdentifier): string {
+  const declares = (member: ts.ClassElement): boolean =>
+    member.name !== undefined && ts.isPrivateIdentifier(member.name) && member.name.text === name.text;
+  const owner = ts.findAncestor(name, (node) => ts.isClassLike(node) && node.members.some(declares));
+  return `${name.text}\ud800${name.getSourceFile().fileName}:${String(owner?.pos)}`;
+}
+
+/** Returns undefined for a malformed literal. */
+export function bigintOf(node: ts.BigIntLiteral): bigint | undefined {
+  const digits = node.text.slice(0, -1).replaceAll("_", "");
+  return /^(\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(digits) ? BigInt(digits) : undefined;
+}

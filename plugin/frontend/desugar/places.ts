@@ -1,0 +1,108 @@
+/** Variables and properties, as things to read and to assign. */
+import { ts } from "ts-morph";
+import type { Temp } from "../../core/ir/ir.ts";
+import type { Binding } from "./bindings.ts";
+import type { Builder } from "./builder.ts";
+import { baseOf, isAccess, isStatic, literalKey, privateKey, thisContainer, unwrap, type Access } from "./nodes.ts";
+
+/** A target whose object and key have been evaluated. */
+export interface Place {
+  readonly read: () => Temp;
+  readonly write: (node: ts.Node, value: Temp, hint?: "update" | "default") => void;
+}
+
+export function readBinding(b: Builder, node: ts.Node, binding: Binding): Temp {
+  switch (binding.kind) {
+    case "slot":
+      return b.get(node, binding.slot);
+    case "library":
+      return b.compute(node, { op: "library", name: binding.name });
+    case "member":
+      return b.load(node, b.get(node, binding.slot), binding.key);
+    case "undefined":
+      return b.constant(node, undefined);
+    case "namespace":
+      return b.opaque(node, "a module or namespace that is used as a value");
+    case "opaque":
+      return b.opaque(node, binding.why);
+  }
+}
+
+export function readThis(b: Builder, node: ts.Node): Temp {
+  const slot = b.bindings.thisAt(node);
+  return slot === undefined ? b.constant(node, undefined) : b.get(node, slot);
+}
+
+export function place(b: Builder, target: ts.Expression): Place {
+  const node = unwrap(target);
+  const binding = b.bindings.ofPath(node);
+  if (
+    binding?.kind === "slot" &&
+    binding.slot.mutable &&
+    (ts.isIdentifier(node) || isInNamespace(binding.declaration))
+  ) {
+    const { slot } = binding;
+    return { read: () => b.get(node, slot), write: (at, value) => b.emit(at, { op: "set", slot, value }) };
+  }
+  if (binding !== undefined || !isAccess(node) || ts.isOptionalChain(node) || isSuper(node.expression)) {
+    const why = "an assignment to something other than a variable or a property";
+    return { read: () => b.opaque(node, why), write: (_, value) => void b.opaque(node, why, [value]) };
+  }
+  const object = b.value(node.expression);
+  const key = accessKey(b, node);
+  return {
+    read: () => loadProperty(b, node, object, key),
+    write: (at, value, hint) => {
+      checkBrand(b, node, object, key);
+      b.emit(at, { op: "store", object, key, value, ...(hint && { hint }) });
+    },
+  };
+}
+
+function isInNamespace(declaration: ts.Node): boolean {
+  return ts.findAncestor(declaration, ts.isModuleBlock) !== undefined;
+}
+
+export function isSuper(node: ts.Node): boolean {
+  return node.kind === ts.SyntaxKind.SuperKeyword;
+}
+
+export function accessKey(b: Builder, node: Access): Temp {
+  if (ts.isElementAccessExpression(node)) return b.value(node.argumentExpression);
+  return b.constant(node.name, ts.isPrivateIdentifier(node.name) ? privateKey(node.name) : node.name.text);
+}
+
+/** Evaluates the name of a property in a literal, class or pattern. */
+export function propertyKey(b: Builder, name: ts.PropertyName): Temp {
+  if (ts.isComputedPropertyName(name)) return b.value(name.expression);
+  return b.constant(name, ts.isNumericLiteral(name) ? Number(name.text) : literalKey(name));
+}
+
+export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp): Temp {
+  checkBrand(b, node, object, key);
+  return b.compute(node, { op: "load", object, key });
+}
+
+/** An access to a private member throws if the object lacks it. The `this` of an instance member is assumed to have it. */
+function checkBrand(b: Builder, node: Access, object: Temp, key: Temp): void {
+  if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
+  const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;
+  if (container !== undefined && ts.isClassElement(container) && !isStatic(container)) return;
+  b.branch(node, b.unary(node, "!", b.compute(node, { op: "has", object, key })), () => {
+    const message = b.constant(node, "The object lacks a private member");
+    b.emit(node, { op: "throw", value: b.callLibrary(node, "TypeError", message) });
+  });
+}
+
+/** Evaluates `super.name`, and returns it with the receiver for a call. */
+export function loadSuper(b: Builder, node: Access): { readonly value: Temp; readonly receiver?: Temp } {
+  const member = thisContainer(node);
+  if (member === undefined || !ts.isClassLike(member.parent) || baseOf(member.parent) === undefined) {
+    return { value: b.opaque(node, "`super` outside a derived class") };
+  }
+  const receiver = readThis(b, node.expression);
+  const key = accessKey(b, node);
+  const base = b.get(node.expression, b.bindings.hidden(member.parent, "super"));
+  const object = isStatic(member) ? base : b.load(node.expression, base, "prototype");
+  return { value: b.compute(node, { op: "load", object, key, receiver }), receiver };
+}

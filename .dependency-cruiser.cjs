@@ -27,7 +27,18 @@ const entries = {
 /** The subfolders of a folder, lowest layer first. A layer may import only the layers before it. */
 const layers = {
   plugin: ["model", "analysis", "diagnostics", "frontend", "rules", "emit", "fixes", "planner", "describe", "editor"],
-  "plugin/frontend": ["syntax", "config", "lower", "incremental", "project", "disabling", "read", "validate", "schema"],
+  "plugin/frontend": [
+    "syntax",
+    "config",
+    "regions",
+    "lower",
+    "incremental",
+    "project",
+    "disabling",
+    "read",
+    "validate",
+    "schema",
+  ],
   "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "slicing"],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "component", "output", "routing"],

@@ -21,6 +21,7 @@ import { importEnding, type ImportEnding } from "./text/specifiers.ts";
  * @param options.ending The extension of relative imports, if the protocol has none to imitate. The default is `.ts`.
  * @param options.viaPackage Redirects imports that would reach into another package by a relative path.
  * @param options.messages A digest of all message types, which both ends of a connection compare.
+ * @param options.checksOwnership If false, the routing table omits what each component may touch.
  * @param options.schema Written to `schema.ts` and exported from `index.ts`.
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
@@ -31,6 +32,7 @@ export function emitComponents(
     readonly folder: string;
     readonly ending?: ImportEnding;
     readonly messages?: string;
+    readonly checksOwnership?: boolean;
     readonly schema?: ProtocolSchema;
     readonly viaPackage?: ViaPackage;
   },
@@ -61,7 +63,7 @@ export function emitComponents(
   };
   return [
     ...files,
-    emitRouting(protocol, rewrite, { folder, ending, viaPackage, messages: options.messages }, membersOf),
+    emitRouting(protocol, rewrite, { ...options, folder, ending, viaPackage }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
     emitIndex(protocol, rewrite, classes, { folder, ending, hasSchema: options.schema !== undefined }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));

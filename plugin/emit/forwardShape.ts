@@ -3,7 +3,7 @@
  * captures the values that the moved statement uses, narrowed to the columns used, and the columns of its routing key.
  */
 import { columnsOf, type Component, type Forward, type RoutingKey } from "../model/component.ts";
-import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
+import { findColumn, findHandler, seesPayload, type Handler, type Role } from "../model/protocol.ts";
 import type { LocalUse, Region } from "../model/effect.ts";
 import { contains } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -99,7 +99,7 @@ function captureValue(use: LocalUse, handler: Handler): CapturedValue {
     columns: use.columns?.map((name) => ({
       name,
       optional: isOptional(handler, path, name),
-      type: use.columnTypes?.[name],
+      type: use.columnFacts.find((column) => column.name === name)?.type,
     })),
     path,
     used: true,
@@ -147,7 +147,7 @@ function withRoutingColumn(
   }
   const { payload } = handler;
   const [name] = path;
-  if (payload === undefined || name === undefined || !isPayloadInScope(handler, forward)) {
+  if (payload === undefined || name === undefined || !seesPayload(handler, forward.region)) {
     throw new EmissionError(
       `cannot route \`${forward.name}\` by \`${path.join(".")}\`, which is not in scope`,
       forward.region,
@@ -159,22 +159,6 @@ function withRoutingColumn(
   }
   const columns = [{ name, optional: isOptional(handler, [], name), type: undefined }];
   return [{ name: payload.name, type: payload.type, columns, path: [], used: false }, ...values];
-}
-
-/**
- * Tests whether the payload parameter is in scope at the moved statement. It is not inside a helper, or where a local
- * shadows it.
- */
-function isPayloadInScope(handler: Handler, { region }: Forward): boolean {
-  const name = handler.payload?.name ?? "";
-  if (!/^[\p{ID_Start}$_]/u.test(name)) return false; // a destructured payload has no name
-  if (region.file !== handler.span.file || region.start < handler.span.start || handler.span.end < region.end)
-    return false;
-  const hides = (candidate: Region): boolean =>
-    candidate.span.start <= region.start &&
-    region.end <= candidate.span.end &&
-    (candidate.declares.includes(name) || candidate.children.some(hides));
-  return handler.body === undefined || !hides(handler.body.root);
 }
 
 function carries({ path: prefix, columns }: CapturedValue, path: readonly string[]): boolean {

@@ -3,7 +3,7 @@
  * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
-import type { Span } from "./span.ts";
+import { contains, type Span } from "./span.ts";
 import { printCell, printTerm, type Cell, type Term, type TermPrinter } from "./term.ts";
 
 /** A read of mutable state. */
@@ -71,6 +71,8 @@ export interface SendEffect extends EffectBase {
   /** Counts, from 1, the handler's sends of this message to this role. Plans write it as `#2`. */
   readonly ordinal: number;
   readonly payload: Term | undefined;
+  /** The payload may lack the receiver's declared type, or have undeclared properties. The runtime then validates it. */
+  readonly unproven?: true;
 }
 
 /**
@@ -125,17 +127,26 @@ export interface ThrowSite {
  */
 export interface Region {
   readonly kind: "block" | "statement" | "branch" | "loop" | "call";
+  /** For the callback of a library method, which has the kind `loop`, the span of the whole call. */
   readonly span: Span;
   /**
    * For a call, the private helper whose body the children are, and the number of its call sites in the class. The
    * children's spans lie in the helper. A slice may enter the helper only if it has a single call site.
    */
   readonly helper: { readonly name: string; readonly callSites: number } | undefined;
-  /** The effects performed anywhere inside, helpers included. */
+  /** Undefined for the body of a helper or a callback, which is no statement. */
+  readonly position: Position | undefined;
+  /** The effects performed anywhere inside, helpers included. The same holds for `reads` and `throws`. */
   readonly effects: readonly number[];
+  readonly reads: readonly Access[];
+  readonly throws: readonly ThrowSite[];
   readonly children: readonly Region[];
   /** The names that this statement declares: visible to later siblings (`const`), or inside it (a loop's variable). */
   readonly declares: readonly string[];
+  /** The variables and types that are declared anywhere inside and occur outside. `extent` covers all occurrences. */
+  readonly provides: readonly { readonly name: string; readonly extent: Span }[];
+  /** For the body of a handler or helper, every name that the function declares or refers to. Otherwise empty. */
+  readonly names: readonly string[];
   /** The local names, parameters included, that occur anywhere inside and are bound outside of this region. */
   readonly uses: readonly LocalUse[];
   /** The expressions at this level, excluding children, that another component could not evaluate. */
@@ -150,23 +161,65 @@ export interface Region {
    * Local names, bound outside, of objects that this region mutates. A serialized copy of such an object would diverge.
    */
   readonly changes: readonly string[];
+  /** The expressions in the region's own text that mutate a local object or variable, or call code that does. */
+  readonly mutations: readonly Span[];
   /** Comparisons of objects by identity, which serialization does not preserve. */
   readonly comparisons: readonly Span[];
+}
+
+/** Where a statement stands in its function. */
+export interface Position {
+  /** The previous child of the parent region is the statement directly before this one in the same block. */
+  readonly follows: boolean;
+  /** It is part of a compound statement, and not the first level of a function's body. */
+  readonly isNested: boolean;
+  /** The enclosing function ends with this statement. */
+  readonly isTail: boolean;
+  /** A forward cannot replace it, because a `try` surrounds it or because `this` is not the node. */
+  readonly isPinned: boolean;
+  /** The handler's first parameter is in scope here, and always holds the message as it arrived. */
+  readonly seesPayload: boolean;
+}
+
+/** What the analysis knows about the objects in a value. */
+export interface ValueFacts {
+  /** The value is never an object. */
+  readonly primitive: boolean;
+  /** Every object in it is a frozen part of the payload. */
+  readonly received: boolean;
+  /** It holds no nested objects. */
+  readonly flat: boolean;
+  /** It refers to a node. `field` is a `peers` field whose `at(id)` recovers it; the sender and a `peer()` have none. */
+  readonly node?: { readonly field?: string };
+  /** A noun phrase, such as "a function". Absent if the value's objects survive the codec unchanged. */
+  readonly unserializable?: string;
+  /** The state fields that own an object in it. Whoever sends or iterates the value reads them. @defaultValue none */
+  readonly state?: readonly string[];
 }
 
 /** A local name as one region uses it. */
 export interface LocalUse {
   readonly name: string;
+  /** `payload` is the handler's first parameter, provided that nothing assigns it. */
   readonly binding: "payload" | "sender" | "variable";
+  readonly occurrences: readonly Span[];
+  /** Some code of the function assigns the variable after its declaration. */
+  readonly isReassigned: boolean;
   /** The properties read from it, when it is only used as `name.property`; undefined when it is used whole. */
   readonly columns: readonly string[] | undefined;
-  /** The column types that are narrower at the start of the region than in their declaration. @defaultValue none */
-  readonly columnTypes?: { readonly [column: string]: string } | undefined;
-  /** The type, as text that is valid in the scope of the handler. */
+  /** One entry for each of `columns`. */
+  readonly columnFacts: readonly ColumnFacts[];
+  /** The type, as text that is valid in the scope of the handler. It is `unknown` in code that no slice can begin with. */
   readonly type: string;
   readonly term: Term | undefined;
-  /** Undefined if the value is serializable. Functions and node references other than the sender are not. */
-  readonly whyNotSerializable?: string | undefined;
+  readonly value: ValueFacts;
+}
+
+export interface ColumnFacts {
+  readonly name: string;
+  readonly value: ValueFacts;
+  /** Set if the column's type is narrower at the start of the region than in its declaration. */
+  readonly type: string | undefined;
 }
 
 /**
@@ -176,20 +229,54 @@ export interface LocalUse {
 export interface Operand {
   readonly span: Span;
   readonly reads: readonly Access[];
+  /** The first of `throwSites`. */
   readonly throws: ThrowSite | undefined;
+  readonly throwSites: readonly ThrowSite[];
   /** The local names that it uses. A value that depends on a loop variable cannot be hoisted out of the loop. */
   readonly uses: readonly string[];
   readonly type: string;
+  readonly value: ValueFacts;
   /**
    * True if the statement may run without evaluating it: on the right of `&&`, in a branch of `?:`, or in a callback.
    */
   readonly conditional: boolean;
-  /** The codec would reject or alter the value. */
-  readonly isUnencodable?: true;
+  /** The form of the expression, if it suggests a name for the value. */
+  readonly form?:
+    | { readonly kind: "variable"; readonly name: string }
+    /** `this.field.a.b` has the path `["a", "b"]`, also under `++` or `--`. */
+    | { readonly kind: "field"; readonly path: readonly string[] }
+    /** `this.field.has(key)` or `this.field.includes(key)`. */
+    | { readonly kind: "membership" };
+  /** The property of an object literal that it initialises. */
+  readonly property?: string;
   /** The side effects of evaluating it, as in `this.next++`. @defaultValue none */
   readonly effects?: readonly number[];
   /** The maximal operands nested in it, used when the whole expression cannot be hoisted. @defaultValue none */
   readonly parts?: readonly Operand[];
+}
+
+/** Returns the largest regions inside a span. For the span of a slice, these are its statements. */
+export function regionsIn(region: Region, span: Span): readonly Region[] {
+  return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
+}
+
+/** Returns the facts that hold for a value that may be any of these. */
+export function joinValues(values: readonly ValueFacts[]): ValueFacts {
+  const objects = values.filter(({ primitive }) => !primitive);
+  const node = values[0]?.node;
+  const isNode = node !== undefined && values.every((one) => one.node !== undefined && one.node.field === node.field);
+  const unserializable = values.find((one) => one.unserializable !== undefined)?.unserializable;
+  const state = [...new Set(values.flatMap((one) => one.state ?? []))];
+  return {
+    primitive: objects.length === 0,
+    received: objects.every(({ received }) => received),
+    flat: objects.every(({ flat }) => flat),
+    ...(isNode && { node }),
+    ...(unserializable === undefined
+      ? values.some((one) => one.node !== undefined) && { unserializable: "a reference to a node" }
+      : { unserializable }),
+    ...(state.length > 0 && { state }),
+  };
 }
 
 /** The result of lowering a handler. */
@@ -197,6 +284,8 @@ export interface HandlerBody {
   readonly effects: readonly Effect[];
   /** Every observation of mutable state, whether or not an effect depends on it. */
   readonly reads: readonly Access[];
+  /** The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none */
+  readonly sinks?: readonly string[];
   readonly opaque: readonly OpaqueConstruct[];
   /**
    * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every

@@ -1,5 +1,5 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
-import type { HandlerBody } from "./effect.ts";
+import { regionsIn, type HandlerBody } from "./effect.ts";
 import type { Span } from "./span.ts";
 import type { Primitive, Term } from "./term.ts";
 
@@ -204,6 +204,11 @@ export function findStateField(role: Role, cellField: string): Field | undefined
 
 export function findHandler(role: Role, name: string): Handler | undefined {
   return role.handlers.find((handler) => handler.name === name);
+}
+
+/** Tests whether the payload parameter names the message, as it arrived, at the first statement of a slice. */
+export function seesPayload({ body }: Handler, slice: Span): boolean {
+  return body !== undefined && regionsIn(body.root, slice)[0]?.position?.seesPayload === true;
 }
 
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {

@@ -74,7 +74,7 @@ export function forceSlices(
     ...smallestStatements(
       handler,
       proper.refused.map(({ effect }) => effect.id),
-    ).map((region) => sliceVerbatim(role, region)),
+    ).map((region) => sliceVerbatim(region)),
   ];
   return slices.map((slice) => ({ handler: handler.name, slice }));
 }
@@ -84,10 +84,10 @@ function declares({ name, region }: { readonly name: string; readonly region: Re
 }
 
 /** Returns a slice that captures all locals of a statement and hoists nothing. */
-function sliceVerbatim(role: Role, region: Region): Slice {
+function sliceVerbatim(region: Region): Slice {
   const uses = region.uses
     .filter(({ binding }) => binding !== "sender")
-    .map((use) => ({ use, capture: captureOf(role, use) }));
+    .map((use) => ({ use, capture: captureOf(use) }));
   return {
     region,
     whole: false,

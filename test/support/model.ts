@@ -1,5 +1,14 @@
 /** Builds model values for tests that need no source text. */
-import type { Access, Effect, HandlerBody, Region, WriteOperation } from "../../plugin/model/effect.ts";
+import type {
+  Access,
+  Effect,
+  HandlerBody,
+  LocalUse,
+  Operand,
+  Region,
+  ValueFacts,
+  WriteOperation,
+} from "../../plugin/model/effect.ts";
 import type { Column, Field, Handler, HandlerTrigger, Protocol, Role, Shape } from "../../plugin/model/protocol.ts";
 import type { Span } from "../../plugin/model/span.ts";
 import type { Aspect, Cell, Term } from "../../plugin/model/term.ts";
@@ -105,15 +114,52 @@ export function region(kind: Region["kind"], effects: readonly number[], more: P
     kind,
     span: freshSpan(),
     helper: undefined,
+    position: { follows: false, isNested: false, isTail: false, isPinned: false, seesPayload: true },
     effects,
+    reads: [],
+    throws: [],
     children: [],
     declares: [],
+    provides: [],
+    names: [],
     uses: [],
     operands: [],
     exits: false,
     assigns: [],
     changes: [],
+    mutations: [],
     comparisons: [],
+    ...more,
+  };
+}
+
+export const PRIMITIVE: ValueFacts = { primitive: true, received: true, flat: true };
+
+export function localUse(name: string, more: Partial<LocalUse> = {}): LocalUse {
+  return {
+    name,
+    binding: "variable",
+    occurrences: [],
+    isReassigned: false,
+    columns: undefined,
+    columnFacts: [],
+    type: "string",
+    term: undefined,
+    value: PRIMITIVE,
+    ...more,
+  };
+}
+
+export function operand(span: Span, more: Partial<Operand> = {}): Operand {
+  return {
+    span,
+    reads: [],
+    throws: undefined,
+    throwSites: [],
+    uses: [],
+    type: "number",
+    value: PRIMITIVE,
+    conditional: false,
     ...more,
   };
 }

@@ -3,6 +3,7 @@ import { joinRegions } from "../../plugin/analysis/slicing/sliceStatements.ts";
 import type { Component, Forward, Partitioning, Proof, Rewrite } from "../../plugin/model/component.ts";
 import type { Region } from "../../plugin/model/effect.ts";
 import { findHandler, findRole, type Protocol, type Role } from "../../plugin/model/protocol.ts";
+import { operand } from "./model.ts";
 
 export interface ForwardByHand {
   readonly name: string;
@@ -70,14 +71,7 @@ function readForward(protocol: Protocol, role: Role, plan: ForwardByHand): Forwa
   const hoisted = Object.entries(plan.hoisted ?? {}).flatMap(([expression, { name, type }]) =>
     occurrences(text, expression, region).map((start) => ({
       name,
-      operand: {
-        span: { ...region.span, start, end: start + expression.length },
-        reads: [],
-        throws: undefined,
-        uses: [],
-        type,
-        conditional: false,
-      },
+      operand: operand({ ...region.span, start, end: start + expression.length }, { type }),
     })),
   );
   return {

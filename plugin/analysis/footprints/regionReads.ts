@@ -19,8 +19,8 @@ export function findReads(
   { region, hoisted }: { readonly region: Region; readonly hoisted: readonly { readonly operand: Operand }[] },
 ): RegionReads {
   const places = spansOf(region);
-  const within = new Set(regionReads(region));
-  const known = new Set(regionReads(body.root));
+  const within = new Set(region.reads);
+  const known = new Set(body.root.reads);
   const hoistedReads = new Set(hoisted.flatMap(({ operand }) => operand.reads));
   const isHoisted = (read: Access): boolean =>
     hoistedReads.has(read) || hoisted.some(({ operand }) => contains(operand.span, read.span));
@@ -44,11 +44,6 @@ function spansOutside(root: Region, region: Region): readonly Span[] {
     if (child === region || contains(region.span, child.span)) return [];
     return contains(child.span, region.span) ? spansOutside(child, region) : spansOf(child);
   });
-}
-
-/** Lists the reads in the operands of a region and its descendants. */
-export function regionReads(region: Region): readonly Access[] {
-  return [...region.operands.flatMap(({ reads }) => reads), ...region.children.flatMap(regionReads)];
 }
 
 /** Lists the spans of a region's code, including the bodies of the functions that it calls. */

@@ -1,7 +1,5 @@
 import type { Forward } from "../../model/component.ts";
-import type { Region } from "../../model/effect.ts";
-import type { Handler } from "../../model/protocol.ts";
-import { contains } from "../../model/span.ts";
+import { seesPayload, type Handler } from "../../model/protocol.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import type { RouteTerm } from "./keyTerms.ts";
 
@@ -15,19 +13,9 @@ export function keyReachesForward(handler: Handler, forward: Forward, key: Route
 }
 
 function columnReaches(handler: Handler, forward: Forward, path: readonly string[]): boolean {
-  const isCaptured = forward.live.some(({ binding, name, term }) => {
-    const prefix =
-      term?.kind === "payload" ? term.path : binding === "payload" && name === handler.payload?.name ? [] : undefined;
+  const isCaptured = forward.live.some(({ binding, term }) => {
+    const prefix = term?.kind === "payload" ? term.path : binding === "payload" ? [] : undefined;
     return prefix?.every((segment, i) => segment === path[i]) ?? false;
   });
-  return isCaptured || isPayloadVisible(handler, forward);
-}
-
-function isPayloadVisible({ payload, body, span }: Handler, { region }: Forward): boolean {
-  // A destructured parameter has no name by which to reach the payload.
-  if (payload === undefined || "{[".includes(payload.name.charAt(0))) return false;
-  if (!contains(span, region)) return false;
-  const hides = (candidate: Region): boolean =>
-    contains(candidate.span, region) && (candidate.declares.includes(payload.name) || candidate.children.some(hides));
-  return body === undefined || !hides(body.root);
+  return isCaptured || seesPayload(handler, forward.region);
 }

@@ -25,7 +25,8 @@ export function freshName(candidates: string | readonly string[], taken: Readonl
 export function operandName(operand: Pick<Operand, "reads">): string {
   const field = operand.reads[0]?.cell.field;
   if (field === undefined) return "value";
-  const name = field.replace(/^[_$]+/, "");
+  // The name of a cell need not be an identifier: it may be `#count`, `rack.coats` or `timers.retry`.
+  const name = field.replace(/^\P{L}+/u, "").replace(/\P{ID_Continue}+(.?)/gu, (_, next: string) => next.toUpperCase());
   return name === "" ? "value" : name.charAt(0).toLowerCase() + name.slice(1);
 }
 
@@ -40,48 +41,40 @@ export function nameOperands(
   operands: readonly Operand[],
   captured: readonly LocalUse[],
 ): Slice["hoisted"] {
-  const { handler, text } = context;
+  const { handler } = context;
   const taken = new Set(context.taken);
-  const forwarded = new Set([handler.payload?.name, handler.from?.name, ...captured.map(({ name }) => name)]);
+  const senders = region.uses.filter(({ binding }) => binding === "sender");
+  const forwarded = new Set([handler.payload, handler.from, ...senders, ...captured].map((one) => one?.name));
   return operands.map((operand) => {
-    const code = text(operand.span) ?? "";
-    const before = text({ ...region.span, end: operand.span.start }) ?? "";
-    const after = text({ ...region.span, start: operand.span.end }) ?? "";
-    const property = /^\s*[,}]/.test(after) ? /[{,]\s*([a-z]\w*)\s*:\s*$/.exec(before)?.[1] : undefined;
+    const { form } = operand;
     // An operand that is just a variable keeps its name, which the downstream code does not otherwise bind.
-    const keepsName = operand.uses.includes(code) && !forwarded.has(code);
-    const name = keepsName ? code : freshName(operandNames(operand, code, property), taken);
+    const keepsName = form?.kind === "variable" && !forwarded.has(form.name);
+    const name = keepsName ? form.name : freshName(operandNames(operand), taken);
     taken.add(name);
     forwarded.add(name);
     return { operand, name };
   });
 }
 
-/**
- * Lists the names that describe an operand, best first.
- *
- * @param property The key under which the operand appears in an object literal.
- */
-function operandNames(operand: Operand, code: string, property: string | undefined): readonly string[] {
+/** Lists the names that describe an operand, best first. */
+function operandNames(operand: Operand): readonly string[] {
+  const { form, property } = operand;
   const field = operandName(operand);
-  const path = /^(?:\+\+|--)?this\.[\w$]+((?:\.\w+)*)(?:\+\+|--)?$/.exec(code)?.[1];
-  const names = path === "" ? [field] : [];
+  const names = form?.kind === "field" && form.path.length === 0 ? [field] : [];
   if (property !== undefined) names.push(property);
-  if (path !== undefined) names.push(field + capitalise(path));
-  if (/^this\.[\w$]+\.(?:has|includes)\([^()]*\)$/.test(code)) names.push(`isIn${capitalise(field)}`);
+  if (form?.kind === "field") names.push(field + form.path.map(capitalise).join(""));
+  if (form?.kind === "membership") names.push(`isIn${capitalise(field)}`);
   return [...names, field, `forwarded${capitalise(property ?? field)}`];
 }
 
-/** Collects the names that the code of a handler may see: locals, parameters and the top level of its module. */
+/** Collects every name that a handler or its helpers declare or refer to, and the top level of its module. */
 export function visibleNames(protocol: Protocol, role: Role, handler: Handler): ReadonlySet<string> {
   const taken = new Set<string>(role.members.flatMap(({ names }) => names));
   const source = protocol.modules.find(({ file }) => file === role.file);
   for (const { name } of source?.declarations ?? []) taken.add(name);
   for (const parameter of [handler.payload, handler.from]) if (parameter !== undefined) taken.add(parameter.name);
   const visit = (region: Region): void => {
-    for (const name of region.declares) taken.add(name);
-    for (const { name } of region.uses) taken.add(name);
-    for (const name of region.assigns) taken.add(name);
+    for (const name of region.names) taken.add(name);
     region.children.forEach(visit);
   };
   if (handler.body !== undefined) visit(handler.body.root);

@@ -9,13 +9,10 @@
  */
 import type { Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import { contains } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
-import { isLoopStatement } from "./sliceOperands.ts";
 import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { visibleNames } from "./freshNames.ts";
-import { regionReads } from "../footprints/regionReads.ts";
-import { sequencesOf, type Sequence } from "./sequences.ts";
 
 export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
 
@@ -41,9 +38,9 @@ export function inferSlices(
     moving: new Set(effects),
     owned: new Set(owned),
     taken: visibleNames(protocol, role, handler),
-    text: ({ file, start, end }) => protocol.modules.find((module) => module.file === file)?.text.slice(start, end),
+    quote: ({ file, start, end }) => protocol.modules.find((one) => one.file === file)?.text.slice(start, end) ?? "",
   };
-  return descend(context, body.root, undefined, true);
+  return descend(context, body.root, undefined);
 }
 
 /** Finds the smallest statement around each effect, without hoisting. */
@@ -51,28 +48,29 @@ export function smallestStatements(handler: Handler, effects: readonly number[])
   const smallest = (region: Region, effect: number): Region | undefined => {
     const inner = sliceableChildren(region).find((child) => child.effects.includes(effect));
     const found = inner === undefined ? undefined : smallest(inner, effect);
-    return found ?? (isStatement(region) ? region : undefined);
+    return found ?? (region.position === undefined ? undefined : region);
   };
   const root = handler.body?.root;
   if (root === undefined) return [];
   return [...new Set(effects.flatMap((effect) => smallest(root, effect) ?? []))];
 }
 
+/** Consecutive statements of one block. */
+type Sequence = readonly Region[];
+
 /** Searches for slices inside a region that cannot move as a whole because of `reason`. */
-function descend(context: SliceContext, region: Region, reason: SliceBlocker | undefined, isTail: boolean): Slices {
-  const children = sliceableChildren(region);
+function descend(context: SliceContext, region: Region, reason: SliceBlocker | undefined): Slices {
+  const children = sliceableChildren(region).filter((child) => isReplaceable(context.role, child));
   const covered = new Set(children.flatMap(({ effects }) => effects));
   const direct = region.effects.filter((id) => context.moving.has(id) && !covered.has(id));
   const refused = direct.map((id) => refuse(context, id, reason ?? { kind: "exits", region }));
-  const isOne = (child: Region): boolean => isStatement(child) || isLoopStatement(child, context.text);
-  const sequences = sequencesOf(region, children.filter(isOne), isTail, context.text);
+  const sequences = sequencesOf(region, children);
+  const isBody = region === context.body.root && sequences[0]?.length === region.children.length;
   const found = [
-    ...sequences.map((sequence) =>
-      sliceSequence(context, sequence, sequences.length === 1 && region === context.body.root),
-    ),
+    ...sequences.map((sequence) => sliceSequence(context, sequence, isBody)),
     ...children
-      .filter((child) => !isOne(child) && hasMovingEffect(context, child))
-      .map((child) => descend(context, child, { kind: "exits", region: child }, true)),
+      .filter((child) => child.position === undefined && hasMovingEffect(context, child))
+      .map((child) => descend(context, child, { kind: "exits", region: child })),
   ];
   return {
     slices: found.flatMap(({ slices }) => slices),
@@ -80,20 +78,30 @@ function descend(context: SliceContext, region: Region, reason: SliceBlocker | u
   };
 }
 
+function sequencesOf(parent: Region, children: readonly Region[]): readonly Sequence[] {
+  const sequences: Region[][] = [];
+  for (const child of children) {
+    if (child.position === undefined) continue;
+    const sequence = sequences.at(-1);
+    const previous = parent.children[parent.children.indexOf(child) - 1];
+    if (child.position.follows && sequence !== undefined && sequence.at(-1) === previous) sequence.push(child);
+    else sequences.push([child]);
+  }
+  return sequences;
+}
+
 /** Takes the longest movable runs from a block, and searches inside the remaining statements. */
 function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolean): Slices {
-  const { regions } = sequence;
   const slices: Slice[] = [];
   const refused: RefusedEffect[] = [];
-  for (let first = 0; first < regions.length; first += 1) {
+  for (let first = 0; first < sequence.length; first += 1) {
     const longest = longestRun(context, sequence, first, isBody);
-    const region = regions[first];
+    const region = sequence[first];
     if (longest !== undefined) {
       slices.push(longest.slice);
       first += longest.length - 1;
     } else if (region !== undefined && hasMovingEffect(context, region)) {
-      const isLast = sequence.isTail && first === regions.length - 1;
-      const inside = descend(context, region, blockerOf(context, sequence, first, isBody), isLast);
+      const inside = descend(context, region, blockerOf(context, sequence, first, isBody));
       slices.push(...inside.slices);
       refused.push(...inside.refused);
     }
@@ -107,7 +115,7 @@ function longestRun(
   first: number,
   isBody: boolean,
 ): { readonly slice: Slice; readonly length: number } | undefined {
-  for (let end = sequence.regions.length; end > first; end -= 1) {
+  for (let end = sequence.length; end > first; end -= 1) {
     const run = runOf(sequence, first, end, isBody);
     if (run?.regions.some((region) => hasMovingEffect(context, region)) !== true) return undefined;
     const result = sliceStatements(context, run);
@@ -124,9 +132,8 @@ function blockerOf(
   first: number,
   isBody: boolean,
 ): SliceBlocker | undefined {
-  const { regions } = sequence;
-  const declared = regions.slice(first, first + 1).flatMap(namesDeclaredAt);
-  const last = regions.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
+  const declared = sequence.slice(first, first + 1).flatMap(namesDeclaredAt);
+  const last = sequence.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
   const [alone, together] = [first, Math.max(first, last)].map((end) => {
     const run = runOf(sequence, first, end + 1, isBody);
     const result = run === undefined ? undefined : sliceStatements(context, run);
@@ -135,16 +142,11 @@ function blockerOf(
   return alone?.kind === "assigns" && together !== undefined && together.kind !== "unmovable" ? together : alone;
 }
 
-function runOf({ regions, isTail }: Sequence, first: number, end: number, isBody: boolean): Run | undefined {
-  const [head, ...rest] = regions.slice(first, end);
+function runOf(sequence: Sequence, first: number, end: number, isBody: boolean): Run | undefined {
+  const [head, ...rest] = sequence.slice(first, end);
   return head === undefined
     ? undefined
-    : {
-        regions: [head, ...rest],
-        isTail: isTail && end === regions.length,
-        isBody: isBody && first === 0 && end === regions.length,
-        siblings: [...regions.slice(0, first), ...regions.slice(end)],
-      };
+    : { regions: [head, ...rest], isBody: isBody && first === 0 && end === sequence.length };
 }
 
 /** Tests whether a run is tight: its first and last statements must move, or serve only statements of the run. */
@@ -166,7 +168,7 @@ function hasMovingEffect({ moving }: SliceContext, { effects }: Region): boolean
 }
 
 function touchesOwned({ owned }: SliceContext, region: Region): boolean {
-  return regionReads(region).some(({ cell }) => owned.has(cell.field));
+  return region.reads.some(({ cell }) => owned.has(cell.field));
 }
 
 function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): RefusedEffect {
@@ -175,18 +177,33 @@ function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): Refu
   return { effect, blocker };
 }
 
-/** Tests whether a statement can replace this region. Function bodies and calls are not statements. */
-function isStatement(region: Region): boolean {
-  switch (region.kind) {
-    case "statement":
-    case "branch":
-    case "block":
-      return true;
-    case "loop":
-      return region.declares.length > 0; // a loop without a variable may be a call such as `list.map(...)`
-    case "call":
-      return false;
-  }
+/**
+ * Tests whether a forward can replace a statement. The edit affects every execution of its text, so the role must reach it
+ * in only one way: a handler that another handler calls, or a closure that runs twice, cannot be sliced.
+ */
+function isReplaceable(role: Role, { position, span }: Region): boolean {
+  if (position === undefined) return true;
+  return !position.isPinned && executionsIn(role).get(keyOf(span)) === 1;
+}
+
+const executions = new WeakMap<Role, ReadonlyMap<string, number>>();
+
+/** Counts the regions of each statement in all handlers of a role. */
+function executionsIn(role: Role): ReadonlyMap<string, number> {
+  const known = executions.get(role);
+  if (known !== undefined) return known;
+  const counts = new Map<string, number>();
+  const visit = ({ position, span, children }: Region): void => {
+    if (position !== undefined) counts.set(keyOf(span), (counts.get(keyOf(span)) ?? 0) + 1);
+    children.forEach(visit);
+  };
+  for (const { body } of role.handlers) body?.root.children.forEach(visit);
+  executions.set(role, counts);
+  return counts;
+}
+
+function keyOf({ file, start, end }: Span): string {
+  return `${String(start)}:${String(end)}:${file}`;
 }
 
 /**

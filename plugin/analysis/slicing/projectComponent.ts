@@ -7,7 +7,7 @@
  * and forwards appears in terms as an uninterpreted function of the message.
  */
 import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
-import type { Access, Condition, Destination, Effect, HandlerBody, Operand, Region } from "../../model/effect.ts";
+import type { Access, Condition, Destination, Effect, HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
@@ -67,8 +67,7 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
         (read) => !movedReads.some(({ only }) => only.has(read)) && !isInForgetCondition(body, movedEffects, read),
       ),
       throws: body.throws.filter(
-        (one) =>
-          !slices.some(({ region, hoisted }) => contains(region.span, one.span) && !isHoisted(one.span, hoisted)),
+        (one) => !slices.some((slice) => contains(slice.region.span, one.span) && throwsDownstream(slice, one)),
       ),
       root: withoutRegions(body.root, slices, movedEffects),
     },
@@ -89,7 +88,17 @@ function withoutRegions(
     placed.add(slice);
     return [hoistingStatement(slice)];
   });
-  return { ...region, effects: region.effects.filter((id) => !movedEffects.has(id)), children };
+  const remaining = <T>(all: (one: Region) => readonly T[]): readonly T[] => {
+    const [before, after] = [new Set(region.children.flatMap(all)), new Set(children.flatMap(all))];
+    return all(region).filter((one) => after.has(one) || !before.has(one));
+  };
+  return {
+    ...region,
+    effects: region.effects.filter((id) => !movedEffects.has(id)),
+    reads: remaining(({ reads }) => reads),
+    throws: remaining(({ throws }) => throws),
+    children,
+  };
 }
 
 function hoistingStatement({ region, hoisted }: PlacedSlice["slice"]): Region {
@@ -98,12 +107,15 @@ function hoistingStatement({ region, hoisted }: PlacedSlice["slice"]): Region {
     kind: "statement",
     helper: undefined,
     effects: [],
+    reads: hoisted.flatMap(({ operand }) => operand.reads),
+    throws: hoisted.flatMap(({ operand }) => operand.throwSites),
     children: [],
     declares: [],
     operands: hoisted.map(({ operand }) => operand),
     exits: false,
     assigns: [],
     changes: [],
+    mutations: [],
     comparisons: [],
   };
 }
@@ -112,7 +124,7 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   const { body } = handler;
   const trigger = { kind: "message", fifo: false } as const; // a forward from a timer is not a firing, and channels define their own order
   if (body === undefined) return { ...handler, name, trigger };
-  const { region, hoisted } = slice;
+  const { region } = slice;
   const reads = findReads(body, slice);
   const done = withForgetting(body, slice.effects);
   const here = body.reads.filter((read) => reads.all.has(read) || isInForgetCondition(body, done, read));
@@ -133,15 +145,16 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
       reads: here.map(view.access),
       opaque: body.opaque,
       inexact: body.inexact,
-      throws: body.throws.filter(({ span }) => isInside(span) && !isHoisted(span, hoisted)),
+      throws: body.throws.filter((site) => throwsDownstream(slice, site)),
       root: region,
       members: body.members,
     },
   };
 }
 
-function isHoisted(span: Span, hoisted: readonly { readonly operand: Operand }[]): boolean {
-  return hoisted.some(({ operand }) => contains(operand.span, span));
+function throwsDownstream({ region, hoisted }: PlacedSlice["slice"], site: ThrowSite): boolean {
+  const count = (sites: readonly ThrowSite[]): number => sites.filter((one) => one === site).length;
+  return count(region.throws) > count(hoisted.flatMap(({ operand }) => operand.throwSites));
 }
 
 /** Translates the terms of the original handler into those of the downstream component. */

@@ -45,12 +45,18 @@ export type SliceBlocker =
   | { readonly kind: "owned-name"; readonly name: string; readonly field: string; readonly region: Region }
   /** The statement would store a captured object. The copy arrives frozen, whereas the original was mutable. */
   | { readonly kind: "stored-copy"; readonly name: string; readonly effect: WriteEffect; readonly region: Region }
+  /** The statement would mutate a forwarded object, which arrives frozen and separate from the original. */
+  | { readonly kind: "changed-copy"; readonly span: Span; readonly region: Region }
+  /** Hoisting the operand would apply its effects before another value is read or copied. */
+  | { readonly kind: "reordered"; readonly operand: Operand; readonly region: Region }
   /** The value of an operand or variable is not serializable. */
   | { readonly kind: "no-data"; readonly what: Operand | LocalUse; readonly region: Region }
   /** The statement may compare objects by identity, which serialization does not preserve. */
   | { readonly kind: "identity"; readonly span: Span; readonly region: Region }
-  /** The statement reads state or may throw outside every operand that lowering recorded. */
-  | { readonly kind: "unaccounted"; readonly why: string; readonly span: Span; readonly region: Region };
+  /** The statement reads upstream state outside every operand. */
+  | { readonly kind: "reads"; readonly field: string; readonly span: Span; readonly region: Region }
+  /** The statement may throw outside every operand, for example in a pattern. */
+  | { readonly kind: "throws"; readonly why: string; readonly span: Span; readonly region: Region };
 
 export interface RefusedEffect {
   readonly effect: Effect;
@@ -72,5 +78,6 @@ export interface SliceContext {
   readonly owned: ReadonlySet<string>;
   /** The names that are unavailable for hoisted values. */
   readonly taken: ReadonlySet<string>;
-  readonly text: (span: Span) => string | undefined;
+  /** Returns source text, for diagnostics only. */
+  readonly quote: (span: Span) => string;
 }

@@ -42,7 +42,7 @@ export function chooseOperands(
       return { operand, evaluated: iterations && evaluated === "always" ? "per iteration" : evaluated, helper };
     });
   const mixed = own.flatMap((one) => one.mixed);
-  let reached = evaluatedInside(context, region, evaluated);
+  let reached = evaluatedInside(region, evaluated);
   for (const child of region.children) {
     const known = hoisted.map(({ operand }) => operand);
     if (!isValueOf(child, known)) {
@@ -66,7 +66,8 @@ function choose(
   const effects = operand.effects ?? [];
   const isNeeded = others.length > 0 || effects.some((id) => !moving.has(id));
   if (!isNeeded && (mayThrow || operand.throws === undefined)) return { hoisted: [], mixed: [] };
-  if (others.length === operand.reads.length && !effects.some((id) => moving.has(id)))
+  const isDownstream = operand.value.state?.some((field) => owned.has(field)) === true;
+  if (others.length === operand.reads.length && !isDownstream && !effects.some((id) => moving.has(id)))
     return { hoisted: [operand], mixed: [] };
   const chosen = (operand.parts ?? []).map((inner) => choose(context, inner, mayThrow));
   const hoisted = chosen.flatMap((inner) => inner.hoisted);
@@ -75,22 +76,17 @@ function choose(
   return { hoisted, mixed: isCovered || mixed.length > 0 ? mixed : [operand] };
 }
 
-function evaluatedInside({ text }: SliceContext, region: Region, evaluated: Frequency): Frequency {
+function evaluatedInside(region: Region, evaluated: Frequency): Frequency {
   switch (region.kind) {
     case "block":
     case "call":
       return evaluated;
     case "loop":
-      return isLoopStatement(region, text) && evaluated !== "sometimes" ? "per iteration" : "sometimes";
+      return region.position !== undefined && evaluated !== "sometimes" ? "per iteration" : "sometimes";
     case "statement": // it may or may not call its callbacks and functions
     case "branch":
       return "sometimes";
   }
-}
-
-/** Tests whether a loop is a statement rather than a call such as `list.forEach(...)`. */
-export function isLoopStatement(region: Region, text: SliceContext["text"]): boolean {
-  return region.kind === "loop" && (region.declares.length > 0 || /^(?:for|while|do)\b/.test(text(region.span) ?? ""));
 }
 
 /**
@@ -104,7 +100,7 @@ function isValueOf(child: Region, operands: readonly Operand[]): boolean {
     operands.some(
       (outer) =>
         inner.reads.every((read) => outer.reads.includes(read)) &&
-        (inner.throws === undefined || inner.throws === outer.throws),
+        inner.throwSites.every((site) => outer.throwSites.includes(site)),
     ),
   );
 }

@@ -1,26 +1,20 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
-import type { Effect, HandlerBody, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { timerCell } from "../../model/effect.ts";
-import { contains, type Span } from "../../model/span.ts";
+import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
+import { joinValues, timerCell } from "../../model/effect.ts";
+import { contains } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
-import { mayLoseAliasing } from "./aliasing.ts";
+import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
+import { nameOperands } from "./freshNames.ts";
+import { findReordering } from "./hoisting.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
-import { nameOperands } from "./freshNames.ts";
-import { findStoredCopy } from "./storedCopies.ts";
-import { occursOnlyIn } from "./occurrences.ts";
-import { spansOf } from "../footprints/regionReads.ts";
-import { isSerializableType, captureOf } from "./travel.ts";
+import { captureOf } from "./travel.ts";
 
 /** Consecutive statements and their position in the handler. */
 export interface Run {
   readonly regions: readonly [Region, ...Region[]];
-  /** True when the enclosing function ends with these statements. */
-  readonly isTail: boolean;
   /** True when these statements are the entire handler. */
   readonly isBody: boolean;
-  /** The other statements of the block. */
-  readonly siblings: readonly Region[];
 }
 
 /** Combines consecutive statements into one region. */
@@ -33,19 +27,26 @@ export function joinRegions(regions: Run["regions"]): Region {
     ...new Set(names.filter((name) => !declared.has(name))),
   ];
   const exiting = regions.filter(({ exits }) => exits);
+  const span = { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn };
   return {
     kind: "block",
-    span: { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn },
+    span,
     helper: undefined,
+    position: first.position && { ...first.position, isTail: last.position?.isTail === true },
     effects: regions.flatMap(({ effects }) => effects),
+    reads: regions.flatMap(({ reads }) => reads),
+    throws: regions.flatMap(({ throws }) => throws),
     children: regions,
     declares: [],
+    provides: regions.flatMap(({ provides }) => provides).filter(({ extent }) => !contains(span, extent)),
+    names: [],
     uses: mergeUses(regions.flatMap(({ uses }) => uses).filter(({ name }) => !declared.has(name))),
     operands: [],
     exits: exiting.length > 0,
     endsFunction: exiting.length > 0 && exiting.every(({ endsFunction }) => endsFunction === true),
     assigns: outer(regions.flatMap(({ assigns }) => assigns)),
     changes: outer(regions.flatMap(({ changes }) => changes)),
+    mutations: regions.flatMap(({ mutations }) => mutations),
     comparisons: regions.flatMap(({ comparisons }) => comparisons),
   };
 }
@@ -56,16 +57,15 @@ function mergeUses(uses: readonly LocalUse[]): readonly LocalUse[] {
   for (const use of uses) {
     const before = merged.get(use.name);
     if (before === undefined) merged.set(use.name, use);
-    else if (before.columns !== undefined) {
-      const added = use.columns?.filter((name) => before.columns?.includes(name) === false);
-      const narrowed = (added ?? []).flatMap((name) => {
-        const type = use.columnTypes?.[name];
-        return type === undefined ? [] : [[name, type] as const];
-      });
+    else {
+      const added = use.columnFacts.filter(({ name }) => before.columns?.includes(name) === false);
+      const columnFacts = before.columns && use.columns && [...before.columnFacts, ...added];
       merged.set(use.name, {
         ...before,
-        columns: added === undefined ? undefined : [...before.columns, ...added],
-        columnTypes: added === undefined ? undefined : { ...before.columnTypes, ...Object.fromEntries(narrowed) },
+        occurrences: [...before.occurrences, ...use.occurrences],
+        columns: columnFacts?.map(({ name }) => name),
+        columnFacts: columnFacts ?? [],
+        value: before.value.node === undefined ? joinValues([before.value, use.value]) : before.value,
       });
     }
   }
@@ -92,9 +92,9 @@ export function sliceStatements(
   const unmovable = region.effects.find((id) => !acting.has(id) && !mayMove(context, id));
   const effect = body.effects.find(({ id }) => id === unmovable);
   if (effect !== undefined) return { blocker: { kind: "unmovable", effect, region } };
-  if (region.exits && !(run.isTail && region.endsFunction === true)) return { blocker: { kind: "exits", region } };
-  const shared = run.regions.flatMap(namesDeclaredAt).filter((name) => isUsedIn(run.siblings, name));
-  const [assigned] = [...region.assigns, ...region.changes, ...shared];
+  if (region.exits && !(region.position?.isTail === true && region.endsFunction === true))
+    return { blocker: { kind: "exits", region } };
+  const [assigned] = [...region.assigns, ...region.changes, ...region.provides.map(({ name }) => name)];
   if (assigned !== undefined) return { blocker: { kind: "assigns", name: assigned, region } };
 
   const guard = region.kind === "branch" ? found.find(({ operand }) => region.operands.includes(operand)) : undefined;
@@ -132,10 +132,6 @@ function changedField(effect: Effect): string | undefined {
   }
 }
 
-function isUsedIn(regions: readonly Region[], name: string): boolean {
-  return regions.some(({ uses }) => uses.some((use) => use.name === name));
-}
-
 function mixedReadBlocker(
   { owned }: SliceContext,
   [operand]: readonly Operand[],
@@ -161,7 +157,7 @@ function operandBlocker(
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined);
   if (evaluated === "sometimes" || isEarly || operand.conditional) return { kind: "conditional", operand, region };
-  return operand.isUnencodable !== true && isSerializableType(operand.type)
+  return operand.value.unserializable === undefined && operand.value.node === undefined
     ? undefined
     : { kind: "no-data", what: operand, region };
 }
@@ -174,66 +170,55 @@ function namesDeclaredIn(region: Region): ReadonlySet<string> {
 
 /** Fails closed: every read of upstream state and every possible exception must lie inside a hoisted operand. */
 function unaccountedBlocker(
-  context: SliceContext,
+  { owned }: SliceContext,
   region: Region,
   operands: readonly Operand[],
   mayThrow: boolean,
 ): SliceBlocker | undefined {
-  const found = findUnaccounted(context.body, context.owned, region, operands, mayThrow);
-  return found === undefined ? undefined : { kind: "unaccounted", ...found, region };
+  const hoistedReads = operands.flatMap(({ reads }) => reads);
+  const read = without(region.reads, hoistedReads).find(({ cell }) => !owned.has(cell.field));
+  if (read !== undefined) return { kind: "reads", field: read.cell.field, span: read.span, region };
+  const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
+  const [site] = mayThrow ? [] : without(region.throws, hoistedSites);
+  return site === undefined ? undefined : { kind: "throws", why: site.why, span: site.span, region };
 }
 
-function findUnaccounted(
-  body: HandlerBody,
-  owned: ReadonlySet<string>,
-  region: Region,
-  operands: readonly Operand[],
-  mayThrow: boolean,
-): { readonly why: string; readonly span: Span } | undefined {
-  const places = spansOf(region);
-  const isOpen = (span: Span): boolean =>
-    places.some((place) => contains(place, span)) && !operands.some((operand) => contains(operand.span, span));
-  const read = body.reads.find(
-    (one) => !owned.has(one.cell.field) && isOpen(one.span) && !operands.some(({ reads }) => reads.includes(one)),
-  );
-  if (read !== undefined) return { why: `reads ${read.cell.field}`, span: read.span };
-  if (mayThrow) return undefined;
-  return body.throws.find((one) => isOpen(one.span) && !operands.some(({ throws }) => throws === one));
+/** Subtracts one multiset from another. A helper that is called twice may report the same event twice. */
+function without<T>(all: readonly T[], removed: readonly T[]): readonly T[] {
+  const rest = [...all];
+  for (const one of removed) if (rest.includes(one)) rest.splice(rest.indexOf(one), 1);
+  return rest;
 }
 
 /** Finds a reason why the local variables of a region cannot be captured. */
 function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Operand[]): SliceBlocker | undefined {
-  const { role, handler, owned } = context;
-  const uses = capturedUses(context, region, hoisted);
-  for (const { name, term } of uses) {
-    const read = term === undefined ? undefined : cellsRead(term).find(({ field }) => owned.has(field));
-    if (read !== undefined) return { kind: "owned-name", name, field: read.field, region };
+  const uses = capturedUses(region, hoisted);
+  for (const { name, term, value } of uses) {
+    const fields = [...(term === undefined ? [] : cellsRead(term).map(({ field }) => field)), ...(value.state ?? [])];
+    const field = fields.find((one) => context.owned.has(one));
+    if (field !== undefined) return { kind: "owned-name", name, field, region };
   }
   const [, secondSender] = region.uses.filter(({ binding }) => binding === "sender");
-  const uncapturable = secondSender ?? uses.find((use) => captureOf(role, use).kind === "none");
+  const uncapturable = secondSender ?? uses.find((use) => captureOf(use).kind === "none");
   if (uncapturable !== undefined) return { kind: "no-data", what: uncapturable, region };
-  const copied = uses.filter((use) => captureOf(role, use).kind === "value");
+  const copied = uses.filter((use) => captureOf(use).kind === "value");
   const comparison = region.comparisons.find((span) => !hoisted.some((operand) => contains(operand.span, span)));
-  if (comparison !== undefined && mayLoseAliasing(handler, copied, hoisted))
+  if (comparison !== undefined && mayLoseAliasing(copied, hoisted))
     return { kind: "identity", span: comparison, region };
-  return findStoredCopy(context, region, copied, hoisted);
+  return findMisusedCopy(context, region, copied, hoisted) ?? findReordering(context, region, copied, hoisted);
 }
 
-/**
- * Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands.
- */
-function capturedUses({ text }: SliceContext, region: Region, hoisted: readonly Operand[]): readonly LocalUse[] {
-  const written = text(region.span);
-  const spans = hoisted.map(({ span }) => span);
+/** Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands. */
+function capturedUses(region: Region, hoisted: readonly Operand[]): readonly LocalUse[] {
   return region.uses.filter(
-    ({ binding, name }) =>
-      binding !== "sender" && !(written !== undefined && occursOnlyIn(written, region.span, spans, name)),
+    ({ binding, occurrences }) =>
+      binding !== "sender" && occurrences.some((one) => !hoisted.some(({ span }) => contains(span, one))),
   );
 }
 
 function makeSlice(context: SliceContext, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
-  const uses = capturedUses(context, region, operands);
-  const captures = uses.map((use) => ({ use, capture: captureOf(context.role, use) }));
+  const uses = capturedUses(region, operands);
+  const captures = uses.map((use) => ({ use, capture: captureOf(use) }));
   return {
     region,
     whole,

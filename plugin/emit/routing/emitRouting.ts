@@ -19,6 +19,7 @@ import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
+import { printShares } from "./stateShares.ts";
 import type { ImportEnding } from "../text/specifiers.ts";
 
 /**
@@ -34,18 +35,20 @@ export function emitRouting(
     ending,
     viaPackage,
     messages,
+    checksOwnership = true,
   }: {
     readonly folder: string;
     readonly ending: ImportEnding;
     readonly viaPackage: ViaPackage;
     readonly messages?: string | undefined;
+    readonly checksOwnership?: boolean | undefined;
   },
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
 ): EmittedFile {
   const names = new RoutingNames(protocol, folder, ending);
   const roles = rewrite.roles.flatMap(({ role: name, components }) => {
     const role = findRole(protocol, name);
-    return role === undefined || role.external ? [] : printRole(role, components, names, membersOf);
+    return role === undefined || role.external ? [] : printRole(role, components, names, membersOf, checksOwnership);
   });
   const body = [
     "export const routing: RoutingTable = {",
@@ -71,14 +74,19 @@ function printRole(
   components: readonly Component[],
   names: RoutingNames,
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
+  checksOwnership: boolean,
 ): readonly string[] {
+  const members = new Map(components.map((component) => [component, membersOf(role, component)]));
+  const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
+  const sharesOf = (component: Component): readonly string[] =>
+    checksOwnership ? printShares(role, component, components, names, membersIn) : [];
   return [
     `    ${printPropertyName(role.name)}: {`,
     ...printProperty(
       "      ",
       "components",
       components.flatMap((component) => [
-        ...printComponent(role, component, membersOf(role, component), names),
+        ...printComponent(role, component, membersIn(component), sharesOf(component), names),
         ...printCoordinator(component),
       ]),
     ),
@@ -106,6 +114,7 @@ function printComponent(
   role: Role,
   component: Component,
   members: ReadonlySet<string>,
+  shares: readonly string[],
   names: RoutingNames,
 ): readonly string[] {
   const { name, partitioning } = component;
@@ -119,6 +128,7 @@ function printComponent(
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
+    ...shares,
   ]);
 }
 

@@ -27,7 +27,8 @@ function ownerOf({ name }: Field, { owners, positions, replication }: Partitioni
   return owners?.[name] ?? positions[name]?.map((position) => ({ kind: "column", path: [String(position)] }));
 }
 
-function printOwner(
+/** Prints a function such as `(keys: readonly [string]) => hash(keys[0])`. */
+export function printOwner(
   role: Role,
   partitioning: Partitioning,
   field: Field,

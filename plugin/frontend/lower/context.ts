@@ -16,6 +16,7 @@ import type {
 import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
 import { opaqueTerm, cellAt, readTerm, type Fresh, type Place } from "./values.ts";
+import type { TraceEvent } from "../../core/trace.ts";
 import type { Ask } from "../syntax/ask.ts";
 import type { FieldFacts } from "./fieldFacts.ts";
 
@@ -27,6 +28,7 @@ export interface Mark {
   readonly notUnderstood: number;
   readonly changed: number;
   readonly comparisons: number;
+  readonly events: number;
 }
 
 /** What happened while one expression or statement was executed. */
@@ -45,6 +47,9 @@ export class LoweringContext {
   private readonly notUnderstood: OpaqueConstruct[] = [];
   private readonly changed: Fresh[] = [];
   private readonly comparisons: Span[] = [];
+  private readonly events: TraceEvent[] = [];
+  private readonly evaluating: Node[] = [];
+  readonly nodes = new Map<Span, Node>();
   private readonly accessOf = new Map<Cell, Access>();
   private readonly sends = new Map<string, number>();
   private guard: readonly Condition[] = [];
@@ -74,7 +79,25 @@ export class LoweringContext {
   ) {}
 
   span(node: Node): Span {
-    return this.spanOf(node);
+    const span = this.spanOf(node);
+    this.nodes.set(span, node);
+    return span;
+  }
+
+  /** Attributes what happens in `body` to an expression. */
+  within<T>(node: Node, body: () => T): T {
+    this.evaluating.push(node);
+    const result = body();
+    this.evaluating.pop();
+    return result;
+  }
+
+  private stack(): readonly Span[] {
+    return this.describesRegions ? this.evaluating.map(this.spanOf) : [];
+  }
+
+  eventsSince(mark: Mark): readonly TraceEvent[] {
+    return this.events.slice(mark.events);
   }
 
   read(place: Place, aspect: Cell["aspect"], node: Node): Term {
@@ -98,6 +121,7 @@ export class LoweringContext {
       ...(this.iterations.length === 0 ? {} : { iterations: this.iterations }),
     };
     this.reads.push(access);
+    this.events.push({ kind: "read", access, stack: this.stack() });
     return access;
   }
 
@@ -166,7 +190,9 @@ export class LoweringContext {
   /** @param unless What has to be there, where that is what it depends on. */
   mayThrow(why: string, node: Node, unless?: Term): void {
     const site = { why, span: this.spanOf(node), guard: this.guard };
-    this.throws.push(unless === undefined ? site : { ...site, unless });
+    const whole = unless === undefined ? site : { ...site, unless };
+    this.throws.push(whole);
+    this.events.push({ kind: "throw", site: whole, stack: this.stack() });
   }
 
   /** Whether an entry is certainly there: this activation has asked for it, or has made it if it was missing. */
@@ -194,6 +220,7 @@ export class LoweringContext {
   /** Records that an object which this activation made is changed, in the state or not. */
   change(object: Fresh): void {
     this.changed.push(object);
+    this.events.push({ kind: "mutation", stack: this.stack() });
     object.sortedBy = undefined;
   }
 
@@ -208,6 +235,7 @@ export class LoweringContext {
   /** Records that objects are compared by identity. */
   compare(node: Node): void {
     this.comparisons.push(this.spanOf(node));
+    this.events.push({ kind: "comparison", span: this.spanOf(node), stack: this.stack() });
   }
 
   /** Records that a construct is not followed, and gives the term of its value. */
@@ -305,6 +333,7 @@ export class LoweringContext {
       notUnderstood: this.notUnderstood.length,
       changed: this.changed.length,
       comparisons: this.comparisons.length,
+      events: this.events.length,
     };
   }
 
@@ -331,6 +360,7 @@ export class LoweringContext {
     this.notUnderstood.length = mark.notUnderstood;
     this.changed.length = mark.changed;
     this.comparisons.length = mark.comparisons;
+    this.events.length = mark.events;
   }
 
   collected(): {
@@ -344,6 +374,7 @@ export class LoweringContext {
   }
 
   private effectAt(node: Node, terms: readonly Term[]): Pick<Effect, "id" | "span" | "iterations" | "guard" | "reads"> {
+    this.events.push({ kind: "effect", id: this.effects.length, stack: this.stack() });
     return {
       id: this.effects.length,
       span: this.spanOf(node),

@@ -7,9 +7,8 @@ import type { LoweringContext } from "./context.ts";
 export function createInterpreter(context: LoweringContext): Interpreter {
   const interpreter: Interpreter = {
     context,
-    touched: new Map(),
     present: new Map(),
-    inner: { regions: [] },
+    inner: { regions: [], values: new Map() },
     evaluate: (node, frame) => evaluateExpression(interpreter, node, frame),
     observe: (value, node) => observeValue(interpreter, value, node),
     execute: (callee, args, node) => executeFunction(interpreter, callee, args, node),

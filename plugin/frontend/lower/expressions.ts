@@ -17,6 +17,7 @@ import { noteRiskyReceiver, noteRiskyValue } from "./riskyValues.ts";
 import { override, removePart, scramble } from "./localObjects.ts";
 import { isLanguageLibrary } from "./libraries.ts";
 import { nameInModule, resolveName } from "./names.ts";
+import { factsOf } from "./regions.ts";
 import { listOf } from "./spreads.ts";
 import { stayTheSame } from "./storing.ts";
 import { alternatives, data, either, fresh, iteratedTerm, pure, termOf, UNDEFINED, type Value } from "./values.ts";
@@ -24,9 +25,11 @@ import { numberOf } from "../syntax/numberOf.ts";
 
 /** The value of an expression; its effects, observations and possible exceptions go to the context. */
 export function evaluateExpression(interpreter: Interpreter, node: Expression, frame: Frame): Value {
-  const mark = interpreter.context.mark();
-  const value = isOptional(node) ? evaluateOptional(interpreter, node, frame) : evaluateNode(interpreter, node, frame);
-  interpreter.touched.set(node, interpreter.context.since(mark));
+  const { context } = interpreter;
+  const value = context.within(node, () =>
+    isOptional(node) ? evaluateOptional(interpreter, node, frame) : evaluateNode(interpreter, node, frame),
+  );
+  if (context.describesRegions) interpreter.inner.values.set(context.span(node), factsOf(interpreter, value, node));
   return value;
 }
 

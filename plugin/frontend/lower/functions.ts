@@ -1,5 +1,4 @@
 import { Node, type ParameterDeclaration } from "ts-morph";
-import type { Region } from "../../model/effect.ts";
 import { opaqueTerm, alternatives, data, either, pure, termOf, UNDEFINED, type Fresh, type Value } from "./values.ts";
 import { argumentOr, bindPattern } from "./bindings.ts";
 import { withDefault } from "./evaluateIf.ts";
@@ -7,7 +6,7 @@ import { Frame } from "./frames.ts";
 import type { Callee, Interpreter } from "./interpreter.ts";
 import type { Returned } from "./exits.ts";
 import { executeStatements } from "./statements.ts";
-import { describeRegion, localUses } from "./regions.ts";
+import { traced } from "./regions.ts";
 
 /** Executes a function's body in place of its call, and gives what it returns. */
 export function executeFunction(interpreter: Interpreter, callee: Callee, args: readonly Value[], node: Node): Value {
@@ -30,46 +29,25 @@ export function executeFunction(interpreter: Interpreter, callee: Callee, args: 
   const name = `${callee.name} at ${String(fn.getPos())}`;
   if (isOfModule(callee) && context.recurs(name)) return calledAgain(interpreter, callee, args, node);
   if (!context.enter(name)) return data(context.giveUp(`${callee.name}, which calls itself`, node));
-  const outerRegions = interpreter.inner.regions;
-  interpreter.inner.regions = [];
   const mark = context.mark();
   try {
     const frame = new Frame(callee.outer);
-    bindParameters(interpreter, fn.getParameters(), args, frame);
-    const run = context.scoped((): { readonly value: Value; readonly regions: readonly Region[] } => {
-      if (Node.isExpression(body))
-        return { value: interpreter.evaluate(body, frame), regions: interpreter.inner.regions };
-      if (!Node.isBlock(body)) return { value: data(context.giveUp(callee.name, node)), regions: [] };
-      const result = executeStatements(interpreter, body.getStatements(), frame);
-      return { value: returnedValue(result.returned, result.leaves), regions: result.regions };
+    const what = { kind: "call", callSite: context.span(node), viaLibrary: callee.repeated } as const;
+    const value = traced(interpreter, fn, callee.outer, what, () => {
+      bindParameters(interpreter, fn.getParameters(), args, frame);
+      return context.scoped((): Value => {
+        if (Node.isExpression(body)) return interpreter.evaluate(body, frame);
+        if (!Node.isBlock(body)) return data(context.giveUp(callee.name, node));
+        const result = executeStatements(interpreter, body.getStatements(), frame);
+        return returnedValue(result.returned, result.leaves);
+      });
     });
-    const isRegion = callee.helper !== undefined || callee.repeated;
-    const children = [...run.regions];
-    interpreter.inner.regions =
-      isRegion && Node.isBlock(body)
-        ? [
-            ...outerRegions,
-            describeRegion(
-              interpreter,
-              callee.helper === undefined ? "loop" : "call",
-              callee.helper === undefined ? node : body,
-              mark,
-              {
-                children,
-                helper: callee.helper,
-                uses: localUses(interpreter, callee.helper === undefined ? node : body, callee.outer),
-                exits: false,
-                expressions: [],
-              },
-            ),
-          ]
-        : [...outerRegions, ...children];
     const { effects, reads, changed } = context.since(mark);
     const isAboutMore = effects.length > 0 || reads.length > 0 || args.some((arg) => holdsOneOf(arg, changed));
     if (isAboutMore && context.isRecursive(name)) {
       return data(context.giveUp(`${callee.name}, which calls itself, and does more than compute a value`, node));
     }
-    return run.value;
+    return value;
   } finally {
     context.leave();
   }

@@ -1,19 +1,19 @@
 /** The parts of the symbolic execution, as they see each other. */
 import type { Expression, Node } from "ts-morph";
-import type { Region } from "../../model/effect.ts";
+import type { Trace } from "../../core/trace.ts";
+import type { ValueFacts } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import type { Happened, LoweringContext } from "./context.ts";
+import type { LoweringContext } from "./context.ts";
 import type { Frame } from "./frames.ts";
 import type { Value } from "./values.ts";
 
 export interface Interpreter {
   readonly context: LoweringContext;
-  /** What happened while each expression was evaluated last: which expressions touch the state, or may throw. */
-  readonly touched: Map<Node, Happened>;
   /** What decides whether the rest of an optional chain is evaluated, by the access or callee with the `?.`. */
   readonly present: Map<Node, Term>;
   /** Regions inside the expression being evaluated: bodies of helpers and of callbacks, for the statement around it. */
-  readonly inner: { regions: Region[] };
+  readonly inner: { regions: readonly Trace[]; values: Map<Span, ValueFacts> };
 
   evaluate(node: Expression, frame: Frame): Value;
   /** The value as data: whatever it holds of the state is observed, all of it. */

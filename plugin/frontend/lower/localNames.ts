@@ -54,12 +54,3 @@ export function assignedNames(node: Node): readonly string[] {
   }
   return [...found];
 }
-
-/** The local names, bound outside of a node, that occur in it. */
-export function namesUsed(node: Node): readonly string[] {
-  const names = identifiersIn(node).filter((identifier) => {
-    const symbol = isPropertyName(identifier) ? undefined : variableSymbol(identifier);
-    return symbol !== undefined && isLocal(symbol, node);
-  });
-  return [...new Set(names.map((identifier) => identifier.getText()))];
-}

@@ -8,7 +8,8 @@ import type { FieldFacts } from "./fieldFacts.ts";
 import { forgetWritten, type ForgetConditions } from "./forgetting.ts";
 import { Frame } from "./frames.ts";
 import type { Cell, Term } from "../../model/term.ts";
-import { describeRegion } from "./regions.ts";
+import { slotOf, traced } from "./regions.ts";
+import { describeRegions } from "../regions/describeRegions.ts";
 import { executeStatements } from "./statements.ts";
 import { bindPattern } from "./bindings.ts";
 import type { Value } from "./values.ts";
@@ -27,6 +28,7 @@ export interface HandlerSource {
   /** The files of the protocol. */
   readonly sources: readonly SourceFile[];
   readonly ask: Ask;
+  readonly root: string;
 }
 
 /**
@@ -35,7 +37,8 @@ export interface HandlerSource {
  * is in `opaque`, and then the effects say nothing about what the handler does not do.
  */
 export function lowerHandler(source: HandlerSource, spanOf: (node: Node) => Span): HandlerBody {
-  return lower(source, spanOf, true);
+  const { root, ...body } = lower(source, spanOf, true);
+  return { ...body, root: root() };
 }
 
 /** What of a handler tells state from configuration. */
@@ -53,7 +56,11 @@ export function lowerWrites(source: HandlerSource, spanOf: (node: Node) => Span)
   };
 }
 
-function lower(source: HandlerSource, spanOf: (node: Node) => Span, describesRegions: boolean): HandlerBody {
+function lower(
+  source: HandlerSource,
+  spanOf: (node: Node) => Span,
+  describesRegions: boolean,
+): Omit<HandlerBody, "root"> & { readonly root: () => HandlerBody["root"] } {
   const { method, owner, fields, senderRoles, sources, ask } = source;
   const [payload, sender] = method.getParameters();
   const payloadName = payload?.getNameNode();
@@ -82,21 +89,25 @@ function lower(source: HandlerSource, spanOf: (node: Node) => Span, describesReg
     };
     bindPattern(interpreter, sender.getNameNode(), from, frame);
   }
-  const mark = context.mark();
   const body = method.getBody();
   if (method.isAsync() || method.isGenerator()) {
     context.giveUp("an asynchronous handler: a handler runs to completion on one message", method.getNameNode());
   }
-  const outcome = Node.isBlock(body)
-    ? executeStatements(interpreter, body.getStatements(), frame)
-    : { regions: [], exits: [], leaves: false };
-  const root = describeRegion(interpreter, "block", body ?? method, mark, {
-    children: outcome.regions,
-    helper: undefined,
-    uses: [],
-    exits: false,
-    expressions: [],
-  });
+  traced(interpreter, method, undefined, { kind: "call" }, () =>
+    executeStatements(interpreter, Node.isBlock(body) ? body.getStatements() : [], frame),
+  );
+  const [trace] = interpreter.inner.regions;
+  const root = (): HandlerBody["root"] => {
+    if (trace === undefined) throw new Error("The handler has no trace.");
+    return describeRegions(trace, {
+      nodeOf: (span) => context.nodes.get(span)?.compilerNode,
+      slotOf,
+      checker: method.getProject().getProgram().compilerObject.getTypeChecker(),
+      owner: owner.compilerNode,
+      root: source.root,
+      payload: payloadSymbol,
+    });
+  };
   forgetWritten(interpreter, source.forgets);
   return { ...context.collected(), root, members: source.members };
 }

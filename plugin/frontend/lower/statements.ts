@@ -14,7 +14,7 @@ import type { Frame } from "./frames.ts";
 import type { Interpreter } from "./interpreter.ts";
 import { mayBeObject } from "./identity.ts";
 import { executeLoop } from "./loops.ts";
-import { describeRegion, localUses } from "./regions.ts";
+import { traced } from "./regions.ts";
 import { pure, termOf, UNDEFINED, type Value } from "./values.ts";
 
 /** What executing statements led to. */
@@ -69,25 +69,8 @@ interface Effectless {
 }
 
 function executeStatement(interpreter: Interpreter, statement: Statement, frame: Frame): Outcome {
-  const outer = interpreter.inner.regions;
-  interpreter.inner.regions = [];
-  const mark = interpreter.context.mark();
-  const uses = localUses(interpreter, statement, frame);
-  const before = frame.save();
-  const result = run(interpreter, statement, frame);
-  const children = [...interpreter.inner.regions, ...result.children];
-  interpreter.inner.regions = outer;
-  const region = describeRegion(interpreter, result.kind, statement, mark, {
-    children,
-    helper: undefined,
-    uses,
-    exits: result.exits.length > 0 || result.leaves,
-    endsFunction: result.exits.every(({ target, carries }) => target === "function" && carries !== true),
-    expressions: result.expressions,
-    declares: result.declares ?? [],
-    before,
-  });
-  return { regions: [region], leaves: result.leaves, exits: result.exits, returned: result.returned };
+  const result = traced(interpreter, statement, frame, { kind: "statement" }, () => run(interpreter, statement, frame));
+  return { regions: [], leaves: result.leaves, exits: result.exits, returned: result.returned };
 }
 
 function run(interpreter: Interpreter, statement: Statement, frame: Frame): Effectless {
@@ -207,16 +190,8 @@ function evaluateReturned(
   expression: Expression,
   frame: Frame,
 ): { readonly value: Value; readonly regions: readonly Region[] } {
-  const { context, inner } = interpreter;
-  const mark = context.mark();
-  const uses = localUses(interpreter, expression, frame);
-  const before = frame.save();
-  const value = interpreter.evaluate(expression, frame);
-  if (!expression.getType().isVoid() || context.since(mark).effects.length === 0) return { value, regions: [] };
-  const children = inner.regions;
-  inner.regions = [];
-  const parts = { children, helper: undefined, uses, exits: false, expressions: [expression], before };
-  return { value, regions: [describeRegion(interpreter, "statement", expression, mark, parts)] };
+  const evaluate = (): Value => interpreter.evaluate(expression, frame);
+  return { value: traced(interpreter, expression, frame, { kind: "statement" }, evaluate), regions: [] };
 }
 
 function executeInside(interpreter: Interpreter, body: Statement, frame: Frame): readonly Region[] {

@@ -242,6 +242,7 @@ function sourceOf(
     members: closeOverMembers(members, own?.uses ?? []),
     sources: open.sources,
     ask: askOf(open),
+    root: open.root,
   };
 }
 

@@ -141,12 +141,30 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         ],
         help: "compare ids instead of objects, or compare before the moved statement and use the result.",
       };
-    case "unaccounted": {
-      const field = /^reads (.*)$/.exec(blocker.why)?.[1];
-      return field === undefined
-        ? mayThrow(move, blocker.span, blocker.why)
-        : readsState(move, blocker.span, `\`${field}\``);
-    }
+    case "changed-copy":
+      return {
+        code: "RVN207",
+        summary: "it changes a forwarded object",
+        span: blocker.span,
+        label: "this may change an object that the forward carries",
+        notes: [`\`${component}\` would receive a frozen copy of the object, so the change would throw.`],
+        help: "finish changing the object before the moved statement.",
+      };
+    case "reordered":
+      return {
+        code: "RVN209",
+        summary: "its statement has another effect",
+        span: blocker.operand.span,
+        label: "this may change a value that the moved statement also uses",
+        notes: [
+          `\`${handler}\` would evaluate this before it forwards, so \`${component}\` would see the change too early.`,
+        ],
+        help: "evaluate this in a statement of its own.",
+      };
+    case "reads":
+      return readsState(move, blocker.span, `\`${blocker.field}\``);
+    case "throws":
+      return mayThrow(move, blocker.span, blocker.why);
   }
 }
 
@@ -188,8 +206,8 @@ function mayThrow({ handler, component }: Move, span: Span, why: string): Reason
 
 function notSerializable({ component }: Move, value: Operand | LocalUse, statement: Span): Reason {
   const local = "name" in value ? value : undefined;
-  const nature =
-    local?.whyNotSerializable === undefined ? `has type \`${value.type}\`` : `is ${local.whyNotSerializable}`;
+  const { unserializable } = value.value;
+  const nature = unserializable === undefined ? `has type \`${value.type}\`` : `is ${unserializable}`;
   return {
     code: "RVN207",
     summary: `${local === undefined ? "a value" : `\`${local.name}\``} is not serializable`,
@@ -199,7 +217,7 @@ function notSerializable({ component }: Move, value: Operand | LocalUse, stateme
       `\`${component}\` is another process, and a forward can carry only plain data: no functions, iterators or references.`,
     ],
     help:
-      local?.whyNotSerializable === "a function"
+      local !== undefined && unserializable === "a function"
         ? `call \`${local.name}\` before the moved statement and use its result.`
         : "use plain data in the moved statement, such as a node's id instead of a reference, or an array instead of an iterator.",
   };

@@ -1,8 +1,8 @@
 /** Attribution of reads when two statements call the same helper. */
 import { findReads } from "../../../../plugin/analysis/footprints/regionReads.ts";
-import type { Access, HandlerBody, Operand, Region } from "../../../../plugin/model/effect.ts";
+import type { Access, HandlerBody, Region } from "../../../../plugin/model/effect.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
-import { cell, region } from "../../../support/model.ts";
+import { cell, operand, region } from "../../../support/model.ts";
 
 const at = (start: number, end: number): Span => ({
   file: "protocol.ts",
@@ -14,14 +14,6 @@ const at = (start: number, end: number): Span => ({
   endColumn: end + 1,
 });
 const read = (start: number): Access => ({ cell: cell("f", []), span: at(start, start + 1) });
-const operand = (span: Span, reads: readonly Access[]): Operand => ({
-  span,
-  reads,
-  throws: undefined,
-  uses: [],
-  type: "number",
-  conditional: false,
-});
 
 const HELPER = at(500, 600);
 const SINGLE_CALLER_HELPER = at(700, 800);
@@ -37,16 +29,16 @@ const reads = {
 } satisfies { readonly [where: string]: Access };
 
 const call = (span: Span): Region => region("call", [], { span });
-const before = operand(at(40, 60), [reads["in the helper, for a hoisted operand"]]);
+const before = operand(at(40, 60), { reads: [reads["in the helper, for a hoisted operand"]] });
 const statement = region("statement", [], {
   span: at(0, 100),
   children: [call(HELPER), call(SINGLE_CALLER_HELPER)],
-  operands: [operand(at(20, 30), [reads["in the helper, for the statement"]]), before],
+  reads: [reads["in the helper, for the statement"], ...before.reads],
 });
 const other = region("statement", [], {
   span: at(100, 200),
   children: [call(HELPER)],
-  operands: [operand(at(120, 130), [reads["in the helper, for the other statement"]])],
+  reads: [reads["in the helper, for the other statement"]],
 });
 const body: HandlerBody = {
   effects: [],
@@ -54,7 +46,11 @@ const body: HandlerBody = {
   opaque: [],
   inexact: [],
   throws: [],
-  root: region("block", [], { span: at(0, 200), children: [statement, other] }),
+  root: region("block", [], {
+    span: at(0, 200),
+    children: [statement, other],
+    reads: [...statement.reads, ...other.reads],
+  }),
   members: [],
 };
 

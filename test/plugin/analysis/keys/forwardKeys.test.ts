@@ -4,7 +4,7 @@ import type { Forward } from "../../../../plugin/model/component.ts";
 import type { LocalUse } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
-import { column, handler, region, sender } from "../../../support/model.ts";
+import { column, handler, localUse as use, region, sender } from "../../../support/model.ts";
 
 const at = (start: number, end: number): Span => ({
   file: "protocol.ts",
@@ -16,21 +16,15 @@ const at = (start: number, end: number): Span => ({
   endColumn: end,
 });
 
-/**
- * Builds a handler that spans offsets 0 to 100, with a payload called `name` and a block that declares the given names.
- */
-function put(name: string, declares: readonly string[] = []): Handler {
+function put(seesPayload: boolean): Handler {
   const sketch = handler("put", { columns: ["id"] });
-  const { payload, body } = sketch;
-  if (payload === undefined || body === undefined) throw new Error("A message has both.");
-  const other = region("block", [], { span: at(10, 20), declares: [name] });
-  const inner = region("block", [], { span: at(30, 60), declares });
-  const root = region("block", [], { span: at(5, 95), children: [other, inner] });
-  return { ...sketch, span: at(0, 100), payload: { ...payload, name }, body: { ...body, root } };
-}
-
-function use(name: string, more: Partial<LocalUse>): LocalUse {
-  return { name, binding: "variable", columns: undefined, type: "string", term: undefined, ...more };
+  if (sketch.body === undefined) throw new Error("A handler of an internal role has a body.");
+  const position = { follows: false, isNested: false, isTail: false, isPinned: false, seesPayload };
+  const root = region("block", [], {
+    span: at(5, 95),
+    children: [region("statement", [], { span: INSIDE, position })],
+  });
+  return { ...sketch, span: at(0, 100), body: { ...sketch.body, root } };
 }
 
 function forward(span: Span, ...live: readonly LocalUse[]): Forward {
@@ -38,7 +32,7 @@ function forward(span: Span, ...live: readonly LocalUse[]): Forward {
 }
 
 const INSIDE = at(40, 50);
-const HIDDEN = put("m", ["m"]);
+const HIDDEN = put(false);
 const [id, both] = [
   column("order", "id") as RouteTerm,
   { kind: "pure", name: "`${}/${}`", args: [column("order", "id"), column("n")], injective: false } as const,
@@ -46,13 +40,8 @@ const [id, both] = [
 
 describe("keyReachesForward", () => {
   it("accepts any column if the payload is in scope", () => {
-    expect(keyReachesForward(put("m"), forward(INSIDE), both)).toBe(true);
-    expect(keyReachesForward(put("m", ["other"]), forward(INSIDE), both)).toBe(true);
+    expect(keyReachesForward(put(true), forward(INSIDE), both)).toBe(true);
     expect(keyReachesForward(HIDDEN, forward(INSIDE), both)).toBe(false);
-    expect(keyReachesForward(put("m"), forward(at(200, 210)), both)).toBe(false);
-    for (const pattern of ["{ order }", "[a]", "{order}"]) {
-      expect(keyReachesForward(put(pattern), forward(INSIDE), both)).toBe(false);
-    }
   });
 
   it("accepts columns of captured values", () => {

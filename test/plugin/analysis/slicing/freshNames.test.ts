@@ -9,6 +9,7 @@ it.each([
   ["__votes", "votes"],
   ["my_votes", "my_votes"],
   ["Votes", "votes"],
+  ["#rack.coats", "rackCoats"],
   ["_", "value"],
 ])("names a value read from %s %s", (field, expected) => {
   expect(operandName({ reads: [read(field)] })).toBe(expected);
@@ -51,13 +52,12 @@ describe("generated names", () => {
 });
 
 it("collects the names in the handler and in its own module", () => {
-  const use = { binding: "variable", columns: undefined, type: "string", term: undefined } as const;
   const module = (file: string, name: string): ModuleSource => ({
     file,
     text: "",
     declarations: [{ name, kind: "constant", exported: false, span: freshSpan(), uses: [], imported: undefined }],
   });
-  const inner = region("statement", [], { declares: ["declared"], uses: [{ ...use, name: "used" }], assigns: ["set"] });
+  const inner = region("call", [], { names: ["declared", "used", "set"] });
   const plain = handler("go", {});
   if (plain.body === undefined) throw new Error("no body");
   const go = { ...plain, body: { ...plain.body, root: region("block", [], { children: [inner] }) } };

@@ -168,7 +168,7 @@ describe("slices with state", () => {
   });
 
   it.each<readonly [string, string]>([
-    ["unaccounted", `{ this.epoch += 1; this.log.get(m.n)!.acks.push(from.id); }`],
+    ["throws", `{ this.epoch += 1; this.log.get(m.n)!.acks.push(from.id); }`],
     ["assigns", `{ const size = this.votes.set(m.id, new Set()).size; this.epoch += size; }`],
     ["owned-name", `{ const size = this.votes.size; this.epoch += size; from.decided({ id: m.id, n: size }); }`],
     [

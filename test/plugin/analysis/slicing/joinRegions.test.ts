@@ -1,8 +1,7 @@
-import { isLoopStatement } from "../../../../plugin/analysis/slicing/sliceOperands.ts";
 import { joinRegions } from "../../../../plugin/analysis/slicing/sliceStatements.ts";
 import type { LocalUse, Region } from "../../../../plugin/model/effect.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
-import { region } from "../../../support/model.ts";
+import { localUse as use, PRIMITIVE, region } from "../../../support/model.ts";
 
 const spanAt = (start: number): Span => ({
   file: "a.ts",
@@ -17,13 +16,9 @@ const spanAt = (start: number): Span => ({
 const regionAt = (start: number, more: Partial<Region> = {}): Region =>
   region("statement", [], { span: spanAt(start), ...more });
 
-const use = (name: string, more: Partial<LocalUse> = {}): LocalUse => ({
-  name,
-  binding: "variable",
-  columns: undefined,
-  type: "string",
-  term: undefined,
-  ...more,
+const columns = (types: { readonly [name: string]: string | undefined }): Partial<LocalUse> => ({
+  columns: Object.keys(types),
+  columnFacts: Object.entries(types).map(([name, type]) => ({ name, type, value: PRIMITIVE })),
 });
 
 describe("joinRegions", () => {
@@ -45,17 +40,12 @@ describe("joinRegions", () => {
   it.each<[what: string, first: Partial<LocalUse>, second: Partial<LocalUse>, expected: Partial<LocalUse>]>([
     [
       "later columns keep their narrowed types",
-      { columns: ["id"], columnTypes: { id: '"x"' } },
-      { columns: ["id", "note", "n"], columnTypes: { id: "string", note: "string" } },
-      { columns: ["id", "note", "n"], columnTypes: { id: '"x"', note: "string" } },
+      columns({ id: '"x"' }),
+      columns({ id: "string", note: "string", n: undefined }),
+      columns({ id: '"x"', note: "string", n: undefined }),
     ],
-    [
-      "a later use of the whole value",
-      { columns: ["id"], columnTypes: { id: '"x"' } },
-      { columns: undefined },
-      { columns: undefined, columnTypes: undefined },
-    ],
-    ["an earlier use of the whole value", { columns: undefined }, { columns: ["id"] }, { columns: undefined }],
+    ["a later use of the whole value", columns({ id: '"x"' }), {}, {}],
+    ["an earlier use of the whole value", {}, columns({ id: undefined }), {}],
   ])("merges the uses of a name: %s", (_what, first, second, expected) => {
     const joined = joinRegions([regionAt(1, { uses: [use("m", first)] }), regionAt(10, { uses: [use("m", second)] })]);
     expect(joined.uses).toEqual([use("m", expected)]);
@@ -76,15 +66,4 @@ describe("joinRegions", () => {
     expect(joined.exits).toBe(exits);
     if (exits) expect(joined.endsFunction).toBe(endsFunction);
   });
-});
-
-it.each<[text: string, kind: Region["kind"], expected: boolean]>([
-  ["for (const x of list) go(x);", "loop", true],
-  ["while (n < 3) n += 1;", "loop", true],
-  ["do { n += 1; } while (n < 3);", "loop", true],
-  ["list.forEach((x) => { for (const y of x) go(y); })", "loop", false],
-  ["forEach(list, (x) => { go(x); })", "loop", false],
-  ["do(x) { go(x); }", "call", false],
-])("isWrittenLoop: %s", (text, kind, expected) => {
-  expect(isLoopStatement(regionAt(1, { kind }), () => text)).toBe(expected);
 });

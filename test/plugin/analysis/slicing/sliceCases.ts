@@ -125,7 +125,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
     "this.epoch += 1; this.members.ids.forEach((id) => this.done.add(id));",
     ["this.members.ids.forEach((id) => this.done.add(id));"],
   ],
-  ["this.epoch += 1; this.members.ids.forEach((id) => this.done.add(id + String(this.next)));", ["unaccounted"]],
+  ["this.epoch += 1; this.members.ids.forEach((id) => this.done.add(id + String(this.next)));", ["reads"]],
   ["if ([m.id].some((id) => { this.done.add(id); return id === m.value; })) this.epoch += 1;", ["this.done.add(id);"]],
   // Variables.
   [

@@ -1,0 +1,115 @@
+/**
+ * A moved statement works on serialized copies. A copy is taken when the forward is sent, arrives frozen, and shares no
+ * object with another copy. These checks find the code that could tell it from the original.
+ */
+import type { LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
+import type { Role } from "../../model/protocol.ts";
+import { contains, type Span } from "../../model/span.ts";
+import { shapeAt } from "../monotonicity/terms/locations.ts";
+import type { SliceBlocker, SliceContext } from "./slice.ts";
+import { carriedValues } from "./travel.ts";
+
+/** Tests whether serialization may duplicate an object that these values share. */
+export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Operand[]): boolean {
+  const objects = [...uses.flatMap(carriedValues), ...operands.map(({ value }) => value)].filter(
+    ({ primitive }) => !primitive,
+  );
+  // A single received object contains no aliases, because it was decoded from bytes. An object that the handler created
+  // or read from state may refer to the same nested object twice.
+  return objects.length > 1 || objects.some(({ received }) => !received);
+}
+
+/**
+ * Finds a statement in `region` that may store or mutate a captured or hoisted object. Objects from the payload are exempt,
+ * because the original is frozen too.
+ */
+export function findMisusedCopy(
+  context: SliceContext,
+  region: Region,
+  uses: readonly LocalUse[],
+  hoisted: readonly Operand[],
+): SliceBlocker | undefined {
+  const reached = new Set(uses.filter(carriesMutable).map(({ name }) => name));
+  const objects = hoisted.filter(({ value }) => !value.primitive && !value.received).map(({ span }) => span);
+  if (reached.size + objects.length === 0) return undefined;
+  const operandIn = ({ span }: Step): Span | undefined => objects.find((one) => contains(span, one));
+  const mentions = (step: Step): string | undefined => {
+    const operand = operandIn(step);
+    const name = step.uses.find(
+      (use) => reached.has(use.name) && carriedValues(use).some((one) => !one.primitive),
+    )?.name;
+    return name ?? (operand === undefined ? undefined : context.quote(operand));
+  };
+  const steps = stepsOf(region);
+  // Iterate to a fixed point: in a loop, an earlier statement may use a name that a later one assigns.
+  for (let known = -1; known < reached.size;) {
+    known = reached.size;
+    for (const step of steps.filter((one) => mentions(one) !== undefined)) {
+      for (const name of step.names) if (usesOf(region, name).some(({ value }) => !value.primitive)) reached.add(name);
+      for (const name of step.changes) if (usesOf(region, name).some(({ value }) => !value.flat)) reached.add(name);
+    }
+  }
+  for (const effect of context.body.effects) {
+    const step = steps.find(({ effects }) => effects.includes(effect.id));
+    if (effect.kind !== "write" || step === undefined || !mayStoreObject(context.role, effect)) continue;
+    if (hoisted.some(({ effects }) => effects?.includes(effect.id) === true)) continue;
+    const name = mentions(step);
+    if (name !== undefined) return { kind: "stored-copy", name, effect, region };
+  }
+  for (const step of steps) {
+    const span = step.mutations.find((one) => !hoisted.some((operand) => contains(operand.span, one)));
+    if (span === undefined) continue;
+    // A step that calls a function may mutate the object under the name of a parameter.
+    const isChanged = step.changes.some((name) => reached.has(name)) || operandIn(step) !== undefined;
+    if (isChanged) return { kind: "changed-copy", span, region };
+  }
+  return undefined;
+}
+
+function carriesMutable(use: LocalUse): boolean {
+  return carriedValues(use).some(({ primitive, received }) => !primitive && !received);
+}
+
+/** A simple statement with the functions that it calls, or the header of a compound statement. */
+interface Step extends Pick<Region, "span" | "uses" | "effects" | "changes" | "mutations"> {
+  /** The names that the step declares or assigns. */
+  readonly names: readonly string[];
+}
+
+function stepsOf(region: Region): readonly Step[] {
+  const statements = region.children.filter(({ position }) => region.kind === "block" || position?.isNested === true);
+  const own = <T>(all: (one: Region) => readonly T[]): readonly T[] => {
+    const theirs = new Set(statements.flatMap(all));
+    return all(region).filter((one) => !theirs.has(one));
+  };
+  const isOwn = (span: Span): boolean => !statements.some((statement) => contains(statement.span, span));
+  const mutations = region.mutations.filter(isOwn);
+  const head = {
+    span: region.span,
+    uses: region.uses.filter(({ occurrences }) => occurrences.some(isOwn)),
+    effects: own(({ effects }) => effects),
+    names: [...region.declares, ...region.assigns, ...own(namesIn)],
+    changes: mutations.length > 0 ? changesIn(region) : own(changesIn),
+    mutations,
+  };
+  return [head, ...statements.flatMap(stepsOf)];
+}
+
+function namesIn({ declares, assigns, children }: Region): readonly string[] {
+  return [...declares, ...assigns, ...children.flatMap(namesIn)];
+}
+
+function changesIn({ changes, children }: Region): readonly string[] {
+  return [...changes, ...children.flatMap(changesIn)];
+}
+
+function usesOf(region: Region, name: string): readonly LocalUse[] {
+  return [
+    ...region.uses.filter((use) => use.name === name),
+    ...region.children.flatMap((child) => usesOf(child, name)),
+  ];
+}
+
+function mayStoreObject(role: Role, { cell, value }: WriteEffect): boolean {
+  return value !== undefined && shapeAt(role, cell)?.kind !== "scalar";
+}

@@ -1,0 +1,49 @@
+/**
+ * What the interpreter observed in each statement and call of a handler. `frontend/regions` combines a trace with the
+ * syntax and the types of its code, and obtains the regions that slicing reads.
+ */
+import type { Access, ThrowSite, ValueFacts } from "../model/effect.ts";
+import type { Span } from "../model/span.ts";
+import type { Term } from "../model/term.ts";
+import type { Slot } from "./ir/ir.ts";
+
+/** One execution of a statement or function. A loop's body appears once, and an unreachable statement not at all. */
+export interface Trace {
+  readonly kind: "statement" | "call";
+  /** The statement, the operand of a `return`, or the called function. */
+  readonly span: Span;
+  /** For a call, the call expression in user code. */
+  readonly callSite?: Span;
+  /** The function was called by a library model, such as `forEach` or `Once.do`. */
+  readonly viaLibrary?: boolean;
+  readonly children: readonly Trace[];
+  /** Everything that happened inside, children included, in order. */
+  readonly events: readonly TraceEvent[];
+  /** The values at entry of a statement's `uses`, or of a called closure's local `mentions`. */
+  readonly variables: ReadonlyMap<Slot, TracedVariable>;
+  /**
+   * The results of the expressions that this statement or call evaluates directly, by the span of their instruction. A
+   * primitive may be omitted.
+   */
+  readonly values: ReadonlyMap<Span, ValueFacts>;
+}
+
+export interface TracedVariable {
+  readonly term: Term;
+  readonly value: ValueFacts;
+  readonly isSender: boolean;
+  /** An object that is reachable from the variable is mutated inside. */
+  readonly changed: boolean;
+}
+
+export type TraceEvent = {
+  /** The call sites in user code, outermost first, followed by the expression that caused the event. */
+  readonly stack: readonly Span[];
+} & (
+  | { readonly kind: "effect"; readonly id: number }
+  | { readonly kind: "read"; readonly access: Access }
+  | { readonly kind: "throw"; readonly site: ThrowSite }
+  | { readonly kind: "comparison"; readonly span: Span }
+  /** A mutation of a local object, or an assignment to a variable, that was created outside the innermost call. */
+  | { readonly kind: "mutation" }
+);

@@ -1,0 +1,130 @@
+/** Prints what each component of a rewritten role may touch, which the runtime checks in every activation. */
+import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
+import type { Component, Partitioning } from "../../model/component.ts";
+import { timerCell } from "../../model/effect.ts";
+import { findHandler, findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { printPropertyName } from "../text/names.ts";
+import { printObject } from "../text/objects.ts";
+import { printOwner } from "./owners.ts";
+import type { RoutingNames } from "./routingNames.ts";
+
+type Exceptions = readonly (readonly [handler: string, fields: readonly string[]])[];
+
+/**
+ * Prints the properties `state`, `timers`, `iterates` and `unchecked` of a component's route.
+ *
+ * @param components All components of the role.
+ * @param membersOf Returns the names of the members of a component's class.
+ */
+export function printShares(
+  role: Role,
+  component: Component,
+  components: readonly Component[],
+  names: RoutingNames,
+  membersOf: (component: Component) => ReadonlySet<string>,
+): readonly string[] {
+  const { partitioning } = component;
+  if (components.length === 1 && partitioning === undefined) return [];
+  const print = (name: string, field: string): string =>
+    `${printPropertyName(name)}: ${printShare(role, partitioning, field, names)}`;
+  const state = role.fields.flatMap(({ name, is }) => {
+    if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
+    const owner = findOwner(role, name, components);
+    // No handler writes the field under this name, so it is a second name of state, whose own rule applies.
+    if (owner === undefined) return membersOf(component).has(name) ? [`${printPropertyName(name)}: "whole"`] : [];
+    return owner === component ? [print(name, name)] : [];
+  });
+  const timers = component.handlers.flatMap((name) => {
+    const trigger = findHandler(role, name)?.trigger;
+    if (partitioning === undefined || trigger?.kind !== "after") return [];
+    const field = role.fields.find(({ is }) => is.kind === "timers" && is.names.includes(trigger.timer));
+    return field === undefined ? [] : [print(trigger.timer, timerCell(field.name, trigger.timer, undefined).field)];
+  });
+  const isPrivate = (field: string): boolean =>
+    components.every((other) => other === component || !membersOf(other).has(field));
+  return [
+    `state: ${state.length === 0 ? "{}" : printObject(state)}`,
+    ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),
+    ...printExceptions("iterates", findIterated(role, component)),
+    ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),
+  ];
+}
+
+function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {
+  if (partitioning === undefined) return '"whole"';
+  const positions = partitioning.positions[name];
+  const field = findStateField(role, name);
+  if (positions === undefined || field === undefined) return '"first"';
+  const at = `at: [${positions.join(", ")}]`;
+  if (partitioning.unknownOwners?.includes(name) === true) return `{ ${at}, owner: "unknown" }`;
+  const owner = partitioning.owners?.[name];
+  return printObject(
+    owner === undefined ? [at] : [at, `owner: ${printOwner(role, partitioning, field, owner, names)}`],
+  );
+}
+
+/** Finds the component that writes a field. Only a forced rewrite has several, of which the first counts. */
+function findOwner(role: Role, field: string, components: readonly Component[]): Component | undefined {
+  const writers = role.handlers.flatMap((handler) =>
+    (handler.body?.effects ?? [])
+      .filter((effect) => effect.kind === "write" && effect.forgets !== true && effect.cell.field === field)
+      .map(({ id }) => findPerformer(handler, id, components)),
+  );
+  return (
+    components.find((component) => writers.includes(component)) ??
+    components.find((component) => handlersOf(role, component).some((handler) => isOpaque(role, handler)))
+  );
+}
+
+/** Follows an effect from the component at which its message enters, along the forwards that contain it. */
+function findPerformer({ name }: Handler, effect: number, components: readonly Component[]): Component | undefined {
+  const steps = components.flatMap((to) =>
+    to.forwards.filter((one) => one.handler === name && one.effects.includes(effect)).map(({ from }) => ({ from, to })),
+  );
+  const last = steps.find(({ to }) => !steps.some(({ from }) => from === to.name)) ?? steps.at(-1);
+  return last?.to ?? components.find(({ handlers }) => handlers.includes(name));
+}
+
+/** Lists the partitioned fields of the handlers that every partition runs on its own entries. */
+function findIterated(role: Role, component: Component): Exceptions {
+  const { positions = {}, replication } = component.partitioning ?? {};
+  return handlersOf(role, component)
+    .filter(({ name, trigger }) => trigger.kind === "recover" || replication?.handlers[name] !== undefined)
+    .map((handler) => [
+      handler.name,
+      stateFields(inferFootprint(role, handler)).filter((field) => Object.hasOwn(positions, field)),
+    ]);
+}
+
+/**
+ * Lists the fields whose accesses the analysis dropped as sinks. An opaque handler of an unpartitioned component may also
+ * write the configuration that no other component has.
+ */
+function findUnchecked(role: Role, component: Component, isPrivate: (field: string) => boolean): Exceptions {
+  const sinksOf = (handler: Handler | undefined): readonly string[] => handler?.body?.sinks ?? [];
+  const writable = (): readonly string[] =>
+    role.fields.filter(({ name, is }) => is.kind === "configuration" && isPrivate(name)).map(({ name }) => name);
+  return [
+    ...handlersOf(role, component).map((handler) => {
+      const isFree = component.partitioning === undefined && isOpaque(role, handler);
+      return [handler.name, [...sinksOf(handler), ...(isFree ? writable() : [])]] as const;
+    }),
+    ...component.forwards.map(({ name, handler }) => [name, sinksOf(findHandler(role, handler))] as const),
+  ];
+}
+
+function printExceptions(property: string, exceptions: Exceptions): readonly string[] {
+  const entries = exceptions.flatMap(([handler, fields]) => {
+    const list = [...new Set(fields)].map((field) => JSON.stringify(field)).join(", ");
+    return fields.length === 0 ? [] : [`${printPropertyName(handler)}: [${list}]`];
+  });
+  return entries.length === 0 ? [] : [`${property}: ${printObject(entries)}`];
+}
+
+function handlersOf(role: Role, { handlers }: Component): readonly Handler[] {
+  return handlers.flatMap((name) => findHandler(role, name) ?? []);
+}
+
+function isOpaque(role: Role, handler: Handler): boolean {
+  return inferFootprint(role, handler).opaque.length > 0;
+}

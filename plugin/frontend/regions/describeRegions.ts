@@ -1,0 +1,228 @@
+/**
+ * Builds the regions of a handler from its trace. The trace says what happens. Names, assignments and jumps come from the
+ * syntax, because code that the analysis proved unreachable has no trace and still moves with its statement.
+ */
+import { ts } from "ts-morph";
+import type { Trace } from "../../core/trace.ts";
+import type { ColumnFacts, LocalUse, Region } from "../../model/effect.ts";
+import { contains } from "../../model/span.ts";
+import { isAssigned } from "../syntax/references.ts";
+import { helperOf, isNodeMember } from "./helpers.ts";
+import { assignedIn, encloses, scopeOf, variablesIn } from "./locals.ts";
+import { effectsIn, Observations, readsIn, throwsIn, UNKNOWN, type RegionContext } from "./observations.ts";
+import { onlyIfHarmless, operandsOf } from "./operands.ts";
+import { declaredBy, exitsOf, expressionsOf, follows, isTail, kindOf, thisBinder } from "./statements.ts";
+
+/** What a region inherits from those around it. */
+interface Surroundings {
+  readonly seen: Observations;
+  /** The variables of the enclosing statement. */
+  readonly variables: Trace["variables"];
+  /** The parent has effects, so a slice may begin here and needs the types of the variables. */
+  readonly hasEffects: boolean;
+  /** The enclosing function has effects, so a slice may hoist operands from here and needs their types. */
+  readonly mayHoist: boolean;
+  readonly isPinned: boolean;
+}
+
+interface Described {
+  readonly node: ts.Node;
+  readonly region: Region;
+}
+
+/** @param trace The call of the handler. */
+export function describeRegions(trace: Trace, context: RegionContext): Region {
+  const seen = new Observations(trace, context);
+  const handler = nodeOf(trace, seen);
+  const body = bodyOf(handler) ?? handler;
+  const around = { seen, variables: trace.variables, hasEffects: true, mayHoist: true, isPinned: false };
+  return {
+    ...describe("block", body, trace, childrenOf(trace, enter(trace, around)), seen),
+    position: { follows: false, isNested: false, isTail: true, isPinned: false, seesPayload: seesPayload(body, seen) },
+    names: scopeOf(handler, context.checker).names,
+  };
+}
+
+/** Finds the statement or function of a trace. A statement without a semicolon shares its span with its expression. */
+function nodeOf({ kind, span }: Trace, seen: Observations): ts.Node {
+  const found = seen.context.nodeOf(span);
+  if (found === undefined) throw new Error(`No syntax corresponds to a trace in ${span.file}.`);
+  const hasSpan = (node: ts.Node): boolean => node.end === found.end && node.getStart() === found.getStart();
+  const fits = kind === "call" ? ts.isFunctionLike : ts.isStatement;
+  return ts.findAncestor(found, (node) => (hasSpan(node) ? fits(node) : "quit")) ?? found;
+}
+
+function bodyOf(node: ts.Node): ts.Node | undefined {
+  return ts.isFunctionLike(node) && "body" in node ? node.body : undefined;
+}
+
+function enter(call: Trace, around: Surroundings): Surroundings {
+  const hasEffects = call.events.some(({ kind }) => kind === "effect");
+  return { ...around, hasEffects, mayHoist: hasEffects };
+}
+
+function childrenOf(trace: Trace, around: Surroundings): readonly Region[] {
+  return describeChildren(trace, around).map(({ node, region }, i, all) =>
+    region.position !== undefined && follows(all[i - 1]?.node, node)
+      ? { ...region, position: { ...region.position, follows: true } }
+      : region,
+  );
+}
+
+function describeChildren({ children }: Trace, around: Surroundings): readonly Described[] {
+  return children.flatMap((child) => (child.kind === "call" ? describeCall : describeStatement)(child, around));
+}
+
+/** The body of a helper or a callback is a region. The statements of any other function belong to the calling statement. */
+function describeCall(trace: Trace, around: Surroundings): readonly Described[] {
+  const { seen } = around;
+  const { checker, owner, nodeOf: find } = seen.context;
+  if (trace.children.length === 0) return [];
+  const node = nodeOf(trace, seen);
+  const body = bodyOf(node);
+  const inside = enter(trace, around);
+  if (body === undefined || !ts.isBlock(body)) return describeChildren(trace, inside);
+  const helper = helperOf(node, owner, checker);
+  if (helper !== undefined) {
+    const region = describe("call", body, trace, childrenOf(trace, inside), seen);
+    return [{ node, region: { ...region, helper, names: scopeOf(node, checker).names } }];
+  }
+  const call = trace.viaLibrary === true && trace.callSite !== undefined ? find(trace.callSite) : undefined;
+  if (call === undefined) return describeChildren(trace, inside);
+  const variables = new Map([...around.variables, ...trace.variables]);
+  const region = describe("loop", call, trace, childrenOf(trace, inside), seen);
+  return [{ node, region: { ...region, uses: usesOf(call, variables, around.hasEffects, seen) } }];
+}
+
+function describeStatement(trace: Trace, around: Surroundings): readonly Described[] {
+  const { seen } = around;
+  const { checker, owner } = seen.context;
+  const node = nodeOf(trace, seen);
+  const { events, variables } = trace;
+  const hasEffects = events.some(({ kind }) => kind === "effect");
+  // In `return from.reply(...)` the send can move, and the `return` stays.
+  const isOperand = !ts.isStatement(node);
+  if (isOperand && !(hasEffects && ts.isReturnStatement(node.parent) && seen.types.isVoid(node)))
+    return describeChildren(trace, around);
+
+  const isPinned = around.isPinned || !isNodeMember(thisBinder(node), owner, checker);
+  const children = childrenOf(trace, {
+    ...around,
+    variables,
+    hasEffects,
+    isPinned: isPinned || ts.isTryStatement(node),
+  });
+  const search = { seen, events, consumed: [], conditional: false, isTyped: around.mayHoist };
+  const operands = expressionsOf(node).flatMap((expression) => operandsOf(expression, search));
+  const isNested = !isOperand && !ts.isFunctionLike(node.parent.parent);
+  const exits = exitsOf(node);
+  const endsFunction = (exit: ts.Statement): boolean =>
+    ts.isReturnStatement(exit)
+      ? exit.expression === undefined || seen.types.isVoid(exit.expression)
+      : ts.isThrowStatement(exit);
+  const region: Region = {
+    ...describe(kindOf(node), node, trace, children, seen),
+    position: { follows: false, isNested, isTail: isTail(node), isPinned, seesPayload: seesPayload(node, seen) },
+    declares: declaredBy(node),
+    provides: providedBy(node, seen),
+    uses: usesOf(node, variables, around.hasEffects, seen),
+    // The body of a `do` loop may leave before the condition is evaluated.
+    operands: ts.isDoStatement(node) ? operands.map(onlyIfHarmless) : operands,
+    exits: exits.length > 0,
+    ...(exits.length > 0 && around.mayHoist && exits.every(endsFunction) && { endsFunction: true }),
+    changes: [...variables].flatMap(([{ name }, { changed }]) => (changed ? [name] : [])),
+  };
+  return [{ node, region }];
+}
+
+/** Returns the facts that statements and function bodies have in common. */
+function describe(
+  kind: Region["kind"],
+  node: ts.Node,
+  { events }: Trace,
+  children: readonly Region[],
+  seen: Observations,
+): Region {
+  const span = seen.span(node);
+  return {
+    kind,
+    span,
+    helper: undefined,
+    position: undefined,
+    effects: effectsIn(events),
+    reads: readsIn(events),
+    throws: throwsIn(events),
+    children,
+    declares: [],
+    provides: [],
+    names: [],
+    uses: [],
+    operands: [],
+    exits: false,
+    assigns: assignedIn(node, seen.context.checker),
+    changes: [],
+    mutations: events.flatMap((event) =>
+      event.kind === "mutation" ? [event.stack.findLast((site) => contains(span, site)) ?? span] : [],
+    ),
+    comparisons: events.flatMap((event) => (event.kind === "comparison" ? [event.span] : [])),
+  };
+}
+
+function seesPayload(node: ts.Node, { context: { payload, checker } }: Observations): boolean {
+  const local = scopeOf(node, checker).locals.find(({ symbol }) => symbol === payload);
+  if (local === undefined || local.assignments.length > 0) return false;
+  return checker.resolveName(local.symbol.name, node, ts.SymbolFlags.Value, false) === payload;
+}
+
+function providedBy(node: ts.Node, seen: Observations): Region["provides"] {
+  return scopeOf(node, seen.context.checker).locals.flatMap(({ symbol, declaration, occurrences }) => {
+    const [first = declaration, last = declaration] = [occurrences[0], occurrences.at(-1)];
+    if (!encloses(node, declaration) || (encloses(node, first) && encloses(node, last))) return [];
+    return [{ name: symbol.name, extent: seen.span(first, last.end) }];
+  });
+}
+
+function usesOf(
+  node: ts.Node,
+  variables: Trace["variables"],
+  isTyped: boolean,
+  seen: Observations,
+): readonly LocalUse[] {
+  const { checker, slotOf, payload } = seen.context;
+  return variablesIn(node, checker).map(({ local: { symbol, declaration, assignments }, identifiers }) => {
+    const { term, value = UNKNOWN, isSender = false } = variables.get(slotOf(symbol)) ?? {};
+    const isReassigned = assignments.length > 0;
+    const type = isTyped ? seen.types.ofVariable(identifiers[0], declaration) : "unknown";
+    // A node travels by its id, and is a node again on the other side.
+    const isWhole = !isTyped || value.primitive || isSender || value.node?.field !== undefined;
+    const columns = isWhole ? undefined : columnsOf(identifiers, type, seen);
+    return {
+      name: symbol.name,
+      binding: isSender ? "sender" : symbol === payload && !isReassigned ? "payload" : "variable",
+      occurrences: identifiers.map((identifier) => seen.span(identifier)),
+      isReassigned,
+      columns: columns?.map(({ name }) => name),
+      columnFacts: columns ?? [],
+      type,
+      term,
+      value,
+    };
+  });
+}
+
+/** Describes the properties that are read from a variable, or returns undefined if it is also used in another way. */
+function columnsOf(
+  identifiers: readonly ts.Identifier[],
+  type: string,
+  seen: Observations,
+): readonly ColumnFacts[] | undefined {
+  const columns = new Map<string, ColumnFacts>();
+  for (const identifier of identifiers) {
+    const access = seen.types.columnAccess(identifier);
+    if (access === undefined || isAssigned(access)) return undefined;
+    const name = access.name.text;
+    if (!columns.has(name))
+      columns.set(name, { name, value: seen.valueOf(access), type: seen.types.narrowedColumn(access, type) });
+  }
+  return [...columns.values()];
+}

@@ -1,0 +1,60 @@
+/** Recognises the methods of a role, and counts the places that call them. */
+import { ts } from "ts-morph";
+import type { Region } from "../../model/effect.ts";
+import { visitTree } from "../syntax/walk.ts";
+
+/** Tests whether a node is an instance member of the role or of a base class, so that `this` is the node. */
+export function isNodeMember(node: ts.Node | undefined, owner: ts.ClassDeclaration, checker: ts.TypeChecker): boolean {
+  if (node === undefined || !ts.isClassElement(node)) return false;
+  if ((ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Static) !== 0) return false;
+  return node.parent === owner || lineage(owner, checker).some((one) => one === node.parent);
+}
+
+/** Describes a function that is a method of the role. */
+export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.TypeChecker): Region["helper"] {
+  if (!ts.isMethodDeclaration(node) || !ts.isMemberName(node.name) || !isNodeMember(node, owner, checker))
+    return undefined;
+  const { text: name } = node.name;
+  const classes = lineage(owner, checker);
+  const isMember = (declaration: ts.Node): boolean => classes.some((one) => one === declaration.parent);
+  const refersToIt = (use: ts.Node): boolean =>
+    !ts.isPropertyAccessExpression(use.parent) ||
+    use.parent.expression.kind === ts.SyntaxKind.ThisKeyword ||
+    checker.getSymbolAtLocation(use)?.declarations?.some(isMember) !== false;
+  return { name, callSites: classes.flatMap((one) => accessesIn(one).get(name) ?? []).filter(refersToIt).length };
+}
+
+function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
+  const classes = [node];
+  for (const one of classes) {
+    const base = one.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0];
+    const declaration = base && checker.getTypeAtLocation(base.expression).getSymbol()?.valueDeclaration;
+    if (declaration !== undefined && ts.isClassLike(declaration) && !classes.includes(declaration))
+      classes.push(declaration);
+  }
+  return classes;
+}
+
+const accesses = new WeakMap<ts.Node, ReadonlyMap<string, readonly ts.Node[]>>();
+
+/** Indexes the names in `a.name`, `a["name"]` and `const { name } = a`. */
+function accessesIn(root: ts.Node): ReadonlyMap<string, readonly ts.Node[]> {
+  const known = accesses.get(root);
+  if (known !== undefined) return known;
+  const found = new Map<string, readonly ts.Node[]>();
+  visitTree(root, (node) => {
+    const key = keyOf(node);
+    if (key !== undefined && (ts.isMemberName(key) || ts.isStringLiteralLike(key)))
+      found.set(key.text, [...(found.get(key.text) ?? []), key]);
+  });
+  accesses.set(root, found);
+  return found;
+}
+
+function keyOf(node: ts.Node): ts.Node | undefined {
+  if (ts.isPropertyAccessExpression(node)) return node.name;
+  if (ts.isElementAccessExpression(node)) return node.argumentExpression;
+  return ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)
+    ? (node.propertyName ?? node.name)
+    : undefined;
+}

@@ -1,0 +1,112 @@
+/** Type queries for the values that a forward may carry. They dominate the editor's time, so every result is cached. */
+import { ts } from "ts-morph";
+
+const FORMAT = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
+
+const SCALAR =
+  ts.TypeFlags.StringLike |
+  ts.TypeFlags.NumberLike |
+  ts.TypeFlags.BigIntLike |
+  ts.TypeFlags.BooleanLike |
+  ts.TypeFlags.VoidLike |
+  ts.TypeFlags.Null |
+  ts.TypeFlags.Never;
+
+const queriesOf = new WeakMap<ts.TypeChecker, TypeQueries>();
+
+export function typeQueries(checker: ts.TypeChecker): TypeQueries {
+  return cached(queriesOf, checker, () => new TypeQueries(checker));
+}
+
+export class TypeQueries {
+  private readonly types = new Map<ts.Node, ts.Type>();
+  private readonly texts = new Map<ts.SourceFile, Map<ts.Type, string>>();
+  private readonly records = new Map<ts.Type, boolean>();
+
+  constructor(private readonly checker: ts.TypeChecker) {}
+
+  at(node: ts.Node): ts.Type {
+    return cached(this.types, node, () => this.checker.getTypeAtLocation(node));
+  }
+
+  isVoid(node: ts.Node): boolean {
+    return (this.at(node).flags & ts.TypeFlags.Void) !== 0;
+  }
+
+  /** Prints a type as text that is valid at a node. */
+  print(type: ts.Type, at: ts.Node): string {
+    const texts = cached(this.texts, at.getSourceFile(), () => new Map<ts.Type, string>());
+    return cached(texts, type, () => this.checker.typeToString(type, at, FORMAT));
+  }
+
+  /** Prints the type of a variable as its author wrote it, unless control flow has narrowed it at this occurrence. */
+  ofVariable(identifier: ts.Identifier, declaration: ts.Node): string {
+    const type = this.at(identifier);
+    const written = ts.isParameter(declaration) || ts.isVariableDeclaration(declaration) ? declaration.type : undefined;
+    if (written === undefined) return this.print(type, identifier);
+    const declared = this.at(written);
+    const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
+    return isSame ? written.getText() : this.print(type, identifier);
+  }
+
+  /** Returns the access `identifier.property` if it reads a data property that a forward can carry by itself. */
+  columnAccess(identifier: ts.Identifier): ts.PropertyAccessExpression | undefined {
+    const access = identifier.parent;
+    if (!ts.isPropertyAccessExpression(access) || access.questionDotToken !== undefined) return undefined;
+    const type = this.at(identifier);
+    if (!cached(this.records, type, () => isRecord(type))) return undefined;
+    const property = type.getProperty(access.name.text);
+    if (property === undefined || (property.flags & ts.SymbolFlags.Accessor) !== 0) return undefined;
+    return this.at(access).getCallSignatures().length > 0 ? undefined : access;
+  }
+
+  /** Prints the type of a column if control flow has narrowed it: `m.note`, once it is known to be there. */
+  narrowedColumn(access: ts.PropertyAccessExpression, objectType: string): string | undefined {
+    const property = this.at(access.expression).getProperty(access.name.text);
+    if (property === undefined) return undefined;
+    const [declared, actual] = [this.checker.getTypeOfSymbol(property), this.at(access)];
+    const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
+    if (declared === actual && !isOptional) return undefined;
+    const partsOf = (type: ts.Type): readonly string[] =>
+      (type.isUnion() ? type.types : [type]).map((part) => this.print(part, access));
+    const remaining = partsOf(actual);
+    // Under exactOptionalPropertyTypes, the type of a property that may be missing does not include `undefined`.
+    const excluded = [...partsOf(declared), ...(isOptional ? ["undefined"] : [])].filter(
+      (part) => !remaining.includes(part),
+    );
+    if (excluded.length === 0) return undefined;
+    // The name of the column's type may not be imported here, but that of the object must be.
+    const isPresent = isObject(actual) && excluded.every((part) => part === "undefined" || part === "null");
+    return isPresent ? `NonNullable<(${objectType})[${JSON.stringify(access.name.text)}]>` : this.print(actual, access);
+  }
+}
+
+export function isScalar(type: ts.Type): boolean {
+  if (type.isUnion()) return type.types.every(isScalar);
+  return type.isIntersection() ? type.types.some(isScalar) : (type.flags & SCALAR) !== 0;
+}
+
+function isObject(type: ts.Type): boolean {
+  return (type.flags & ts.TypeFlags.Object) !== 0;
+}
+
+/** Tests for an object type whose properties the project declares, as opposed to an array or a built-in class. */
+function isRecord(type: ts.Type): boolean {
+  return (type.isIntersection() ? type.types : [type]).every(
+    (part) =>
+      isObject(part) &&
+      part.getCallSignatures().length === 0 &&
+      part.getProperties().every(({ declarations = [] }) => !declarations.some(isBuiltIn)),
+  );
+}
+
+function isBuiltIn(declaration: ts.Node): boolean {
+  const file = declaration.getSourceFile();
+  return file.isDeclarationFile && !ts.isExternalModule(file);
+}
+
+function cached<K, V>(known: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, make: () => V): V {
+  const found = known.get(key) ?? make();
+  known.set(key, found);
+  return found;
+}

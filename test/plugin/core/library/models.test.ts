@@ -1,0 +1,178 @@
+import fc from "fast-check";
+import { MODELS } from "../../../../plugin/core/library/models.ts";
+import { ROWS } from "../../../../plugin/core/library/table.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { printGraph } from "../../../support/printGraph.ts";
+import { byTier } from "../../../support/tier.ts";
+import { evaluateModels, nativeOf, rowsOf, type Member } from "./natives.ts";
+import { evaluate } from "./values.ts";
+
+const models = evaluateModels();
+
+/** Operands are source text. `shared` is one object, and `spy(body)` is a callback that logs its calls. */
+type Texts = fc.Arbitrary<string>;
+const anyOf = (...texts: string[]): Texts => fc.constantFrom(...texts);
+const listOf = (item: Texts): Texts =>
+  fc.array(item, { maxLength: 4 }).map((items) => `[${items.map((one) => `${one},`).join("")}]`);
+
+const value = anyOf("0", "1", "2", '"a"', "undefined", "null", "shared", "{}", "[shared, , [1, [2]]]");
+const array = listOf(fc.oneof(value, value, anyOf("")));
+const bytes = listOf(anyOf("0", "1", "200")).map((list) => `new Uint8Array(${list})`);
+const index = anyOf(
+  "0",
+  "1",
+  "2",
+  "-1",
+  "-2",
+  "-9",
+  "9",
+  "1.5",
+  "-0.5",
+  "NaN",
+  "Infinity",
+  "undefined",
+  "null",
+  '"1"',
+  "1n",
+);
+const entries = listOf(
+  anyOf('["a", shared]', '["b", 1]', "[shared]", '["__proto__", shared]', "[-0, 1]", '"ab"', "null"),
+);
+const record = anyOf(
+  "{ b: shared, 1: 2 }",
+  "[1, , 2]",
+  '"ab"',
+  "1",
+  "null",
+  "undefined",
+  "Object.create({ a: 1 })",
+  "JSON.parse('{\"__proto__\":{}}')",
+  "{ get a() { log.push(1); return 2; } }",
+);
+const iterable = fc.oneof(
+  array,
+  entries,
+  record,
+  anyOf("new Set([1, shared])", "new Map([[1, 2]]).keys()", "{ length: 2, 0: shared }"),
+);
+const spyOf = (...bodies: string[]): Texts => anyOf(...bodies).map((body) => `spy((x, i, n) => ${body})`);
+const ANSWERS = ["x", "!x", "n > 1", "i", "[x, , [i]]", "n > 1 ? null.x : 0", "1n"];
+const callback = spyOf(...ANSWERS);
+const changing = (...changes: string[]): Texts =>
+  fc.oneof(callback, spyOf(...changes.map((change) => `(n < 3 && ${change}, n % 2 === 0)`)));
+const visitor = changing("self.pop()", "self.shift()", "self.push(7)", "(self[2] = shared)", "delete self[1]");
+const comparator = anyOf("undefined", "spy((a, b) => String(a).length - String(b).length)", "spy(() => null.x)", "1");
+const nothing = anyOf("undefined");
+const replacing = [
+  anyOf('""', '"aab,a"', '"aaa"'),
+  anyOf('"a"', '"aa"', '""', "null", "/a/", "/a/g", "/(a)|(?<x>b)/g", "/x*/g", "Object.assign(/a/g, { lastIndex: 2 })"),
+  callback,
+];
+const visitors = "forEach some every find findIndex findLast findLastIndex reduce reduceRight map filter".split(" ");
+
+/** The receiver and the arguments of each model. A call passes at least `required` arguments. */
+const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Texts[]]>> = {
+  ...Object.fromEntries(visitors.map((name) => [`Array.prototype.${name}`, [1, array, visitor, value]])),
+  ...Object.fromEntries(
+    visitors.map((name) => [`Uint8Array.prototype.${name}`, [1, bytes, changing("(self[2] = 9)"), value]]),
+  ),
+  "Array.prototype.flatMap": [1, array, visitor, value],
+  "Array.prototype.flat": [0, array, index],
+  "Array.prototype.at": [0, array, index],
+  "Array.prototype.slice": [0, array, index, index],
+  "Array.prototype.concat": [0, array, fc.oneof(array, value), fc.oneof(array, value)],
+  "Array.prototype.sort": [0, array, comparator],
+  "Array.prototype.toSorted": [0, array, comparator],
+  "Array.prototype.toReversed": [0, array],
+  "Array.prototype.toSpliced": [0, array, index, index, value],
+  "Array.prototype.with": [0, array, index, value],
+  Array: [0, nothing, index, value],
+  "new Array": [0, nothing, index, value],
+  "Array.of": [0, nothing, index, value],
+  "Array.from": [0, nothing, iterable, callback, value],
+  "new Map": [0, nothing, iterable],
+  "new Set": [0, nothing, iterable],
+  "Map.prototype.forEach": [
+    1,
+    anyOf('new Map([["a", shared], ["b", 1]])'),
+    changing('self.delete("b")', "self.set(n, 1)"),
+    value,
+  ],
+  "Set.prototype.forEach": [1, anyOf('new Set([shared, "b"])'), changing('self.delete("b")', "self.add(n)"), value],
+  "Object.keys": [0, nothing, record],
+  "Object.values": [0, nothing, record],
+  "Object.entries": [0, nothing, record],
+  "Object.assign": [0, nothing, anyOf("{ b: 1 }", "[]", "null", "Object.freeze({})"), record, record],
+  "Object.fromEntries": [0, nothing, iterable],
+  "Object.prototype.hasOwnProperty": [0, record, anyOf('"a"', '"b"', "1", '"toString"')],
+  "Function.prototype.apply": [0, callback, value, iterable],
+  "Function.prototype.bind": [0, callback, value, value],
+  $replace: [2, ...replacing],
+  $replaceAll: [2, ...replacing],
+  $list: [1, nothing, iterable],
+  $forIn: [1, nothing, record],
+  $requireObject: [1, nothing, record],
+};
+
+/** What the helpers stand for. */
+const MEANINGS: Readonly<Record<string, string>> = {
+  $replace: "String.prototype.replace",
+  $replaceAll: "String.prototype.replaceAll",
+  $list: "(x) => { const [...all] = x; return Array.isArray(x) ? x : all; }",
+  $forIn: "(x) => { const keys = []; for (const key in x) keys.push(key); return keys; }",
+  $requireObject: "(x) => { const {} = x; return x; }",
+};
+/** These helpers are tested through the models that call them. */
+const INNER = ["$requireEntry", "$index", "$flatten", "$arrayLike", "$replaceMatches"];
+
+/** Prints the result or exception of a call, the calls of its callbacks, and its operands afterwards. */
+function observe(name: string, member: Member, [receiver, ...args]: readonly string[]): string {
+  const run = evaluate(`(member, finish) => {
+    const log = [], shared = { id: 1 };
+    const spy = (f) => function (...args) { log.push([this, ...args]); return f(args[0], args[1], log.length); };
+    const self = ${receiver ?? ""}, args = [${args.join(", ")}];
+    try { return [finish(member.apply(self, args)), log, self, args]; } catch (error) { return [error, log, self, args]; }
+  }`) as Member;
+  const finish = (result: unknown): unknown => {
+    if (name === "$forIn") return [...(result as Iterable<string>)];
+    return typeof result === "function" ? (result as Member).call("ignored", "last") : result;
+  };
+  return printGraph(run(member, finish));
+}
+
+describe("the models", () => {
+  it.each(Object.entries(CALLS))("behave as %s does in V8", (name, [required, ...operands]) => {
+    const meaning = MEANINGS[name];
+    const native = meaning === undefined ? nativeOf(name) : (evaluate(meaning) as Member);
+    fc.assert(
+      fc.property(fc.tuple(...operands), fc.integer({ min: required + 1, max: operands.length }), (texts, count) => {
+        const given = texts.slice(0, count);
+        expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
+      }),
+      { numRuns: byTier({ standard: 100, long: 3000 }) },
+    );
+  });
+
+  it("all have a test", () => {
+    expect([...Object.keys(CALLS), ...INNER].sort()).toEqual(
+      rowsOf("model")
+        .map(([name]) => name)
+        .sort(),
+    );
+  });
+
+  it("are exactly the rows of the class `model`", () => {
+    const rows = [...ROWS].flatMap(([name, row]) => (row.class === "model" ? [name] : []));
+    expect(Object.keys(models).sort()).toEqual(rows.sort());
+  });
+
+  it("declare only helpers that have rows", () => {
+    const declared = [...MODELS.matchAll(/declare function ([$\w]+)/g)].map(([, name]) => name ?? "");
+    expect(declared.filter((name) => !ROWS.has(name))).toEqual([]);
+  });
+
+  it("type-check", () => {
+    const [file] = openInMemory({ "protocol.ts": MODELS }).sources;
+    expect(file?.getPreEmitDiagnostics().map((one) => one.getMessageText())).toEqual([]);
+  });
+});

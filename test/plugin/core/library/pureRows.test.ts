@@ -1,0 +1,125 @@
+import fc from "fast-check";
+import type { Operand, PureRow, Result } from "../../../../plugin/core/library/row.ts";
+import { findRow } from "../../../../plugin/core/library/table.ts";
+import { printGraph } from "../../../support/printGraph.ts";
+import { byTier } from "../../../support/tier.ts";
+import { nativeOf, rowsOf, valueAt } from "./natives.ts";
+import { ARRAYS, childrenOf, evaluate, NUMBERS, operandOf, REGEXPS, STRINGS, typeOf, VALUES } from "./values.ts";
+
+const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
+  String: STRINGS,
+  Number: NUMBERS,
+  BigInt: ["0n", "-5n"],
+  Boolean: ["true"],
+  RegExp: REGEXPS,
+  Array: ARRAYS,
+  Object: VALUES,
+  Error: ['new Error("a")'],
+  URL: ['new URL("http://a:1/b?c#d")'],
+  Date: ["new Date(0)", "new Date(NaN)"],
+  TextEncoder: ["new TextEncoder()"],
+  TextDecoder: ["new TextDecoder()"],
+};
+
+/** Lists receivers of the kind that the row belongs to. */
+function receiversOf(name: string): readonly string[] {
+  const [owner = "", member] = name.split(".prototype.");
+  if (member === undefined) return ["undefined"];
+  return RECEIVERS[owner] ?? [`new ${owner}(0)`, `new ${owner}(["2", "1"])`];
+}
+
+function isOfKind(value: unknown, kind: Result): boolean {
+  if (typeof kind === "object") return typeOf(value) === kind.instance;
+  const isMatch = (one: unknown): boolean => Array.isArray(one) && "index" in one;
+  if (kind === "strings")
+    return Array.isArray(value) && !isMatch(value) && value.every((one) => typeof one === "string");
+  if (kind === "match") return isMatch(value);
+  if (kind === "matches") return [...(value as Iterable<unknown>)].every(isMatch);
+  if (kind === "data") return typeof value === "object" && value !== null;
+  return typeOf(value) === kind;
+}
+
+function objectsIn(value: unknown): ReadonlySet<unknown> {
+  const found = new Set([value]);
+  for (const one of found) for (const inner of childrenOf(one)) found.add(inner);
+  return new Set([...found].filter((one) => Object(one) === one));
+}
+
+/** Calls the member, and throws if it contradicts its row. */
+function check(name: string, row: PureRow, self: string, texts: readonly string[]): "total" | "returned" | "other" {
+  const call = (receiver: unknown, args: unknown[]): unknown =>
+    row.getter === true ? valueAt(name, receiver) : nativeOf(name).apply(receiver, args);
+  const receiver = evaluate(self);
+  const args = texts.map(evaluate);
+  const operands = [operandOf(receiver), args.map(operandOf)] as const;
+  if (row.applies?.(...operands) === false) return "other";
+  const each: Operand = { types: new Set(args.map(typeOf)) };
+  const isTotal = row.total !== undefined && (row.total(...operands) || row.total(operands[0], undefined, each));
+  const before = printGraph([receiver, args]);
+  let result: unknown;
+  try {
+    result = call(receiver, args);
+  } catch (error) {
+    if (isTotal) throw new Error("A total call threw.", { cause: error });
+    return "other";
+  }
+  if (row.stateful !== true && printGraph([receiver, args]) !== before) throw new Error("The call changed an operand.");
+  if (printGraph(call(evaluate(self), texts.map(evaluate))) !== printGraph(result))
+    throw new Error("Two calls differ.");
+  const given = objectsIn([receiver, args]);
+  if ([...objectsIn(result)].some((one) => given.has(one))) throw new Error("The result is not fresh.");
+  const kinds = (row.narrow?.(...operands) ?? row.result).filter((kind) => row.result.includes(kind));
+  if (!kinds.some((kind) => isOfKind(result, kind))) throw new Error(`The result is ${printGraph(result)}.`);
+  return isTotal ? "total" : "returned";
+}
+
+describe("the pure rows", () => {
+  it.each(rowsOf("pure"))("describe %s as V8 implements it", (name, row) => {
+    const receivers = receiversOf(name);
+    const outcomes = new Set<string>();
+    // Random arguments seldom fit a narrow test, so every single argument and some fitting pairs come first.
+    const lists = [[], ...VALUES.map((one) => [one]), ["2", "5n"], ["0", "1"], ["0", "5n"]];
+    const examples = lists.map((args, i): [string, string[]] => [
+      receivers.at(-1 - (i % 2)) ?? receivers[0] ?? "",
+      args,
+    ]);
+    const args = fc.array(fc.constantFrom(...VALUES), { maxLength: row.getter === true ? 0 : 3 });
+    // Through `call`, a method may get any receiver.
+    const self = fc.oneof(
+      { weight: 9, arbitrary: fc.constantFrom(...receivers) },
+      { weight: row.getter === true ? 0 : 1, arbitrary: fc.constantFrom(...VALUES) },
+    );
+    fc.assert(
+      fc.property(self, args, (receiver, texts) => void outcomes.add(check(name, row, receiver, texts))),
+      { examples, numRuns: examples.length + byTier({ standard: 40, long: 3000 }) },
+    );
+    expect(outcomes).toContain(row.total === undefined ? "returned" : "total");
+  });
+
+  it.each(rowsOf("pure").filter(([, row]) => row.compares))(
+    "are right that %s does not convert what it compares",
+    (name) => {
+      const spy = { [Symbol.toPrimitive]: jest.fn() };
+      nativeOf(name).call([spy, 1], spy);
+      expect(spy[Symbol.toPrimitive]).not.toHaveBeenCalled();
+    },
+  );
+
+  const of = (...types: string[]): Operand => ({ types: new Set(types) });
+  const list = (...types: string[]): Operand => ({ ...of("array"), contents: new Set(types) });
+  const none = of("undefined");
+  it.each<[string, Operand, Operand[], boolean]>([
+    ["JSON.stringify", none, [list("string", "number")], true],
+    ["JSON.stringify", none, [of("array")], false],
+    ["Array.prototype.join", list("string", "number"), [of("string")], true],
+    ["String.prototype.slice", of("string"), [of("number"), of("number", "undefined")], true],
+    ["String.prototype.padStart", of("string"), [operandOf(8), of("string")], true],
+    ["String.prototype.padStart", of("string"), [of("number")], false],
+    ["Number.prototype.toString", of("number"), [operandOf(16)], true],
+    ["Number.prototype.toString", of("number"), [of("number")], false],
+    ["Math.floor", none, [of("number")], true],
+    ["Math.floor", none, [of("number", "bigint")], false],
+  ])("decide %s from what is known before the run (%#)", (name, receiver, args, isTotal) => {
+    expect((findRow(name) as PureRow).total?.(receiver, args)).toBe(isTotal);
+  });
+});

@@ -1,0 +1,71 @@
+import fc from "fast-check";
+import { findRow, ROWS } from "../../../../plugin/core/library/table.ts";
+import { nativeOf, rowsOf, valueAt } from "./natives.ts";
+import { evaluate, typeOf } from "./values.ts";
+
+describe("the library table", () => {
+  it("names only members that Node has", () => {
+    const names = [...rowsOf("namespace"), ...rowsOf("sink"), ...rowsOf("memory")].map(([name]) => name);
+    for (const name of names.filter((one) => !/^(\$|new |Iterator\.)|\.size$/.test(one)))
+      expect(valueAt(name)).toBeDefined();
+  });
+
+  it("has a row for the owner of each static member and constructor", () => {
+    const names = [...ROWS.keys()].filter((name) => !name.includes("prototype.") && !name.includes("#"));
+    const owners = names.map((name) => name.replace(/^new /, "").replace(/\..*/, ""));
+    expect(owners.filter((owner) => !ROWS.has(owner))).toEqual([]);
+  });
+
+  it.each(["String.prototype.localeCompare", "Uint8Array.prototype.subarray", "Object.defineProperty", "toString"])(
+    "leaves %s opaque",
+    (name) => {
+      expect(findRow(name)).toBeUndefined();
+    },
+  );
+
+  it("has the values of constants", () => {
+    for (const [name, { value }] of rowsOf("constant")) expect([name, value]).toEqual([name, valueAt(name)]);
+  });
+
+  it.each(rowsOf("input"))("knows the type of %s", (name, { result }) => {
+    const native = name.includes("#") ? (valueAt(name) as () => unknown) : nativeOf(name);
+    expect(typeOf(native())).toBe(typeof result === "object" ? result.instance : result);
+  });
+
+  it.each(rowsOf("rearrange"))("knows what %s does with elements", (name, row) => {
+    const isBytes = name.startsWith("Uint8Array");
+    const argument = fc.constantFrom("0", "1", "-1", "2", "undefined", "{}", "[1]");
+    fc.assert(
+      fc.property(fc.nat(4), fc.array(argument, { maxLength: 4 }), (length, texts) => {
+        const before: unknown[] = Array.from({ length }, (_, i) => (isBytes ? i : { i }));
+        const receiver = isBytes ? Uint8Array.from(before as number[]) : [...before];
+        const args = name.endsWith(".sort") ? [] : texts.map(evaluate);
+        let result: unknown;
+        try {
+          result = nativeOf(name).apply(receiver, args);
+        } catch {
+          expect(row.copies).toBe(true);
+          return;
+        }
+        const results = {
+          receiver: result === receiver,
+          element: length === 0 ? result === undefined : before.includes(result),
+          removed: Array.isArray(result) && result !== receiver && result.every((one) => before.includes(one)),
+          number: typeof result === "number",
+          undefined: result === undefined,
+        };
+        expect(results[row.result]).toBe(true);
+        if (isBytes) {
+          expect(receiver).toHaveLength(length);
+          return;
+        }
+        // An argument that the row requires is undefined if it is missing.
+        const given = Array.from({ length: row.insertsUntil ?? args.length }, (_, i) => args[i]);
+        const allowed = [...before, ...(row.inserts === undefined ? [] : given.slice(row.inserts))];
+        expect([...receiver].filter((one) => !allowed.includes(one))).toEqual([]);
+        const objects = [...receiver].filter((one) => typeof one === "object");
+        if (row.repeats !== true) expect(new Set(objects).size).toBe(objects.length);
+      }),
+    );
+  });
+});

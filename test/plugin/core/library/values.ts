@@ -1,0 +1,110 @@
+/** Operands for the tests of rows. Each is source text, so that every call gets fresh objects and a failure is legible. */
+import { types } from "node:util";
+import type { Operand } from "../../../../plugin/core/library/row.ts";
+
+export const NUMBERS = [
+  "0",
+  "-0",
+  "1",
+  "2",
+  "-1",
+  "-2",
+  "1.5",
+  "36",
+  "37",
+  "100",
+  "101",
+  "2 ** 53",
+  "NaN",
+  "Infinity",
+  "-Infinity",
+];
+export const STRINGS = [
+  '""',
+  '"a"',
+  '"b,a"',
+  '"12"',
+  '"("',
+  '"%"',
+  '"\\ud800"',
+  '"😀"',
+  '"NFC"',
+  '"utf-8"',
+  '"http://a:1/b?c#d"',
+  '"[1,{}]"',
+  '"null"',
+];
+export const REGEXPS = ["/a/", "/a/g", "/(a)|,/", "/(?<x>b)?/g"];
+export const ARRAYS = [
+  "[]",
+  '["a", 1]',
+  "[3, , 1]",
+  "[1n]",
+  "[[1], [2]]",
+  "[{ toString: 1 }]",
+  "((a) => (a.push(a), a))([])",
+];
+export const VALUES = [
+  ...["undefined", "null", "true", "false", "0n", "5n"],
+  ...NUMBERS,
+  ...STRINGS,
+  ...REGEXPS,
+  ...ARRAYS,
+  ...[
+    "{ a: 1 }",
+    "{ a: 1n }",
+    "{ toString: 1 }",
+    "Object.create(null)",
+    "new Map([[1, {}]])",
+    "new Uint8Array([255, 1])",
+  ],
+];
+
+const compiled = new Map<string, () => unknown>();
+
+export function evaluate(text: string): unknown {
+  // oxlint-disable-next-line typescript/no-implied-eval
+  const make = compiled.get(text) ?? (new Function(`"use strict"; return (${text});`) as () => unknown);
+  compiled.set(text, make);
+  return make();
+}
+
+export function typeOf(value: unknown): string {
+  if (value === null) return "null";
+  if (typeof value !== "object") return typeof value;
+  const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  const named: Record<string, string> = {
+    Array: "array",
+    RegExp: "regexp",
+    Uint8Array: "bytes",
+    Object: "object",
+    Map: "object",
+    Error: "object",
+  };
+  return named[tag] ?? tag;
+}
+
+export function childrenOf(value: unknown): readonly unknown[] {
+  if (typeof value !== "object" || value === null) return [];
+  if (types.isMap(value)) return [...value].flat();
+  return Array.isArray(value) ? [...(value as unknown[])] : Object.values(value);
+}
+
+/** Returns everything that the analysis could know about a value. */
+export function operandOf(value: unknown): Operand {
+  const contents = new Set<string>();
+  const visit = (outer: unknown, path: readonly unknown[]): void => {
+    for (const inner of childrenOf(outer)) {
+      contents.add(typeOf(inner));
+      if (path.includes(inner)) contents.add("cycle");
+      else visit(inner, [...path, inner]);
+    }
+  };
+  visit(value, [value]);
+  return {
+    types: new Set([typeOf(value)]),
+    contents,
+    ...(Object(value) !== value && { constant: { value: value as string } }),
+    ...(types.isRegExp(value) && { flags: value.flags, pattern: value.source }),
+  };
+}

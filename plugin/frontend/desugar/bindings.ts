@@ -127,8 +127,11 @@ export class Bindings {
       return { kind: "opaque", why: `the name \`${name.text}\`, which is not declared` };
     }
     const binding = this.ofSymbol(symbol);
-    if (binding.kind !== "slot" || binding.slot.global !== undefined) return binding;
+    if (binding.kind !== "slot") return binding;
     const { declaration } = binding;
+    if (!isVisible(declaration, name))
+      return { kind: "opaque", why: `the name \`${name.text}\`, which is not in scope` };
+    if (binding.slot.global !== undefined) return binding;
     const isInside = ts.isClassLike(declaration) && declaration.pos <= name.pos && name.end <= declaration.end;
     return isInside ? { ...binding, slot: this.hidden(declaration, "class") } : binding;
   }
@@ -226,6 +229,19 @@ function declaresVariable(node: ts.Node): boolean {
     ts.isEnumDeclaration(node) ||
     ts.isExportAssignment(node)
   );
+}
+
+/**
+ * The checker also resolves a name to the top of a file without imports and exports, although each file runs as a module,
+ * and to a declaration that is the body of a branch or loop, which is a syntax error.
+ */
+function isVisible(declaration: ts.Node, name: ts.Identifier): boolean {
+  const file = declaration.getSourceFile();
+  if (!ts.isExternalModule(file) && file !== name.getSourceFile()) return false;
+  const root = ts.isBindingElement(declaration) ? ts.walkUpBindingElementsAndPatterns(declaration) : declaration;
+  const statement = ts.isVariableDeclaration(root) && !isVar(root.parent) ? root.parent.parent : root;
+  const kinds = [ts.isVariableStatement, ts.isFunctionDeclaration, ts.isClassDeclaration, ts.isEnumDeclaration];
+  return !kinds.some((is) => is(statement)) || "statements" in statement.parent;
 }
 
 function isAmbient(declaration: ts.Node): boolean {

@@ -36,6 +36,10 @@ interface Finalizer {
   readonly exits: Map<Label, { readonly label: Label; readonly node: ts.Node }>;
 }
 
+/** What the code that fills a region returns: the region's result, or nothing. */
+// oxlint-disable-next-line typescript/no-invalid-void-type -- accepts callbacks without a `return`
+export type Built = Temp | void;
+
 /** The label of the function's body. */
 export const RETURN: Label = 0;
 
@@ -74,7 +78,7 @@ export class Builder {
   }
 
   /** Collects what `build` emits. If it returns a temporary, that is the region's result. */
-  region(build: () => Temp | void): Region {
+  region(build: () => Built): Region {
     const [outer, body] = [this.body, new Array<Instruction>()];
     this.body = body;
     const result = build();
@@ -136,12 +140,12 @@ export class Builder {
     return this.compute(node, { op: "opaque", why, values, mentions });
   }
 
-  branch(node: ts.Node, test: Temp, then: () => Temp | void, otherwise: () => Temp | void = () => undefined): Temp {
+  branch(node: ts.Node, test: Temp, then: () => Built, otherwise: () => Built = () => undefined): Temp {
     // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
     return this.compute(node, { op: "if", test, then: this.region(then), otherwise: this.region(otherwise) });
   }
 
-  block(node: ts.Node, build: (label: Label) => Temp | void): Temp {
+  block(node: ts.Node, build: (label: Label) => Built): Temp {
     const label = this.label();
     return this.compute(node, { op: "block", label, region: this.region(() => build(label)) });
   }
@@ -164,7 +168,7 @@ export class Builder {
   }
 
   /** Wraps what `build` emits in a `statement`, which itself declares the variables `declared`. */
-  statement<T extends Temp | void>(node: ts.Node, declared: readonly Slot[], build: () => T): T {
+  statement<T extends Built>(node: ts.Node, declared: readonly Slot[], build: () => T): T {
     if (this.bindings.isLibrary) return build();
     const { body, result } = this.region(build);
     const uses = this.unit.mentions.free(node).filter((slot) => slot.global === undefined && !declared.includes(slot));

@@ -100,11 +100,8 @@ function ignoresThis(b: Builder, declaration: ts.Node): boolean {
 }
 
 function superCall(b: Builder, node: ts.CallExpression): Temp {
-  const owner = thisContainer(node)?.parent ?? node;
-  if (b.superCall?.node !== node) {
-    const mentions = [node, owner].flatMap((part) => b.unit.mentions.free(part));
-    return b.opaque(node, "a call of `super` that is nested or repeated", [], mentions);
-  }
+  const owner = thisContainer(node)?.parent;
+  if (b.superCall?.node !== node || owner === undefined) return b.opaque(node, "a misplaced call of `super`");
   const callee = b.get(node.expression, b.bindings.hidden(owner, "super"));
   const args = argumentsOf(b, node);
   const target = b.get(node, b.bindings.hidden(owner, "new.target"));

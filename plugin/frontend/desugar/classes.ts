@@ -3,10 +3,19 @@ import { ts } from "ts-morph";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
-import { bindParameters, completeCode, functionBody, isSimple, nameOf, parametersOf, type Head } from "./functions.ts";
+import {
+  bindParameters,
+  completeCode,
+  functionBody,
+  isSimple,
+  nameOf,
+  parametersOf,
+  superCallOf,
+  type Head,
+} from "./functions.ts";
 import { defineMethod } from "./literals.ts";
 import { baseOf, hasModifier, isErased, isStatic } from "./nodes.ts";
-import { isSuper, propertyKey } from "./places.ts";
+import { propertyKey } from "./places.ts";
 import { statements } from "./statements.ts";
 
 /** Defines a class and, for a declaration, initialises its variable. */
@@ -153,9 +162,7 @@ function constructorBody(b: Builder, node: ts.ConstructorDeclaration, fields: re
   if (object !== undefined) beforeParameters(object);
   bindParameters(b, node);
   if (object !== undefined) afterParameters(object);
-  const call = node.body?.statements
-    .flatMap((statement) => (ts.isExpressionStatement(statement) ? statement.expression : []))
-    .find((expression) => ts.isCallExpression(expression) && isSuper(expression.expression));
+  const call = superCallOf(node);
   if (isDerived && call !== undefined) {
     const initialize = (created: Temp): void => {
       b.initialize(call, self, created);

@@ -4,13 +4,13 @@
  * `termination.ts` asks for a type.
  */
 import { ts } from "ts-morph";
-import { LIBRARY_FILE, type Code, type Program, type Slot, type Temp } from "../../core/ir/ir.ts";
+import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
 import { MODELS } from "../../core/library/models.ts";
 import type { Span } from "../../model/span.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { Bindings } from "./bindings.ts";
-import { Builder, RETURN, type Unit } from "./builder.ts";
+import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { constructorCode, defineClass } from "./classes.ts";
 import { enterScope, hoistVars, varSlots } from "./declarations.ts";
 import { expression } from "./expressions.ts";
@@ -69,7 +69,7 @@ function hoist(b: Builder, file: ts.SourceFile): void {
   enterScope(b, file.statements);
 }
 
-function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Temp | void): Code {
+function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): Code {
   const b = new Builder(unit);
   const span = unit.span(node);
   const region = b.region(() => build(b));

@@ -1,10 +1,11 @@
 /** Functions and their parameters. */
 import { ts } from "ts-morph";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
-import { Builder, RETURN, type Unit } from "./builder.ts";
+import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
-import { boundNames, hasModifier, isErased } from "./nodes.ts";
+import { boundNames, contains, hasModifier, isErased, thisContainer } from "./nodes.ts";
 import { assign, withDefault } from "./patterns.ts";
+import { isSuper } from "./places.ts";
 import { statements } from "./statements.ts";
 
 /** The parts of a function that its parameters and body do not determine. */
@@ -34,7 +35,7 @@ export function nameOf(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaratio
 }
 
 /** Adds the parameters and what `build` emits, or a single `opaque` if the function has no translation. */
-export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclaration, build: () => Temp | void): Code {
+export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclaration, build: () => Built): Code {
   const declared = parametersOf(node);
   const parameters = declared.filter((each) => !each.dotDotDotToken).map((each) => argumentSlot(b, each));
   const last = declared.find((each) => each.dotDotDotToken);
@@ -62,10 +63,25 @@ function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): string | undef
   if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
     return "a function that uses `arguments` or `eval`";
   }
+  if (ts.isConstructorDeclaration(node)) {
+    const isOther = (inner: ts.Node): boolean =>
+      isSuperCall(inner) && inner !== superCallOf(node) && thisContainer(inner) === node;
+    if (contains(node, isOther)) return "a constructor whose call of `super` is nested or repeated";
+  }
   if (parametersOf(node).every(isSimple)) return undefined;
   // The body would get a second variable of that name, which the checker does not distinguish from the parameter.
   const vars = varSlots(b, node);
   return parameterSlots(b, node).some((slot) => vars.has(slot)) ? "a `var` that redeclares a parameter" : undefined;
+}
+
+/** Returns the first `super(...)` that is a statement of the constructor's own body. */
+export function superCallOf(node: ts.ConstructorDeclaration): ts.Expression | undefined {
+  return node.body?.statements.filter(ts.isExpressionStatement).find(({ expression }) => isSuperCall(expression))
+    ?.expression;
+}
+
+function isSuperCall(node: ts.Node): boolean {
+  return ts.isCallExpression(node) && isSuper(node.expression);
 }
 
 export function parametersOf(node: ts.FunctionLikeDeclaration): readonly ts.ParameterDeclaration[] {

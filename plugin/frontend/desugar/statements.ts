@@ -48,7 +48,7 @@ function translate(b: Builder, node: ts.Statement): void {
   else if (ts.isForOfStatement(node) || ts.isForInStatement(node)) forEachLoop(b, node);
   else if (ts.isForStatement(node) || ts.isWhileStatement(node) || ts.isDoStatement(node)) loop(b, node);
   else if (ts.isBreakOrContinueStatement(node)) breakOrContinue(b, node);
-  else if (ts.isLabeledStatement(node)) breakable(b, node, () => statement(b, node.statement));
+  else if (ts.isLabeledStatement(node)) breakable(b, node, () => statements(b, [node.statement]));
   else if (ts.isSwitchStatement(node)) switchStatement(b, node);
   else if (ts.isThrowStatement(node)) b.emit(node, { op: "throw", value: b.value(node.expression) });
   else if (ts.isTryStatement(node)) tryStatement(b, node);

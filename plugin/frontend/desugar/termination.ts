@@ -14,13 +14,13 @@ export function terminates(bindings: Bindings, loop: ts.ForStatement): boolean {
   if (!initializer || !condition || !incrementor || !ts.isVariableDeclarationList(initializer)) return false;
   if ((initializer.flags & ts.NodeFlags.Let) === 0) return false;
   return initializer.declarations.some(({ name, initializer: start }) => {
-    if (!ts.isIdentifier(name) || start === undefined || !isFinite(bindings, start, () => true)) return false;
+    if (!ts.isIdentifier(name) || start === undefined || !isReachable(bindings, start, () => true)) return false;
     const counter = bindings.variable(name);
     const step = stepOf(bindings, incrementor, counter);
     if (step === undefined) return false;
     if ([initializer, condition, loop.statement].some((part) => assigns(bindings, part, counter))) return false;
     return boundsOf(bindings, condition, counter, step).some((bound) =>
-      isFinite(bindings, bound, (list) => keepsLength(bindings, list, loop)),
+      isReachable(bindings, bound, (list) => keepsLength(bindings, list, loop)),
     );
   });
 }
@@ -49,12 +49,12 @@ function boundsOf(bindings: Bindings, test: ts.Expression, counter: Slot, step: 
 }
 
 /** Accepts sums and differences of literals and of the lengths of lists that satisfy `accepts`. */
-function isFinite(bindings: Bindings, bound: ts.Expression, accepts: (list: ts.Identifier) => boolean): boolean {
+function isReachable(bindings: Bindings, bound: ts.Expression, accepts: (list: ts.Identifier) => boolean): boolean {
   const node = unwrap(bound);
   if (ts.isNumericLiteral(node)) return Number(node.text) <= LARGEST_LITERAL;
   if (ts.isBinaryExpression(node)) {
     const isSum = node.operatorToken.kind === Kind.PlusToken || node.operatorToken.kind === Kind.MinusToken;
-    return isSum && isFinite(bindings, node.left, accepts) && isFinite(bindings, node.right, accepts);
+    return isSum && isReachable(bindings, node.left, accepts) && isReachable(bindings, node.right, accepts);
   }
   if (!ts.isPropertyAccessExpression(node) || node.name.text !== "length") return false;
   const list = node.expression;

@@ -267,6 +267,7 @@ class Interpreter {
       case "spread":
         return spread(object(step.object), Object(value(step.source)) as Indexed, step.except.map(value));
       case "delete":
+        // oxlint-disable-next-line typescript/no-dynamic-delete -- implements the operator
         return delete object(step.object)[key(step.key)];
       case "has":
         return key(step.key) in object(step.object);

@@ -33,7 +33,7 @@ class A { static make() { return new A(); } static one = A.make(); } return A.on
 const C = class D { me() { return D; } }; return [new C().me() === C, new C().constructor === C];
 new A(); class A {}
 class A extends A {}
-class A {} A();
+class A { ; } A();
 class A extends (() => 1) {}
 class A { m() {} get g() { return 1; } n = 1; set g(v) { log(v); } static get g() { return 2; } } const a = new A(); a.g = 5; for (const k in a) log(k); return [a.g, A.g];
 class A { get g() { return 1; } } new A().g = 2;

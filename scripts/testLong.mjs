@@ -13,6 +13,10 @@ const campaigns = {
     command: tsx("test/fuzz/order/fuzzOrder.ts"),
   },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
+  grammar: {
+    about: "random role classes, to test the compiler's core against V8",
+    command: tsx("test/fuzz/grammar/fuzzGrammar.ts"),
+  },
   crashes: {
     about: "the samples as real processes, killed at random",
     command: tsx("test/samples/crashes/explore.ts"),

@@ -4,7 +4,7 @@ import { types } from "node:util";
  * Prints a value so that two values print alike only if they have the same contents, order, holes and sharing. An object
  * that occurs again prints as `#` and its number. An error prints as its name, because messages differ between implementations.
  *
- * @param asTree Prints a shared object at each occurrence, as a message would carry it. Cycles still print as numbers.
+ * @param asTree Ignores sharing and the order of properties. Cycles still print as numbers.
  */
 export function printGraph(root: unknown, asTree = false): string {
   const seen = new Map<object, number>();
@@ -26,7 +26,9 @@ export function printGraph(root: unknown, asTree = false): string {
     if (tag === "Map" || tag === "Set") return `${tag} { ${[...(value as Iterable<unknown>)].map(print).join(", ")} }`;
     if (types.isRegExp(value)) return `${String(value)} at ${value.lastIndex}`;
     if (tag === "URL" || tag === "Date") return `${tag} ${JSON.stringify(value)}`;
-    const properties = Object.entries(value).map(([key, inner]) => `${key}: ${print(inner)}`);
+    const keys = [...Object.keys(value), ...Object.getOwnPropertySymbols(value)];
+    const properties = keys.map((key) => `${String(key)}: ${print(Reflect.get(value, key))}`);
+    if (asTree) properties.sort();
     return `${Array.isArray(value) ? `Array(${value.length})` : tag} { ${properties.join(", ")} }`;
   };
   return print(root);

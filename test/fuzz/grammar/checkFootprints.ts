@@ -1,0 +1,211 @@
+/** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
+import {
+  printEffect,
+  type Effect,
+  type HandlerBody,
+  type SendEffect,
+  type WriteEffect,
+} from "../../../plugin/model/effect.ts";
+import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
+import { printGraph } from "../../support/printGraph.ts";
+import { evaluateGuard, evaluatePath, evaluateTerm, UNKNOWN, type Activation } from "./evaluateTerm.ts";
+import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
+import { printMessage, type FuzzedProgram } from "./printProgram.ts";
+import { isRead, Recorder, type Path, type Recorded } from "./recorder.ts";
+import type { Count, Fault } from "./report.ts";
+
+export function checkFootprints(
+  role: Role,
+  program: FuzzedProgram,
+  engine: Engine,
+  run: readonly Observed[],
+  count: Count,
+): Fault | undefined {
+  if (role.opaque.length > 0) return undefined;
+  const instance = new Instance(engine, program);
+  const configuration = role.fields.filter(({ is }) => is.kind === "configuration").map(({ name }) => name);
+  const printFields = (): ReadonlyMap<string, string> =>
+    new Map(Object.entries(instance.role).map(([name, value]) => [name, printGraph(value)]));
+  for (const { message, text } of run) {
+    instance.settle();
+    const before = printFields();
+    const recorder = new Recorder();
+    const step = instance.deliver(message, recorder);
+    if (printOutcome(instance, step) !== text) {
+      // A proxy is not quite its target: `structuredClone` rejects it, for example.
+      count("runs that recording disturbs");
+      return undefined;
+    }
+    const after = printFields();
+    const body = findHandler(role, message.handler)?.body;
+    if (body === undefined || body.opaque.length > 0) continue;
+    const written = recorder.accesses
+      .filter((access) => !isRead(access))
+      .flatMap(({ paths }) => paths.map(([field]) => field));
+    const isSteady = (field: string): boolean => before.get(field) === after.get(field) && !written.includes(field);
+    const changed = configuration.find((field) => before.get(field) !== after.get(field));
+    const accesses = recorder.accesses.filter(
+      (access) =>
+        !isRead(access) ||
+        !access.paths.some(([field]) => role.fields.find(({ name }) => name === field)?.is.kind !== "state"),
+    );
+    const fault =
+      changed === undefined
+        ? new Oracle(role, body, { instance, message, isSteady }, count).check(step, accesses)
+        : { kind: "changed configuration", details: `${changed} changes` };
+    if (fault !== undefined) return { ...fault, details: `${printMessage(message)}: ${fault.details}` };
+  }
+  return undefined;
+}
+
+/** A property key is a string, whatever the term for it yields. */
+function isSameKey(listed: unknown, actual: unknown): boolean {
+  return (
+    listed === UNKNOWN || Object.is(listed, actual) || Object(listed) === listed || String(listed) === String(actual)
+  );
+}
+
+/** Holds if one path is a prefix of the other. */
+function overlaps(listed: Path, actual: Path): boolean {
+  return listed.slice(0, actual.length).every((key, i) => isSameKey(key, actual[i]));
+}
+
+function covers(listed: Path, actual: Path): boolean {
+  return listed.length <= actual.length && overlaps(listed, actual);
+}
+
+function printAccess({ kind, paths }: Recorded): string {
+  return `${kind} of ${paths.map((path) => path.map(String).join("/")).join(" or ")}`;
+}
+
+/** These operations include the read of their cell. */
+const UPDATES: readonly string[] = ["increment", "max", "putIfAbsent"];
+
+class Oracle {
+  readonly #role: Role;
+  readonly #body: HandlerBody;
+  readonly #activation: Activation;
+  readonly #count: Count;
+  readonly #isExact: boolean;
+  /** Whether each effect happens, if the body is exact and its guard can be evaluated. */
+  readonly #happens: ReadonlyMap<Effect, boolean | undefined>;
+
+  constructor(role: Role, body: HandlerBody, activation: Activation, count: Count) {
+    this.#role = role;
+    this.#body = body;
+    this.#count = count;
+    this.#isExact = body.inexact.length === 0;
+    // In a summary, another path may have changed what a term reads.
+    this.#activation = this.#isExact ? activation : { ...activation, isSteady: () => false };
+    this.#happens = new Map(
+      body.effects.map((effect) => [effect, this.#isExact ? evaluateGuard(effect.guard, activation) : undefined]),
+    );
+  }
+
+  check({ sends, thrown }: Step, accesses: readonly Recorded[]): Fault | undefined {
+    const { effects, reads, throws } = this.#body;
+    this.#count("activations checked");
+    this.#count("accesses checked", accesses.length);
+    this.#count(
+      "guards evaluated",
+      effects.filter((one) => one.guard.length > 0 && this.#happens.get(one) !== undefined).length,
+    );
+    const writes = effects.filter((effect) => effect.kind === "write");
+    const listedSends = effects.filter((effect) => effect.kind === "send");
+    const readPaths = [
+      ...reads,
+      ...writes.filter((write) => UPDATES.includes(write.operation) || this.#isLattice(write)),
+    ].map(({ cell }) => evaluatePath(cell, this.#activation));
+    // An exception undoes the effects before it, so their guards may exclude it.
+    const isPossible = (effect: Effect): boolean => thrown !== undefined || this.#happens.get(effect) !== false;
+
+    for (const access of accesses) {
+      if (isRead(access)) {
+        const matches = access.kind === "probe" ? overlaps : covers;
+        if (access.paths.some((path) => readPaths.some((listed) => matches(listed, path)))) continue;
+        return { kind: "missing read", details: `no read covers the ${printAccess(access)}` };
+      }
+      const covering = writes.filter((write) => this.#explains(write, access));
+      if (covering.length === 0)
+        return { kind: "missing write", details: `no effect covers the ${printAccess(access)}` };
+      if (!covering.some(isPossible))
+        return { kind: "wrong guard", details: `the ${printAccess(access)} has a false guard` };
+    }
+    for (const sent of sends) {
+      const covering = listedSends.filter((send) => this.#describes(send, sent));
+      const what = `${sent.message} ${String(sent.site)} to ${sent.to} with ${sent.value}`;
+      if (covering.length === 0) return { kind: "missing send", details: `no effect covers the ${what}` };
+      if (!covering.some(isPossible)) return { kind: "wrong guard", details: `the ${what} has a false guard` };
+    }
+    if (thrown !== undefined) {
+      this.#count("exceptions checked");
+      const mayThrow = throws.some(
+        ({ guard = [] }) => !this.#isExact || evaluateGuard(guard, this.#activation) !== false,
+      );
+      return mayThrow ? undefined : { kind: "missing exception", details: `no throw site explains ${thrown}` };
+    }
+    const isAbsent = (effect: Effect): boolean => {
+      if (effect.kind === "send") return !sends.some((sent) => this.#describes(effect, sent));
+      // A conditional update may leave its cell alone, and so may `push(...[])` or an empty `Object.assign`.
+      if (
+        effect.kind !== "write" ||
+        effect.operation === "max" ||
+        effect.operation === "putIfAbsent" ||
+        this.#isLattice(effect)
+      )
+        return false;
+      const listed = evaluatePath(effect.cell, this.#activation);
+      if (effect.value?.kind === "opaque" || listed.includes(UNKNOWN)) return false;
+      return !accesses.some((access) => !isRead(access) && access.paths.some((path) => overlaps(listed, path)));
+    };
+    const absent = effects.find(
+      (effect) => this.#happens.get(effect) === true && (effect.iterations ?? []).length === 0 && isAbsent(effect),
+    );
+    return absent && { kind: "effect that does not happen", details: printEffect(absent) };
+  }
+
+  /** A lattice reads its content, and creates the containers on the way, in order to write. */
+  #isLattice({ cell }: WriteEffect): boolean {
+    const is = this.#role.fields.find(({ name }) => name === cell.field)?.is;
+    return is?.kind === "state" && "lattice" in is.shape;
+  }
+
+  #explains(write: WriteEffect, { kind, paths, value }: Recorded): boolean {
+    const listed = evaluatePath(write.cell, this.#activation);
+    if (this.#isLattice(write)) return paths.some((path) => overlaps(listed, path));
+    return paths.some((path) => {
+      // The cell of an append may include the new index.
+      if (!covers(listed, kind === "append" && write.operation === "append" ? [...path, listed.at(-1)] : path))
+        return false;
+      const isSameStore = write.operation === "set" && kind === "set" && listed.length === path.length;
+      if (!this.#isExact || !isSameStore || write.value === undefined || Object(value) === value) return true;
+      const expected = evaluateTerm(write.value, this.#activation);
+      if (expected !== UNKNOWN) this.#count("values compared");
+      return expected === UNKNOWN || Object.is(expected, value);
+    });
+  }
+
+  #describes({ message, destination, payload }: SendEffect, sent: Sent): boolean {
+    const agrees = (value: unknown, actual: string): boolean => {
+      if (value !== UNKNOWN) this.#count("values compared");
+      return value === UNKNOWN || printGraph(value, true) === actual;
+    };
+    const column = (name: string): unknown => {
+      const term = payload?.kind === "record" ? payload.fields[name] : undefined;
+      return term === undefined ? UNKNOWN : evaluateTerm(term, this.#activation);
+    };
+    const to =
+      destination.kind === "reply"
+        ? this.#activation.message.from
+        : destination.kind === "one"
+          ? evaluateTerm(destination.id, this.#activation)
+          : UNKNOWN;
+    const site = column("site");
+    return (
+      message === sent.message &&
+      (site === UNKNOWN || site === sent.site) &&
+      (to === UNKNOWN || to === sent.to) &&
+      agrees(column("value"), sent.tree)
+    );
+  }
+}

@@ -1,0 +1,100 @@
+/** Applies the three checks to programs, and shrinks those that fail. */
+import fc from "fast-check";
+import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
+import type { Role } from "../../../plugin/model/protocol.ts";
+import type { RunOptions } from "../../support/core/interpreter.ts";
+import { checkFootprints } from "./checkFootprints.ts";
+import { checkPartitions } from "./checkPartitions.ts";
+import { sketches } from "./derivation.ts";
+import { inInterpreter, Instance, inV8, observe, printOutcome, type Engine, type Observed } from "./instance.ts";
+import { fileOf, printMessage, printProgram, type FuzzedProgram } from "./printProgram.ts";
+import type { Count, Fault } from "./report.ts";
+
+export const CHECKS = ["desugaring", "footprints", "partitions"] as const;
+
+export interface Options {
+  readonly checks: readonly (typeof CHECKS)[number][];
+  /** Seeds a fault in the IR. */
+  readonly intercept?: NonNullable<RunOptions["intercept"]>;
+  /** Seeds a fault in the result of the analysis. */
+  readonly distort?: (role: Role) => Role;
+}
+
+/** Programs that are opened together share one checker, whose creation costs as much as several programs. */
+export function openPrograms(
+  programs: readonly FuzzedProgram[],
+): (program: FuzzedProgram, options: Options, count: Count) => Fault | undefined {
+  const open = openInMemory(Object.fromEntries(programs.map((program) => [fileOf(program), program.source])));
+  return (program, { checks, intercept, distort = (role) => role }, count) => {
+    try {
+      const file = open.project.getSourceFileOrThrow(`${open.root}/${fileOf(program)}`);
+      const engine = inV8(program);
+      const run = observe(engine, program);
+      count("programs");
+      count("activations", run.length);
+      if (checks.includes("desugaring")) {
+        const ir = desugarProgram(open.project.getProgram().compilerObject, [file.compilerNode], open.root);
+        const fault = checkDesugaring(program, inInterpreter(program, ir, intercept && { intercept }), run);
+        if (fault !== undefined || checks.length === 1) return fault;
+      }
+      const read = readProtocol({ ...open, sources: [file] });
+      const protocol = { ...read, roles: read.roles.map((role) => (role.external ? role : distort(role))) };
+      const role = protocol.roles.find(({ external }) => !external) as Role;
+      countPrecision(role, count);
+      return (
+        (checks.includes("footprints") ? checkFootprints(role, program, engine, run, count) : undefined) ??
+        (checks.includes("partitions") ? checkPartitions(protocol, role, program, engine, run, count) : undefined)
+      );
+    } catch (error) {
+      return {
+        kind: "exception",
+        details: String((error as Error).stack)
+          .split("\n")
+          .slice(0, 6)
+          .join("\n"),
+      };
+    }
+  };
+}
+
+function checkDesugaring(program: FuzzedProgram, engine: Engine, run: readonly Observed[]): Fault | undefined {
+  const instance = new Instance(engine, program);
+  for (const { message, text } of run) {
+    const actual = printOutcome(instance, instance.deliver(message));
+    if (actual !== text)
+      return { kind: "wrong desugaring", details: `${printMessage(message)}\nV8: ${text}\nIR: ${actual}` };
+  }
+  return undefined;
+}
+
+function countPrecision({ opaque, handlers }: Role, count: Count): void {
+  for (const { body } of handlers) {
+    const [why] = [...opaque, ...(body?.opaque ?? [])];
+    count(`handlers ${why !== undefined ? "opaque" : body?.inexact.length === 0 ? "exact" : "inexact"}`);
+    if (why !== undefined) count(`opaque: ${why.why.replace(/`[^`]*`/g, "…")}`);
+  }
+}
+
+/** Returns the smallest program, derived from that of a seed, that has a fault of the same kind. */
+export function shrink(
+  seed: number,
+  kind: string,
+  options: Options,
+  milliseconds: number,
+): { readonly program: FuzzedProgram; readonly fault: Fault } | undefined {
+  let smallest: ReturnType<typeof shrink>;
+  const passed = new Set<string>();
+  const hasNoFault = fc.property(sketches, (sketch) => {
+    const program = printProgram(sketch);
+    const text = JSON.stringify(program);
+    if (passed.has(text)) return true;
+    const fault = openPrograms([program])(program, options, () => undefined);
+    if (fault?.kind === kind) smallest = { program, fault };
+    else passed.add(text);
+    return fault?.kind !== kind;
+  });
+  fc.check(hasNoFault, { seed, numRuns: 1, interruptAfterTimeLimit: milliseconds });
+  return smallest;
+}

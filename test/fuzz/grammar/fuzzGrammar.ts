@@ -1,0 +1,95 @@
+/** `npm run test:long -- grammar`: see HELP. */
+import { parseArgs } from "node:util";
+import { sketchOf } from "./derivation.ts";
+import { CHECKS, openPrograms, shrink } from "./examine.ts";
+import { printMessage, printProgram } from "./printProgram.ts";
+import type { Fault } from "./report.ts";
+
+const HELP = `Derives role classes from a typed grammar, and tests the compiler's core against V8.
+
+  npm run test:long -- grammar --count 100000 --seed 1
+
+  --count <n>     number of programs (default: 5000)
+  --seed <n>      seed of the first program; later programs use consecutive seeds (default: random)
+  --check <name>  run only this check; may be repeated: ${CHECKS.join(", ")}
+  --shrink <n>    seconds spent shrinking the smallest failure of each kind (default: 20)
+  --help          print this help
+
+The check "desugaring" runs the IR in the reference interpreter, "footprints" compares recorded accesses, sends and exceptions
+with the analysis, and "partitions" runs each accepted partitioning against the whole role.
+
+Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
+`;
+
+const FLAGS = {
+  count: { type: "string", default: "5000" },
+  seed: { type: "string", default: String(Date.now() % 1_000_000_000) },
+  check: { type: "string", multiple: true },
+  shrink: { type: "string", default: "20" },
+  help: { type: "boolean", default: false },
+} as const;
+
+const BATCH = 50;
+
+function main(): number {
+  const { values } = parseArgs({ options: FLAGS });
+  if (values.help) {
+    process.stdout.write(HELP);
+    return 0;
+  }
+  const [count = 0, firstSeed = 0, seconds = 0] = (["count", "seed", "shrink"] as const).map((flag) => {
+    if (!/^\d+$/.test(values[flag]))
+      throw new UsageError(`--${flag} takes a whole number, not ${JSON.stringify(values[flag])}.`);
+    return Number(values[flag]);
+  });
+  const checks = CHECKS.filter((check) => values.check?.includes(check) ?? true);
+  if (checks.length < new Set(values.check).size) throw new UsageError(`--check takes one of ${CHECKS.join(", ")}.`);
+
+  const totals = new Map<string, number>();
+  const add = (name: string, amount = 1): void => void totals.set(name, (totals.get(name) ?? 0) + amount);
+  const failures: { readonly seed: number; readonly size: number; readonly fault: Fault }[] = [];
+  for (let done = 0; done < count; done += BATCH) {
+    const seeds = Array.from({ length: Math.min(BATCH, count - done) }, (_, i) => firstSeed + done + i);
+    const programs = seeds.map((seed) => printProgram(sketchOf(seed), String(seed)));
+    const examine = openPrograms(programs);
+    for (const program of programs) {
+      const fault = examine(program, { checks }, add);
+      if (fault === undefined) continue;
+      failures.push({ seed: Number(program.name), size: program.source.length, fault });
+      console.log(`FAILED seed ${program.name}: ${fault.kind}`);
+    }
+    if ((done + BATCH) % 1000 === 0)
+      console.error(`${done + BATCH} programs in ${process.uptime().toFixed(0)} s, ${failures.length} failed`);
+  }
+  const { user, system } = process.cpuUsage();
+
+  for (const kind of new Set(failures.map(({ fault }) => fault.kind))) {
+    const [smallest] = failures.filter(({ fault }) => fault.kind === kind).sort((a, b) => a.size - b.size);
+    if (smallest === undefined) continue;
+    const shrunk = seconds > 0 ? shrink(smallest.seed, kind, { checks }, seconds * 1000) : undefined;
+    const { source, messages } = shrunk?.program ?? printProgram(sketchOf(smallest.seed));
+    const { details } = shrunk?.fault ?? smallest.fault;
+    console.log(
+      ["", `Seed ${smallest.seed}: ${kind}`, source, ...messages.map((one) => `// ${printMessage(one)}`), details].join(
+        "\n",
+      ),
+    );
+  }
+  console.log(
+    `\n${count} programs from seed ${firstSeed}, at ${((user + system) / 1000 / count).toFixed(1)} ms of CPU time each`,
+  );
+  for (const name of [...totals.keys()].sort()) console.log(`${String(totals.get(name)).padStart(10)}  ${name}`);
+  console.log(failures.length === 0 ? "Nothing failed." : `${failures.length} failed.`);
+  return failures.length === 0 ? 0 : 1;
+}
+
+class UsageError extends Error {}
+
+try {
+  process.exitCode = main();
+} catch (error) {
+  const isUsageError = error instanceof UsageError || (error instanceof TypeError && "code" in error);
+  if (!isUsageError) throw error;
+  process.stderr.write(`${error.message}\n`);
+  process.exitCode = 2;
+}

@@ -1,0 +1,239 @@
+/** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
+import { transformSync } from "@swc/core";
+import { randomUUID } from "node:crypto";
+import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "riven";
+import type { Program } from "../../../plugin/core/ir/ir.ts";
+import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
+import { printGraph } from "../../support/printGraph.ts";
+import { CLIENTS, fileOf, type FuzzedProgram, type Message } from "./printProgram.ts";
+import type { Recorder } from "./recorder.ts";
+
+export type Fields = Record<string, unknown>;
+
+/** Evaluates a program's module anew, and returns a function that evaluates the name of one of its declarations. */
+export type Engine = (riven: Fields, console: object) => (name: string) => unknown;
+
+export interface Sent {
+  readonly message: string;
+  readonly to: string;
+  readonly site: unknown;
+  /** The `value` of the payload, by `printGraph`: exactly, and as a tree. */
+  readonly value: string;
+  readonly tree: string;
+}
+
+export interface Step {
+  readonly sends: readonly Sent[];
+  /** The printed exception. */
+  readonly thrown: string | undefined;
+}
+
+/** The activation has run out of iterations or of a resource, which the analysis does not count as an exception. */
+export class Exhausted extends Error {}
+
+/** An iteration may double a value, so an activation gets only a few. */
+const MAX_ITERATIONS = 20;
+let iterations = 0;
+
+/** Gives the next call into a program its own budget of iterations. */
+export function refuel(): void {
+  iterations = 0;
+}
+
+function iterate(): void {
+  if (++iterations > MAX_ITERATIONS) throw new Exhausted();
+}
+
+export function compileFunction(parameters: readonly string[], body: string): (...args: unknown[]) => unknown {
+  // oxlint-disable-next-line typescript/no-implied-eval -- V8 is the oracle
+  return new Function(...parameters, `"use strict"; ${body}`) as (...args: unknown[]) => unknown;
+}
+
+export function inV8({ source }: FuzzedProgram): Engine {
+  const script = source
+    .replace(/^import (.*), type Ref \} from "riven";/m, "const $1 } = riven;")
+    .replace(/^import .*|@(Role|On)\(.*?\) /gm, "")
+    .replace(/^export /gm, "")
+    .replaceAll("/**/", "iterate();");
+  const { code } = transformSync(script, { swcrc: false, jsc: { target: "esnext", parser: { syntax: "typescript" } } });
+  const evaluate = compileFunction(
+    ["riven", "console", "iterate", "randomUUID"],
+    `${code}; return (name) => eval(name);`,
+  );
+  return (riven, console) => evaluate(riven, console, iterate, randomUUID) as (name: string) => unknown;
+}
+
+export function inInterpreter(program: FuzzedProgram, ir: Program, options: RunOptions = {}): Engine {
+  return (riven, console) => {
+    const exports = Object.fromEntries(Object.entries(riven).map(([name, value]) => [`riven#${name}`, value]));
+    const machine = run(ir, { ...options, library: { ...exports, console, "node:crypto#randomUUID": randomUUID } });
+    return (name) => machine.global(`${fileOf(program)}#${name}`);
+  };
+}
+
+const payloads = new Map<string, () => unknown>();
+
+/** Returns a fresh payload, frozen as the runtime delivers it. */
+export function payloadOf({ payload }: Message): Fields {
+  if (payloads.size > 1000) payloads.clear();
+  const make = payloads.get(payload) ?? compileFunction([], `return ${payload};`);
+  payloads.set(payload, make);
+  const freeze = (value: unknown): unknown => {
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+    Object.values(value).forEach(freeze);
+    return Object.freeze(value);
+  };
+  return freeze(make()) as Fields;
+}
+
+class Client {
+  readonly id: string;
+  readonly #sends: Sent[];
+
+  constructor(id: string, sends: Sent[]) {
+    this.id = id;
+    this.#sends = sends;
+  }
+
+  reply(payload: Fields): void {
+    this.#send("reply", payload);
+  }
+
+  notice(payload: Fields): void {
+    this.#send("notice", payload);
+  }
+
+  #send(message: string, { site, value }: Fields): void {
+    this.#sends.push({ message, to: this.id, site, value: printGraph(value), tree: printGraph(value, true) });
+  }
+}
+
+class Clients {
+  readonly size = CLIENTS.length;
+  readonly #sends: Sent[];
+
+  constructor(sends: Sent[]) {
+    this.#sends = sends;
+  }
+
+  at(id: string): Client {
+    return new Client(id, this.#sends);
+  }
+
+  [Symbol.iterator](): Iterator<Client> {
+    return CLIENTS.map((id) => this.at(id)).values();
+  }
+}
+
+export const SELF = "server";
+const decorator = () => (): undefined => undefined;
+
+/** One node, with a module of its own. */
+export class Instance {
+  role: Fields = {};
+  declaration: (name: string) => unknown = () => undefined;
+  readonly #engine: Engine;
+  readonly #name: string;
+  readonly #sends: Sent[] = [];
+  readonly #committed: Message[] = [];
+  #recorder: Recorder | undefined;
+  #needsRollback = false;
+
+  constructor(engine: Engine, { name }: FuzzedProgram) {
+    this.#engine = engine;
+    this.#name = name;
+    this.#start();
+  }
+
+  /** Undoes an activation that has thrown, by replaying the others. Until then, the state shows what it did. */
+  settle(): void {
+    if (!this.#needsRollback) return;
+    this.#needsRollback = false;
+    this.#start();
+    for (const message of this.#committed) this.#activate(message);
+  }
+
+  /** @throws Exhausted */
+  deliver(message: Message, recorder?: Recorder): Step {
+    this.settle();
+    this.#recorder = recorder;
+    recorder?.attach(this.role);
+    const step = this.#activate(message);
+    recorder?.detach();
+    this.#recorder = undefined;
+    if (step.thrown === undefined) this.#committed.push(message);
+    else this.#needsRollback = true;
+    return step;
+  }
+
+  #start(): void {
+    const lattices = { Counter, GrowMap, GrowSet, MaxReg, Once, Tally };
+    const riven = {
+      ...lattices,
+      On: decorator,
+      Role: decorator,
+      peers: () => new Clients(this.#sends),
+      self: () => Object.freeze({ id: SELF }),
+    };
+    // The analysis may omit the reads that reach only a log. A call looks its method up before it evaluates the arguments.
+    const console = new Proxy({}, { get: () => this.#recorder?.forgetReads() ?? (() => undefined) });
+    this.declaration = this.#engine(riven, console);
+    this.role = new (this.declaration(`Server${this.#name}`) as new () => Fields)();
+  }
+
+  #activate(message: Message): Step {
+    let thrown: string | undefined;
+    refuel();
+    try {
+      (this.role[message.handler] as (...args: unknown[]) => void)(
+        payloadOf(message),
+        new Client(message.from, this.#sends),
+      );
+    } catch (error) {
+      if (error instanceof Halt) throw error;
+      if (/call stack|Invalid string length|allocation failed/.test(String((error as Error).message)))
+        throw new Exhausted();
+      thrown = printGraph(error);
+    }
+    // The program may have caught the exception.
+    if (iterations > MAX_ITERATIONS) throw new Exhausted();
+    return { sends: this.#sends.splice(0), thrown };
+  }
+}
+
+export function printStep({ sends, thrown }: Step): string {
+  const lines = sends.map(
+    ({ message, to, site, value }) => `${message} ${String(site)} to ${JSON.stringify(to)}: ${value}`,
+  );
+  return [...lines, thrown === undefined ? "returns" : `throws ${thrown}`].join("; ");
+}
+
+/** A delivery in V8, which the checks take as the truth. */
+export interface Observed extends Step {
+  readonly message: Message;
+  /** The step and the state after it. */
+  readonly text: string;
+}
+
+export function printOutcome(instance: Instance, step: Step): string {
+  return `${printStep(step)}; state ${printGraph(instance.role)}`;
+}
+
+const MAX_STATE_LENGTH = 3000;
+
+/** Delivers the messages, until one is exhausted or the state is large. */
+export function observe(engine: Engine, program: FuzzedProgram): readonly Observed[] {
+  const instance = new Instance(engine, program);
+  const observed: Observed[] = [];
+  try {
+    for (const message of program.messages) {
+      const step = instance.deliver(message);
+      const text = printOutcome(instance, step);
+      if (text.length > MAX_STATE_LENGTH) break;
+      observed.push({ ...step, message, text });
+    }
+  } catch (error) {
+    if (!(error instanceof Exhausted)) throw error;
+  }
+  return observed;
+}

@@ -1,0 +1,208 @@
+/** The productions of statements. See production.ts for the notation. */
+import { each, TYPES, type Alternatives } from "./production.ts";
+
+const declare = (keyword: "const" | "let", sorts: string): readonly string[] =>
+  each(sorts, (sort) => {
+    const type = TYPES[sort as keyof typeof TYPES];
+    const visible = `@S<x${keyword === "let" ? "=" : ":"}${sort}>`;
+    return `${keyword} $x: ${type} = @${sort}; ${visible} ${visible}`;
+  });
+
+const SENDS = ["from.reply({ site: $site, value: @u });", "from.reply({ site: $site, value: @n });"];
+
+const WRITES = [
+  ...[
+    "@sM.set(@k, @n);",
+    "@sM.set(@k, (@sM.get(@k) ?? 0) + 1);",
+    "@sM.delete(@k);",
+    "@sT.add(@k);",
+    "@sT.delete(@k);",
+    "@sR[@k] = @n;",
+    "delete @sR[@k];",
+  ],
+  ...[
+    "@sE.set(@k, @e);",
+    "@sE.delete(@k);",
+    "@sN.set(@k, @N);",
+    "@sD.set(@k, @M);",
+    "@e.count += @n;",
+    "@e.name = @s;",
+    "@N.push(@n);",
+    "@M.set(@s, @n);",
+  ],
+  ...["@sG.add(@k);", "@sV.add(@k, @s);", "@sH.at(@k).merge(@n);", "@sC.at(@k).add(@s, @n);"],
+  ...["@=n = @n;", "@=k = @k;", "@=n += @n;", "@=e = @e;"],
+];
+
+const EXITS = [
+  "return@=void;",
+  "return@=number @n;",
+  "break@=loop;",
+  "continue@=loop;",
+  "break @=label;",
+  "continue @=label;",
+];
+
+export const STATEMENTS: Alternatives = {
+  leaf: [";", ...SENDS, ...SENDS, ...SENDS, ...WRITES],
+  common: [
+    ...[
+      "@S @S",
+      "@S @S",
+      "@S @S @S",
+      "if (@b) { @S }",
+      "if (@b) { @S }",
+      "if (@b) { @S } else { @S }",
+      ...EXITS.map((exit) => `if (@b) ${exit} @S`),
+    ],
+    "@sO.do(@k, () => { @S<void> });",
+    ...declare("const", "k n e N"),
+    ...declare("let", "k n"),
+    ...["for (const $x of @N) { /**/ @S<loop,x:n> }", "for (const $x of @L) { /**/ @S<loop,x:s> }"],
+  ],
+  rare: [
+    ...declare("const", "s b u f c y L E M T R sM sT sR sE sN sD sG sV sH"),
+    ...declare("let", "s b g e N sM"),
+    ...each("s k b N sM", (sort) => `@=${sort} = @${sort};`),
+    ...each("-= *= /= %= **= <<= >>= >>>= &= |= ^= ||= &&=", (operator) => `@e.count ${operator} @n;`),
+    ...[
+      "@sR[@k] = (@sR[@k] ?? 0) + @n;",
+      "@sR[@k]! += @n;",
+      "@sR[@k] ??= @n;",
+      "@e.count++;",
+      "--@e.count;",
+      "@e.tags = @L;",
+      "@e.note = @s;",
+      "delete @e.note;",
+      "@L.push(@s, @s);",
+    ],
+    ...[
+      "@N[@i] = @n;",
+      "@N.length = @i;",
+      "@N.unshift(@n);",
+      "@N.splice(@i, @i, @n);",
+      "@N.push(...@N);",
+      "@E.push(@e);",
+      "@E[@i] = @e;",
+      "@R[@s] = @n;",
+      "delete @R[@s];",
+    ],
+    ...[
+      "@M.delete(@s);",
+      "@M.clear();",
+      "@T.clear();",
+      "@T.add(@s);",
+      "@y[@i] = @n;",
+      "@y.set(@N, @i);",
+      "@c.total = @n;",
+      "@sN.get(@k)?.push(@n);",
+      "@sD.get(@k)?.set(@s, @n);",
+    ],
+    ...[
+      "Object.assign(@R, @R);",
+      "void @u;",
+      "@f(@n);",
+      "@b && @sT.add(@k);",
+      "this.bump(@k);",
+      "this.bump(@k, @n);",
+      "debugger;",
+      "{ @S }",
+      "type $t = number; interface $u { x: $t }",
+    ],
+    "@sG.merge([@k, @k]);",
+    "if (!@sE.has(@k)) @sE.set(@k, @e);",
+    "if (@n > (@sM.get(@k) ?? 0)) @sM.set(@k, @n);",
+    ...each("log info warn error debug trace", (name) => `console.${name}(@k, @n);`),
+
+    // Sends.
+    "this.clients.at(@s).notice({ site: $site, value: @u });",
+    "for (const $x of this.clients) { $x.notice({ site: $site, value: @u }); }",
+    "{ const value = @u, $x = { site: $site, value }; @S from.reply($x); }",
+    "const $x = @b ? from : this.clients.at(@s); $x.notice({ site: $site, value: @u });",
+
+    // Patterns.
+    "const { name: $x, count: $y, note: $z = @s } = @e; @S<x:s,y:n,z:s>",
+    "const { k: $x, entry: { tags: $y }, ...$z } = m; @S<x:k,y:L,z:u>",
+    "const { [@k]: $x = @n } = @sR; @S<x:n>",
+    "const { [@s]: $x, ...$y } = @R; @S<x:u,y:R>",
+    "const [$x = @n, , ...$y] = @N; @S<x:n,y:N>",
+    "const [$x, $y] = [@k, @e]; @S<x:k,y:e>",
+    "const [$x = @s] = @T; @S<x:s>",
+    "const { counts: $x, seen: $y } = this; @S<x:sM,y:sT>",
+    "const $x = this; $x.counts.set(@k, @n);",
+    "const $x = { key: @k }; const $y = $x; if (@b) $y.key = @k; const $z = $x.key; @S<z:k>",
+    "[@=k, @=k] = [@k, @k];",
+    "[@sR[@k], @e.count = @n] = [@n, @N[0]];",
+    "({ count: @sR[@k], name: @e.name } = @e);",
+    "var $x: number = @n; @S<x=n>",
+    "let $x: string | undefined; if (@b) $x = @k; const $y = $x ?? @k; @S<y:k>",
+
+    // Loops.
+    "for (let $i = 0; $i < @i; $i++) { /**/ @S<loop,i:i> }",
+    "for (let $i = 0, $x = @k; $i < 3; $i++, $x = @k<x:k>) { /**/ @S<loop,i:i,x:k> }",
+    "let $x = @k, $y = @k, $z = @k; for (const $i of [0, 1, 2]) { @S<loop,x:k,i:i> $x = $y; $y = $z; }",
+    "let $i = 0; while ($i++ < 2 && @b) { /**/ @S<loop,i:i> }",
+    "let $i = 0; do { /**/ @S<loop,i:i> } while (++$i < @i);",
+    "let $i = 0; for (;;) { /**/ if ($i++ > 1) break; @S<loop> }",
+    "for (const $x of [@k, @k]) { @S<loop,x:k> }",
+    "for (const $x of @E) { /**/ @S<loop,x:e> }",
+    "for (const $x of @T) { /**/ @S<loop,x:s> }",
+    "for (const $x of @s) { /**/ @S<loop,x:s> }",
+    "for (const [$x, $y] of @M) { /**/ @S<loop,x:s,y:n> }",
+    "for (const [$x, $y] of @M.entries()) { /**/ @S<loop,x:s,y:n> }",
+    "for (const [$x, $y] of Object.entries(@R)) { /**/ @S<loop,x:s,y:n> }",
+    "for (const $x in @R) { /**/ @S<loop,x:s> }",
+    "for (@=k of @L) { /**/ @S<loop> }",
+    "$l: for (const $x of @N) { for (const $y of [0, 1]) { /**/ @S<loop,l:label,x:n,y:i> } @S<loop> }",
+    "$l: { if (@b) break $l; @S }",
+    ...each("N y", (sort) => `@${sort}.forEach(($x, $i) => { /**/ @S<void,x:n,i:i> });`),
+    "@E.forEach(($x, $i, $all) => { /**/ @S<void,x:e,i:i,all:E> });",
+    "@M.forEach(($y, $x) => { /**/ @S<void,x:s,y:n> });",
+    "@T.forEach(($x) => { /**/ @S<void,x:s> });",
+    "const $all: (() => void)[] = []; for (let $i = 0; $i < 2; $i++) $all.push(() => { @S<void,i:i> }); for (const $x of $all) $x();",
+
+    // Branches and exceptions.
+    'switch (@s) { case "a": { @S } case "b": { @S break; } default: { @S } }',
+    "switch (@n) { case @n: if (@b) break; { @S } default: { @S } case 2: { @S } }",
+    ...EXITS.map((exit) => `if (@b) { @S ${exit} }`),
+    "if (@b) throw new Error(@s); @S",
+    "if (@n > 1) throw @e;",
+    "try { @S } catch { @S }",
+    "try { @S if (@b) throw @e; @S } catch ($y) { if (!($y instanceof Error)) { const $x = $y as Entry; @S<x:e> } }",
+    "try { @S } finally { @S }",
+    "try { @S } catch { @S } finally { @S }",
+
+    // Functions.
+    "const $f = ($x: string): void => { @S<void,x:k> }; $f(@k); @S $f(@k);",
+    "$f(@k); function $f($x: string, $y: number = @n<module,x:k>): void { @S<module,void,x:k,y:n> }",
+    "this.$f(m, from, @k); this.$f(m, from, @k); @@member private $f(m: Message, from: Ref<Client>, $x: string): void { @S<member,void,x=k> }",
+    "this.$f(m, from, @e); @@member private $f(this: this, m: Message, from: Ref<Client>, $x: Entry): void { @S<member,void,x:e> }",
+    "this.$f(m, from); @@member private readonly $f = (m: Message, from: Ref<Client>): void => { @S<member,void> };",
+    "$f(@sM, @k); @@module function $f($x: Map<string, number>, $y: string): void { $x.set($y, @n<module,y:k>); }",
+    "$f(@N); @@module const $f = ($x: number[]): void => { @S<module,void,x:N> };",
+    "const $x = { set key($y: string) { @S<module,void,y:k> } }; $x.key = @k;",
+  ],
+  whole: [
+    ...[
+      "this.total += @n;",
+      "this.total = @n;",
+      "this.total++;",
+      "this.last = @s;",
+      "this.open = @b;",
+      "this.stats.hits++;",
+      "this.stats = { hits: @n, owner: @s };",
+    ],
+    ...[
+      "this.current = @e;",
+      "this.queue = @N;",
+      "this.queue.push(@n);",
+      "this.log.push(@e);",
+      "this.counts = @M;",
+      "@sM.clear();",
+      "this.limit = @n;",
+      "this.doubled = @n;",
+    ],
+    "for (const [$x, $y] of @sE) { /**/ @S<loop,x:k,y:e> }",
+    "for (const $x of @sN.values()) { /**/ @S<loop,x:N> }",
+  ],
+};

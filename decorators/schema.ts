@@ -60,12 +60,15 @@ export interface HandlerSchema {
   readonly payload?: Schema;
   /** The roles whose messages the handler accepts. */
   readonly senders: readonly string[];
+  /** The internal roles whose payloads are validated, because the compiler could not prove their type. */
+  readonly unproven?: readonly string[];
 }
 
 export interface RoleSchema {
   readonly external: boolean;
-  /** The constructor's parameters. A rest parameter is not listed. */
+  /** The constructor's parameters, without its rest parameter. */
   readonly parameters: readonly NamedSchema[];
+  readonly rest?: NamedSchema;
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /** The message handlers. */

@@ -87,11 +87,12 @@ export interface CompileOptions {
    */
   readonly fixes?: boolean;
   /**
-   * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it.
+   * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it. With `true`, the
+   * output has no run-time ownership check, which would stop most wrong rewrites before the verifier could judge them.
    *
    * @defaultValue false
    */
-  readonly forceUnsafe?: boolean;
+  readonly forceUnsafe?: boolean | "checked";
 }
 
 /** The result of {@link compile}. */
@@ -161,9 +162,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
   const exploration = options.explore === true ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
-  const applied = timed("applyPlans", () =>
-    applyPlans(protocol, requested.plans, { force: options.forceUnsafe === true }),
-  );
+  const applied = timed("applyPlans", () => applyPlans(protocol, requested.plans, { force: isForced(options) }));
   const unreadable = unreadableCode(open, language);
   const isUnreadable = unreadable.length > 0;
   const diagnostics = isUnreadable
@@ -194,12 +193,16 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
 /** Adds the generated files, or the errors from generating them, to a result that has no errors. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   const { protocol, plans, rewrite, diagnostics } = result;
-  const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && options.forceUnsafe !== true;
+  const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && !isForced(options);
   if (refused) return result;
   const schema = deriveSchema(open, protocol);
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
+}
+
+function isForced({ forceUnsafe = false }: CompileOptions): boolean {
+  return forceUnsafe !== false;
 }
 
 /** Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run later. */
@@ -245,7 +248,14 @@ function emit(
   const viaPackage = packageImports(open, folder);
   try {
     const files = timed("emitComponents", () =>
-      emitComponents(protocol, rewrite, { folder, ending, viaPackage, schema, messages: digestMessageTypes(schema) }),
+      emitComponents(protocol, rewrite, {
+        folder,
+        ending,
+        viaPackage,
+        schema,
+        messages: digestMessageTypes(schema),
+        checksOwnership: options.forceUnsafe !== true,
+      }),
     );
     const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
     const errors = skipsCheck ? [] : timed("checkEmitted", () => checkEmitted(open, files));

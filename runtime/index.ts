@@ -12,7 +12,9 @@ export { ComponentHost, type DeadLetter, type HostCounters } from "./host/compon
 export type { Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export type { TimerClock } from "./host/oneShotTimers.ts";
+export { OwnershipError } from "./host/ownershipError.ts";
 export { Relay } from "./relay/relay.ts";
+export { ownerOf } from "./routing/ownerOf.ts";
 export { partitionOf } from "./routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./routing/roleHandlers.ts";
 export type {
@@ -25,6 +27,7 @@ export type {
   RoleRoutes,
   RoutingTable,
   SealedColumn,
+  StateShare,
 } from "./routing/routingTable.ts";
 export { digest } from "./routing/tableVersion.ts";
 export { readBuiltSchema } from "./schema/builtSchema.ts";

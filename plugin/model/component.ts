@@ -101,6 +101,8 @@ export interface Partitioning {
    * @defaultValue the keys at `positions`, unchanged
    */
   readonly owners?: { readonly [field: string]: RoutingKey };
+  /** The fields for which no such function can be printed, as with a declared dependency. @defaultValue none */
+  readonly unknownOwners?: readonly string[];
   /** Absent if all state is partitioned. */
   readonly replication?: Replication;
 }

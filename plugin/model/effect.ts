@@ -71,7 +71,7 @@ export interface SendEffect extends EffectBase {
   /** Counts, from 1, the handler's sends of this message to this role. Plans write it as `#2`. */
   readonly ordinal: number;
   readonly payload: Term | undefined;
-  /** The payload may lack the receiver's declared type, or have undeclared properties. The runtime then validates it. */
+  /** The payload may lack the receiver's declared type. The runtime then validates it. */
   readonly unproven?: true;
 }
 

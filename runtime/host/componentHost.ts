@@ -46,6 +46,9 @@ import type { StateMembrane } from "../state/membrane.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { OneShotTimers } from "./oneShotTimers.ts";
+import { OwnershipCheck, type Scope } from "./ownershipCheck.ts";
+import type { OwnershipError } from "./ownershipError.ts";
+import { protectBuiltIns, restoreBuiltIns } from "../state/builtIns.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References, type Outbox, type Target } from "../system/references.ts";
@@ -72,6 +75,8 @@ interface HostedHandler {
   readonly name: string;
   readonly method: Method;
   readonly decode: (payload: Uint8Array) => unknown;
+  /** Undefined when ownership is not checked. */
+  readonly scope: Scope | undefined;
 }
 
 /** The state of a host. See {@link ComponentHost.describe}. */
@@ -119,6 +124,7 @@ export class ComponentHost {
   readonly #journals = new Journals();
   #oneShots: OneShotTimers | undefined;
   readonly #durability: Durability | undefined;
+  readonly #ownership: OwnershipCheck | undefined;
 
   /** The messages of the running activation, or undefined between activations. */
   #outbox: Outgoing[] | undefined;
@@ -149,6 +155,14 @@ export class ComponentHost {
     this.coordination = this.#coordinate(component);
     const triggers = [...role.timers].map(([handler, timer]) => ({ handler, ...timer }));
     const forwardsTo = new Set<string>();
+    const routes = deployment.table.roles[role.name];
+    const isChecked = routes?.components[instance.component]?.state !== undefined;
+    const ownership =
+      isChecked && deployment.system.checkOwnership !== false
+        ? new OwnershipCheck(routes, role, instance, options.comparesRoutingKeys === true)
+        : undefined;
+    this.#ownership = ownership;
+    if (!role.external) protectBuiltIns();
 
     const object = withBinding(
       {
@@ -160,7 +174,10 @@ export class ComponentHost {
         },
         journal: () => this.#journals.create(),
         timers: () => {
-          this.#oneShots ??= new OneShotTimers(options.clock, () => this.#durability?.timerChanged());
+          this.#oneShots ??= new OneShotTimers(options.clock, (timer, key) => {
+            ownership?.timer(timer, key);
+            this.#durability?.timerChanged();
+          });
           return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
         },
       },
@@ -198,8 +215,9 @@ export class ComponentHost {
     this.#membrane =
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)
-        : createMembrane(object, { observer: options.observer, durable });
+        : createMembrane(object, { observer: options.observer, guard: ownership, durable });
     this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
+    ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();
     this.startHandlers = [
       ...(this.coordination?.startHandlers ?? []),
@@ -215,7 +233,10 @@ export class ComponentHost {
           : named;
     const methods = [...findMethods(object, instance, names), ...(this.coordination?.methods ?? [])];
     this.#handlers = new Map(
-      methods.map(([name, method]) => [name, { name, method, decode: this.#decoderOf(name, forwarded.has(name)) }]),
+      methods.map(([name, method]) => {
+        const decode = this.#decoderOf(name, forwarded.has(name));
+        return [name, { name, method, decode, scope: ownership?.scopeOf(name) }];
+      }),
     );
   }
 
@@ -241,10 +262,16 @@ export class ComponentHost {
     const { failures } = this.counters;
     const running = coordination?.begin(incoming, handler.method) ?? handler.method;
     const result = this.#activate(handler, running, from, incoming.payload);
+    if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
     coordination?.end(incoming);
     if (incoming.stamp !== undefined) this.#applied(channels, incoming);
     if (failures === this.counters.failures) channels.wake(incoming);
     return result;
+  }
+
+  /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
+  get violation(): OwnershipError | undefined {
+    return this.#ownership?.violation;
   }
 
   /** Returns a read-only view of the node between activations. Using the view has no effect on the host. */
@@ -266,6 +293,7 @@ export class ComponentHost {
       fields,
       runtime: [
         this.#options.incarnation ?? 0,
+        this.violation !== undefined,
         channels?.describe(rank),
         coordination?.describe(),
         this.#durability?.describe(fields, rank),
@@ -319,11 +347,15 @@ export class ComponentHost {
    * @param argument An encoded payload if there is a sender, otherwise the method's argument.
    */
   #activate(
-    handler: Pick<HostedHandler, "name" | "decode">,
+    handler: Pick<HostedHandler, "name" | "decode" | "scope">,
     method: Method,
     from: NodeReference | undefined,
     argument: Uint8Array | number | string | undefined,
   ): unknown {
+    const ownership = this.#ownership;
+    if (ownership?.violation !== undefined) return undefined;
+    const isServer = !this.#role.external;
+    if (isServer) protectBuiltIns();
     const messages: Outgoing[] = [];
     const activation = ++this.counters.activations;
     this.#sender = (from && NodeReference.targetOf(from).node) ?? this.instance.node;
@@ -337,25 +369,31 @@ export class ComponentHost {
     let result: unknown;
     try {
       const payload = argument instanceof Uint8Array ? handler.decode(argument) : argument;
+      if (handler.scope !== undefined) ownership?.begin(handler.scope, payload, from);
       const { guard } = this.#options;
       result =
         guard === undefined
           ? method.call(this.#membrane.view, payload, from)
           : guard(method.bind(this.#membrane.view, payload, from));
+      if (isServer && restoreBuiltIns()) throw new TypeError("The handler replaced a member of a built-in prototype.");
       if (isPromise(result))
         throw new TypeError(
           "The handler is asynchronous. A handler must be synchronous, so that it runs to completion.",
         );
       this.#membrane.conclude();
+      if (this.violation !== undefined) throw this.violation; // The handler caught it.
       this.#outbox = undefined;
       this.#durability?.prepare();
     } catch (error) {
+      if (isServer) restoreBuiltIns();
       this.#outbox = undefined;
       this.#deadLetters = [];
       this.#membrane.rollback();
       this.#oneShots?.rollback();
-      this.#durability?.rollback();
       this.channels?.rollback();
+      // The log is left alone, because it would record a replicated round as applied.
+      if (this.violation !== undefined) return this.#stop(this.violation);
+      this.#durability?.rollback();
       if (error instanceof InputError) return undefined; // #reject has reported it
       this.counters.failures++;
       this.#options.onFailure({ instance: this.instance, handler: handler.name, error });
@@ -369,6 +407,14 @@ export class ComponentHost {
     if (this.#durability !== undefined) this.#durability.commit(messages, activation);
     else if (messages.length > 0) this.#emit(messages, activation);
     return result;
+  }
+
+  #stop(violation: OwnershipError): undefined {
+    const { onViolation } = this.#options;
+    this.counters.failures++;
+    if (onViolation === undefined) throw violation;
+    onViolation(violation);
+    return undefined;
   }
 
   /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */
@@ -392,7 +438,7 @@ export class ComponentHost {
       if (stamped !== undefined) this.#outbox?.push(stamped);
     };
     const run = (name: string, method: Method): unknown =>
-      this.#activate({ name, decode: decodePayload }, method, undefined, undefined);
+      this.#activate({ name, decode: decodePayload, scope: undefined }, method, undefined, undefined);
     const onDecided = (): unknown => this.counters.rounds++;
     return createCoordination({ instance, role: this.#role, incarnation, find, forward, run, onDecided }, component);
   }
@@ -433,13 +479,14 @@ export class ComponentHost {
     if (this.#outbox === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
-    const encoded = encodePayload(payload, handler.shapes.writing); // may throw, so it runs even if another partition sends
     const { name, internal } = handler;
+    // Encoding may throw, so it runs even if another partition sends.
+    const encoded = encodePayload(payload, handler.shapes.writing, internal);
     const sending = this.coordination?.sendingOf(target.role, name);
     if (sending?.leaves === false) return;
     const { input } = handler;
     const { name: role, external, isRelayed } = this.#role;
-    const problem = external ? input?.read(role, encoded).problem : input?.findSenderProblem(role);
+    const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
     if (problem !== undefined) {
       if (!external || isRelayed === true || isNarrowed) this.#reject(target, name, problem);
       else this.#send(target, handler, input?.narrow(decodePayload(encoded)), true);

@@ -19,10 +19,11 @@ import { inspectState } from "../state/inspectState.ts";
 import { installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { StateMembrane } from "../state/membrane.ts";
+import type { StateGuard, StateMembrane } from "../state/membrane.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
+  readonly guard?: StateGuard | undefined;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -35,9 +36,9 @@ export interface MembraneOptions {
  * could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, durable } = options;
+  const { observer, guard, durable } = options;
   const forgets = describeForget(instance.constructor as RoleClass);
-  const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0);
+  const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
@@ -60,6 +61,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     conclude: () => {
       membrane.conclude();
       if (forgets.size > 0) forgetEntries(forgets, instance, tracker);
+      guard?.conclude(tracker);
     },
     peek: (field) => containerOf(tracker.slots.get(field)?.value),
     inspect: (id) => inspectState(instance, tracker.slots, id),

@@ -4,6 +4,7 @@ import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Storage } from "../storage/storage.ts";
 import type { TimerClock } from "./oneShotTimers.ts";
+import type { OwnershipError } from "./ownershipError.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 
@@ -35,6 +36,19 @@ export interface ComponentHostOptions {
   readonly emit: Emit;
   readonly onFailure: (failure: ActivationFailure) => void;
   readonly onDeadLetter: (letter: DeadLetter) => void;
+  /**
+   * Is called once, when the instance stops because a handler touched state that it does not own.
+   *
+   * @defaultValue throws the error
+   */
+  readonly onViolation?: ((error: OwnershipError) => void) | undefined;
+  /**
+   * Requires each accessed key to equal the routing key of its message. This also finds the violations that happen to
+   * stay within one partition.
+   *
+   * @defaultValue false
+   */
+  readonly comparesRoutingKeys?: boolean | undefined;
   /** Receives an explanation for each message that fails input validation. */
   readonly onRejected?: ((rejection: string) => void) | undefined;
   /** Observes the reads and writes of handlers. External roles are not observed. */

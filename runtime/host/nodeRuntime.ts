@@ -26,8 +26,8 @@ export interface NodeRuntimeOptions {
   /** The directory for durable state. Required if an instance has any. */
   readonly data?: string | undefined;
   /**
-   * Called when durable state cannot be written. The process must then exit. By default the error is thrown as an
-   * uncaught exception.
+   * Called when durable state cannot be written, or a handler violates ownership. The process must then exit. By default
+   * the error is thrown as an uncaught exception.
    */
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
   /**
@@ -166,6 +166,7 @@ export class NodeRuntime {
         this.#mailbox.wake();
       },
       onFailure: (failure) => this.#logProblem(describeFailure(failure)),
+      onViolation: this.#options.onStorageFailure ?? throwLater,
       onDeadLetter: (letter) => this.#logProblem(describeDeadLetter(letter)),
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),

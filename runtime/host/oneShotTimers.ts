@@ -16,15 +16,17 @@ interface Change {
   readonly milliseconds: number | undefined;
 }
 
+type OnChange = (timer: string, key: string | undefined) => void;
+
 export class OneShotTimers {
   readonly #clock: TimerClock | undefined;
-  readonly #onChange: () => void;
+  readonly #onChange: OnChange;
   /** The changes of the running activation, if any. */
   #changes: Change[] | undefined;
   #running = false;
 
   /** @param onChange Called immediately when the running activation sets or clears a timer. */
-  constructor(clock: TimerClock | undefined, onChange: () => void) {
+  constructor(clock: TimerClock | undefined, onChange: OnChange) {
     this.#clock = clock;
     this.#onChange = onChange;
   }
@@ -44,7 +46,7 @@ export class OneShotTimers {
     });
     const timers = Object.create(others) as object;
     for (const [timer, handler] of handlers) {
-      Object.defineProperty(timers, timer, { value: this.#timer(`${role}'s timer ${timer}`, handler) });
+      Object.defineProperty(timers, timer, { value: this.#timer(role, timer, handler) });
     }
     return Object.freeze(timers);
   }
@@ -70,11 +72,12 @@ export class OneShotTimers {
     this.#changes = undefined;
   }
 
-  #timer(name: string, handler: string | undefined): object {
+  #timer(role: string, timer: string, handler: string | undefined): object {
+    const name = `${role}'s timer ${timer}`;
     const change = (key: string | undefined, milliseconds: number | undefined): void => {
       if (!this.#running) fail(`${name} was set or cleared outside a handler.`);
+      this.#onChange(timer, key);
       if (handler === undefined) fail(`${name} belongs to another component of the node.`);
-      this.#onChange();
       (this.#changes ??= []).push({ handler, key, milliseconds });
     };
     return Object.freeze({

@@ -94,6 +94,37 @@ export interface ComponentRoute {
   readonly coordinates?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
+  /**
+   * The mutable state that the component owns, besides its replicas, by field or by a path such as `rack.coats`. State that
+   * another component lists is out of bounds, and all other fields are constant. Without this property, nothing is checked.
+   */
+  readonly state?: { readonly [field: string]: StateShare };
+  /** The one-shot timers of a partitioned component, by name. */
+  readonly timers?: { readonly [timer: string]: StateShare };
+  /** For each replicated or recovery handler, the partitioned fields that it may iterate, count or clear. */
+  readonly iterates?: { readonly [handler: string]: readonly string[] };
+  /** For each handler, the fields that it may use freely, because no other instance and no output depends on the result. */
+  readonly unchecked?: { readonly [handler: string]: readonly string[] };
+}
+
+/**
+ * The part of a field that one instance may touch.
+ *
+ * - `whole`: all of it.
+ * - `first`: all of it, but only in the timer and start handlers of the first partition.
+ */
+export type StateShare = "whole" | "first" | KeyedState;
+
+/** A field whose entries are divided among the partitions. */
+export interface KeyedState {
+  /** The position of each segment of the routing key among the keys of an entry: 0 for `field[key]`, 1 for `field[x][key]`. */
+  readonly at: readonly number[];
+  /**
+   * Computes the routing key from the keys of an entry. It is `unknown` if no function can, as with a declared dependency.
+   *
+   * @defaultValue the keys at those positions
+   */
+  readonly owner?: ((keys: never) => KeyValue) | "unknown";
 }
 
 export interface RoleRoutes {

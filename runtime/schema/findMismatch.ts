@@ -21,7 +21,8 @@ export interface Mismatch {
  * - `data`: plain data, which may have undeclared properties, any depth, and cycles.
  * - `message`: plain data without undeclared properties, which a handler could copy into its state or confuse with
  *   another member of a union. An opaque type has no such values.
- * - `argument`: any value that TypeScript allows, including class instances and cycles.
+ * - `argument`: plain data that may have undeclared properties, and collaborators. A collaborator cannot be copied, so
+ *   its type must have a method and expose no mutable data.
  */
 export type Strictness = "data" | "message" | "argument";
 
@@ -111,9 +112,7 @@ function compile(schema: Schema, context: Context): Validator {
     (kind: ObjectKind, validateContent: (value: never) => Mismatch | undefined): Validator =>
     (value) => {
       const actual = typeof value === "object" && value !== null ? kindOf(value) : undefined;
-      if (actual === kind) return validateContent(value as never);
-      // An instance of any class may implement the interface of a collection.
-      return actual === "other" && context.strictness === "argument" ? undefined : fail(value);
+      return actual === kind ? validateContent(value as never) : fail(value);
     };
   switch (schema.kind) {
     case "unknown":
@@ -151,7 +150,7 @@ function compile(schema: Schema, context: Context): Validator {
     }
     case "object": {
       const validate = compileObject(schema, context);
-      if (context.strictness !== "argument") return container("record", validate);
+      if (context.strictness !== "argument" || !isCollaborator(schema)) return container("record", validate);
       return (value) => (value === null || value === undefined ? fail(value) : validate(Object(value) as Properties));
     }
     case "union":
@@ -162,6 +161,25 @@ function compile(schema: Schema, context: Context): Validator {
       return compileReference(schema, schema.name, context);
   }
 }
+
+/** Tests for `{}`, or for a type with methods whose other properties are primitives. */
+function isCollaborator({ properties, index }: ObjectSchema): boolean {
+  const kinds = properties.flatMap(({ schema }) => membersOf(schema)).map(({ kind }) => kind);
+  const isFlat = kinds.every((kind) => kind === "opaque" || PRIMITIVES.has(kind));
+  return index === undefined && isFlat && (kinds.length === 0 || kinds.includes("opaque"));
+}
+
+const PRIMITIVES: ReadonlySet<Schema["kind"]> = new Set([
+  "string",
+  "number",
+  "bigint",
+  "boolean",
+  "null",
+  "undefined",
+  "literal",
+  "bigintLiteral",
+  "template",
+] as const);
 
 function below(step: string | number, { path, expected, found }: Mismatch): Mismatch {
   return { path: [step, ...path], expected, found };

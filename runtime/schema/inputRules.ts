@@ -4,12 +4,13 @@
  *
  * The sender's runtime applies the rules before it computes a key, which lets a client see the error at its send
  * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
+ * The payload of a server is validated only if the compiler could not prove its type.
  */
 import type { HandlerSchema, ProtocolSchema, RoleSchema, Schema } from "../../decorators/schema.ts";
-import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
+import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
-import { createValidator } from "./findMismatch.ts";
+import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
 
@@ -30,8 +31,8 @@ export class InputError extends Error {
 }
 
 export interface InputRules {
-  /** Returns the reason why the handler does not accept messages from a role. */
-  findSenderProblem(role: string): string | undefined;
+  /** Returns the reason why the handler does not accept a server's message, which may have undeclared properties. */
+  findServerProblem(role: string, bytes: Uint8Array): string | undefined;
   /** Copies a decoded payload without the properties that the handler does not declare. */
   narrow(payload: unknown): unknown;
   /** Decodes and validates the payload of a message from an external role. */
@@ -66,7 +67,12 @@ export function createInputRules(
     return `${permitted} may send it; to accept ${sender}, name it in the type of the handler's from parameter`;
   };
   return {
-    findSenderProblem,
+    findServerProblem(sender, bytes) {
+      const problem = findSenderProblem(sender);
+      if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
+      const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
+      return mismatch && printMismatch("payload", mismatch);
+    },
     narrow: (payload) => withoutUndeclared(declared, payload, schema.definitions),
     read(sender, bytes) {
       const problem = findSenderProblem(sender);
@@ -100,8 +106,9 @@ export function findArgumentProblem(
   role: string,
   values: readonly unknown[],
 ): string | undefined {
-  for (const [index, parameter] of roleSchemaOf(schema, role)?.parameters.entries() ?? []) {
-    const value = values[index];
+  const { parameters = [], rest } = roleSchemaOf(schema, role) ?? {};
+  for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
+    const value = parameter === rest ? values.slice(index) : values[index];
     if (value === undefined && parameter.optional === true) continue;
     const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, "argument")(value);
     if (mismatch !== undefined) return printMismatch(parameter.name, mismatch);

@@ -15,6 +15,9 @@ const IDENTIFIER = /^[A-Za-z_$][\w$]{0,39}$/;
 export function printMismatch(root: string, { path, expected, found }: Mismatch): string {
   const place = root + path.map(printStep).join("");
   if (expected.kind === "union" && expected.members.length === 0) return `${place} is not declared by the type`;
+  const isInstance =
+    typeof found === "object" && found !== null && !ArrayBuffer.isView(found) && kindOf(found) === "other";
+  if (isInstance) return `${place} is an instance of ${found.constructor.name}, but must be plain data`;
   return `${place} is ${printValue(found)}, but must be ${printSchema(expected)}`;
 }
 

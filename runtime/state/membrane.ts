@@ -1,4 +1,5 @@
 import type { FieldSlot } from "./membraneFields.ts";
+import type { StateActivity } from "./membraneTracker.ts";
 
 export interface Membrane {
   /** The `this` of handlers. */
@@ -21,4 +22,33 @@ export interface StateMembrane extends Membrane {
   inspect(id: string): object;
   /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;
+}
+
+/** Restricts the accesses of handlers. Its methods, and those of its places, throw to refuse one. */
+export interface StateGuard {
+  /** Returns undefined for a field without restrictions. */
+  field(name: string): Place | undefined;
+  /** True if {@link follow} must be called for every container that a handler receives. */
+  readonly followsReplicas: boolean;
+  follow(container: object, holder: object): void;
+  /** Checks the changes of a handler that has returned. */
+  conclude(activity: StateActivity): void;
+}
+
+/** A restricted location in the state. The membrane calls it before each access. */
+export interface Place {
+  /** Absent if any handler may read the place. */
+  read?(): void;
+  /** Checks an assignment or, without `next`, a deletion. */
+  write(previous?: unknown, next?: unknown): void;
+  /** Announces the container at this place, and returns whether its view must report to the methods below. */
+  holds(container: object): boolean;
+  /** Checks an access to the container's size, its order or all of its entries. */
+  whole(): void;
+  /**
+   * Checks an access to one entry of the container, and returns the entry's place if it is restricted too.
+   *
+   * @param isName True if the container has converted the key to a string.
+   */
+  entry(key: unknown, isName: boolean): Place | undefined;
 }

@@ -37,18 +37,22 @@ export function installField(instance: object, name: string, value: unknown, tra
   const slot = new FieldSlot(name, value);
   tracker.slots.set(name, slot);
   const { observer, dependencies } = tracker;
+  const place = tracker.guard?.field(name);
+  const restricted = place?.read === undefined ? undefined : place;
   // Most fields always hold the same collection, so its view is cached.
   let viewed: unknown;
   let view: unknown;
   const lend = (container: object): unknown => {
-    const lent = tracker.lend(container, slot, undefined);
-    if (!tracker.tracksPaths && lent === quickViewOf(container)) [viewed, view] = [container, lent];
+    const lent = tracker.lend(container, slot, undefined, place);
+    const isPermanent = lent === quickViewOf(container) || isLattice(container);
+    if (!tracker.tracksPaths && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };
   Object.defineProperty(instance, name, {
     enumerable: true,
     configurable: false,
     get: () => {
+      restricted?.read?.();
       dependencies?.touch(slot);
       const current = slot.value;
       observer?.onRead({ field: name, keys: [] }, "value", current);
@@ -56,6 +60,7 @@ export function installField(instance: object, name: string, value: unknown, tra
       return current === viewed ? view : lend(current);
     },
     set: (next: unknown) => {
+      place?.write(slot.value, next);
       dependencies?.touch(slot);
       refuseForLattice(slot, next);
       viewed = view = undefined;
@@ -109,7 +114,9 @@ function lateFieldPrototype(prototype: object): object {
   const fallback = new Proxy(Object.create(prototype) as object, {
     get(target, name, receiver: object): unknown {
       if (typeof name === "string" && !(name in target)) {
-        trackers.get(receiver)?.observer?.onRead({ field: name, keys: [] }, "value", undefined);
+        const tracker = trackers.get(receiver);
+        tracker?.guard?.field(name)?.read?.();
+        tracker?.observer?.onRead({ field: name, keys: [] }, "value", undefined);
       }
       return Reflect.get(target, name, receiver);
     },

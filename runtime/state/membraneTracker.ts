@@ -5,7 +5,7 @@ import { kindOf } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
-import type { Membrane } from "./membrane.ts";
+import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
 import { isImmutable } from "./immutable.ts";
 import { pathsTo, type Holder } from "./membranePaths.ts";
@@ -83,6 +83,7 @@ export class StateTracker implements WatchedState {
     readonly observer: StateObserver | undefined,
     readonly dependencies: FieldDependencies | undefined,
     readonly tracksPaths = observer !== undefined,
+    readonly guard?: StateGuard,
   ) {}
 
   pathsOf(container: object): readonly CellPath[] {
@@ -118,11 +119,21 @@ export class StateTracker implements WatchedState {
   }
 
   /** Returns the handler's view of the value that `holder` stores under `key`. */
-  lend(value: unknown, holder: object, key: CellStep): unknown {
+  lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (this.tracksPaths) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return value;
+    if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
+    if (place?.holds(value) === true) return this.lendAt(value, holder, place);
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
+  }
+
+  /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
+  private lendAt(value: object, holder: object, place: Place): object {
+    const view = viewOf(value) ?? this.lent.get(value) ?? this.wrap(value, holder, place);
+    const inner = isLattice(value) ? viewOf(contentOf(value)) : view;
+    if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.place = place;
+    return view;
   }
 
   /** Lends a container that has no view in this activation yet. */
@@ -212,7 +223,7 @@ export class StateTracker implements WatchedState {
     if (this.bytes.size !== 0) this.bytes.clear();
   }
 
-  private wrap(value: object, holder: object): object {
+  private wrap(value: object, holder: object, place?: Place): object {
     if (value instanceof Uint8Array) return this.lendBytes(value);
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || rawOf(value) !== undefined || isUnchanging(value)) return value;
@@ -223,9 +234,9 @@ export class StateTracker implements WatchedState {
       case "set":
         return rememberView(value, new TrackedSet(value as Set<unknown>, this));
       case "array":
-        return this.lent.remember(value, TrackedArray.proxyFor(value as unknown[], this));
+        return this.lent.remember(value, TrackedArray.proxyFor(value as unknown[], this, place));
       case "record":
-        return this.lent.remember(value, TrackedRecord.proxyFor(value as Record<string, unknown>, this));
+        return this.lent.remember(value, TrackedRecord.proxyFor(value as Record<string, unknown>, this, place));
       case "bytes":
       case "other":
         throw new TypeError(

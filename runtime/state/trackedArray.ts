@@ -1,5 +1,6 @@
 /** The view of an array in the state. The generic Array methods run on it element by element. */
 import { VIEWED } from "../wire/codec/plainData.ts";
+import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
 /** Saves a range of elements and the array's length. */
@@ -38,19 +39,21 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   private constructor(
     private readonly raw: unknown[],
     private readonly tracker: StateTracker,
+    private readonly place: Place | undefined,
   ) {}
 
-  static proxyFor(raw: unknown[], tracker: StateTracker): unknown[] {
-    return new Proxy<unknown[]>([], new TrackedArray(raw, tracker));
+  static proxyFor(raw: unknown[], tracker: StateTracker, place?: Place): unknown[] {
+    return new Proxy<unknown[]>([], new TrackedArray(raw, tracker, place));
   }
 
   get(_target: unknown[], property: string | symbol): unknown {
     const { raw, tracker } = this;
     const index = indexOf(property);
     if (index >= 0) {
+      const place = this.place?.entry(index, false);
       const value = raw[index];
       if (tracker.observer !== undefined) tracker.noteRead(raw, index, value);
-      return tracker.lend(value, raw, index);
+      return tracker.lend(value, raw, index, place);
     }
     if (property === VIEWED) return raw;
     if (property === "length") this.noteLengthRead();
@@ -59,6 +62,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
 
   has(_target: unknown[], property: string | symbol): boolean {
     const index = indexOf(property);
+    if (index >= 0) this.place?.entry(index, false);
     if (index >= 0 && this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, index, this.raw[index]);
     return Reflect.has(this.raw, property);
   }
@@ -82,6 +86,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (index < 0)
       throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);
     const { raw, tracker } = this;
+    this.place?.entry(index, false)?.write(raw[index], value);
     const next = tracker.adopt(value, raw, index);
     const before = raw[index];
     const { length } = raw;
@@ -100,6 +105,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   deleteProperty(_target: unknown[], property: string | symbol): boolean {
     const { raw, tracker } = this;
     const index = indexOf(property);
+    if (index >= 0) this.place?.entry(index, false)?.write();
     if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
     if (index < 0 || !Object.hasOwn(raw, index)) return Reflect.deleteProperty(raw, property);
     const change = new RangeChange(raw, index, index + 1);
@@ -123,6 +129,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
 
   private setLength(value: unknown): boolean {
     const { raw, tracker } = this;
+    this.place?.whole();
     const before = raw.length;
     if (value === before) {
       this.noteLengthRead();
@@ -138,6 +145,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   }
 
   private noteLengthRead(): void {
+    this.place?.whole();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
   }
 

@@ -1,6 +1,7 @@
 /** The common base of the Map and Set views. */
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
+import type { Place } from "./membrane.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import type { CellStep } from "./stateObserver.ts";
 
@@ -24,6 +25,8 @@ const ITERATOR_PROTOTYPE: unknown = Object.getPrototypeOf(Object.getPrototypeOf(
  */
 export abstract class TrackedCollection<C extends RawCollection = RawCollection> {
   overlay: Overlay<C> | undefined = undefined;
+  /** Defined while accesses to the collection are restricted. */
+  place: Place | undefined = undefined;
 
   constructor(
     readonly raw: C,
@@ -43,18 +46,21 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   get size(): number {
+    this.place?.whole();
     const size = this.currentSize();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", size);
     return size;
   }
 
   has(key: unknown): boolean {
+    this.place?.entry(key, false);
     const { tracker } = this;
     if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
     return this.contains(key);
   }
 
   delete(key: unknown): boolean {
+    this.place?.entry(key, false)?.write();
     const { tracker, raw } = this;
     const present = this.contains(key);
     if (tracker.observer !== undefined) tracker.noteRead(raw, key as CellStep, this.contentOf(key));
@@ -65,6 +71,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   clear(): void {
+    this.place?.whole();
     const { tracker, raw } = this;
     const keys = this.currentKeys();
     for (const key of keys) this.remove(key);
@@ -112,12 +119,14 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   /** Iterates live, like Map and Set: entries added during the iteration are visited, and removed ones are skipped. */
   protected iterate<T>(project: (key: unknown) => T): CollectionIterator<T> {
+    this.place?.whole();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
     return new CollectionIterator(
       this.raw.keys(),
       (key) => this.overlay?.removed.has(key) === true,
       () => this.overlay?.tail.keys(),
       (key) => {
+        this.place?.entry(key, false);
         if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
         return project(key);
       },

@@ -50,13 +50,15 @@ export class TrackedMap extends TrackedCollection<RawMap> {
 
   get(key: unknown): unknown {
     const { tracker } = this;
+    const place = this.place?.entry(key, false);
     const value = this.overlay === undefined ? this.raw.get(key) : this.peek(key);
     if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, value);
-    return typeof value === "object" && value !== null ? tracker.lend(value, this.raw, key as CellStep) : value;
+    return typeof value === "object" && value !== null ? tracker.lend(value, this.raw, key as CellStep, place) : value;
   }
 
   set(key: unknown, value: unknown): this {
     const { tracker, raw } = this;
+    this.place?.entry(key, false)?.write(this.peek(key), value);
     const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;
     if (this.overlay !== undefined) return this.setWithOverlay(key, next, this.overlay);
     const previous = raw.get(key);
@@ -118,7 +120,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
   }
 
   private lendAt(key: unknown): unknown {
-    return this.tracker.lend(this.peek(key), this.raw, key as CellStep);
+    return this.tracker.lend(this.peek(key), this.raw, key as CellStep, this.place?.entry(key, false));
   }
 
   private setWithOverlay(key: unknown, next: unknown, overlay: Overlay<RawMap>): this {

@@ -1,5 +1,6 @@
 /** The view of a plain record in the state. */
 import { VIEWED } from "../wire/codec/plainData.ts";
+import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
 export type RawRecord = Record<string, unknown>;
@@ -99,17 +100,19 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   private constructor(
     private readonly raw: RawRecord,
     private readonly tracker: StateTracker,
+    private readonly place: Place | undefined,
   ) {}
 
-  static proxyFor(raw: RawRecord, tracker: StateTracker): RawRecord {
+  static proxyFor(raw: RawRecord, tracker: StateTracker, place?: Place): RawRecord {
     const prototype = Object.getPrototypeOf(raw) as object | null;
     const standIn = prototype === Object.prototype ? STAND_IN : (Object.create(prototype) as RawRecord);
-    return new Proxy(standIn, new TrackedRecord(raw, tracker));
+    return new Proxy(standIn, new TrackedRecord(raw, tracker, place));
   }
 
   get(_target: RawRecord, name: string | symbol): unknown {
     const { raw, tracker } = this;
     if (typeof name === "symbol") return name === VIEWED ? raw : Reflect.get(raw, name);
+    const place = this.placeToRead(name);
     if (tracker.observer === undefined) {
       const held = raw[name];
       if (typeof held !== "object" || held === null) return held; // own or inherited
@@ -120,11 +123,12 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     }
     const value = raw[name];
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, value);
-    return tracker.lend(value, raw, name);
+    return tracker.lend(value, raw, name, place);
   }
 
   has(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
+    if (typeof name === "string") this.placeToRead(name);
     if (typeof name === "string" && tracker.observer !== undefined) {
       tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     }
@@ -133,20 +137,22 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   ownKeys(): (string | symbol)[] {
     const { raw, tracker } = this;
+    this.place?.whole();
     if (tracker.observer !== undefined) tracker.noteReadOf(raw, "order", Object.keys(raw));
     return Reflect.ownKeys(raw);
   }
 
   getOwnPropertyDescriptor(target: RawRecord, name: string | symbol): PropertyDescriptor | undefined {
-    if (typeof name === "symbol" || !Object.hasOwn(this.raw, name)) return undefined;
+    if (typeof name === "symbol") return undefined;
+    this.placeToRead(name);
+    if (!Object.hasOwn(this.raw, name)) return undefined;
     return { value: this.get(target, name), writable: true, enumerable: true, configurable: true };
   }
 
   set(_target: RawRecord, name: string | symbol, value: unknown): boolean {
-    if (typeof name === "symbol" || name === "__proto__") {
-      throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
-    }
+    if (typeof name === "symbol") throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
     const { raw, tracker } = this;
+    this.place?.entry(name, true)?.write(Object.hasOwn(raw, name) ? raw[name] : undefined, value);
     const next = tracker.adopt(value, raw, name);
     return Object.hasOwn(raw, name) ? this.overwrite(name, next) : this.insert(name, next);
   }
@@ -154,6 +160,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   deleteProperty(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
     if (typeof name === "symbol") return Reflect.deleteProperty(raw, name);
+    this.place?.entry(name, true)?.write();
     // Deleting an absent property changes nothing, but still observes its absence.
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
@@ -174,6 +181,14 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   preventExtensions(): boolean {
     return false;
+  }
+
+  /** Checks a read. An inherited member, such as `hasOwnProperty`, is not an entry. */
+  private placeToRead(name: string): Place | undefined {
+    if (this.place === undefined || (name in Object.prototype && !Object.hasOwn(this.raw, name))) return undefined;
+    const place = this.place.entry(name, true);
+    place?.read?.();
+    return place;
   }
 
   private insert(name: string, next: unknown): boolean {

@@ -27,6 +27,7 @@ class Added implements Change {
 export class TrackedSet extends TrackedCollection<RawSet> {
   add(member: unknown): this {
     const { tracker } = this;
+    this.place?.entry(member, false)?.write();
     if (this.contains(member)) {
       // The set is unchanged, but this still conflicts with a removal of the same member.
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);

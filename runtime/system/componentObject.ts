@@ -1,6 +1,7 @@
 /** Constructs the object of a component, and finds its handler methods. */
 import type { Trigger } from "../../decorators/markers.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
+import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import type { NodeReference } from "./references.ts";
@@ -38,42 +39,41 @@ export function findMethods(
   );
 }
 
+/** @throws Error when an argument contains itself. */
 export function constructComponent({ componentClass, configuration }: DeployedComponent): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
-  return new constructor(...(copyPlainData(configuration, new Map()) as readonly unknown[]));
+  return new constructor(...configuration.map((value) => copyTree(value, [], componentClass.name)));
 }
 
 /**
- * Gives each instance its own copy of the arguments' plain data, as a separate process would have, because a
- * constructor may store an argument as state. Objects with behaviour are the caller's collaborators, and are passed by
- * reference.
+ * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
+ * compiler assumes that no two paths, arguments or instances share a mutable object. Functions and class instances are
+ * the caller's collaborators, and are passed by reference.
  */
-function copyPlainData(value: unknown, copies: Map<object, object>): unknown {
+function copyTree(value: unknown, ancestors: readonly object[], className: string): unknown {
   if (typeof value !== "object" || value === null) return value;
-  const known = copies.get(value);
-  if (known !== undefined) return known;
-  const inner = (child: unknown): unknown => copyPlainData(child, copies);
-  const remember = <T extends object>(copy: T): T => (copies.set(value, copy), copy);
+  if (ancestors.includes(value))
+    throw new Error(`${className} cannot be constructed: an argument contains itself. Remove the cycle.`);
+  const path = [...ancestors, value];
+  const inner = (child: unknown): unknown => copyTree(child, path, className);
   const kind = kindOf(value);
-  if (kind === "bytes") return remember(Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice());
-  if (kind === "map") {
-    const map = remember(new Map());
-    for (const [key, entry] of value as Map<unknown, unknown>) map.set(inner(key), inner(entry));
-    return map;
+  if (Buffer.isBuffer(value)) return Buffer.from(value);
+  if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
+  if (kind === "map")
+    return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key), inner(one)]));
+  if (kind === "set") return new Set([...(value as Set<unknown>)].map(inner));
+  if (kind === "other") return value;
+  const copy: object =
+    kind === "array" ? [] : Object.getPrototypeOf(value) === null ? (Object.create(null) as object) : {};
+  for (const name of Reflect.ownKeys(value)) {
+    // An accessor becomes its current value, because its closure would be shared.
+    const {
+      enumerable = true,
+      configurable = true,
+      writable = true,
+    } = Object.getOwnPropertyDescriptor(value, name) ?? {};
+    Object.defineProperty(copy, name, { enumerable, configurable, writable, value: inner(Reflect.get(value, name)) });
   }
-  if (kind === "set") {
-    const set = remember(new Set());
-    for (const member of value as Set<unknown>) set.add(inner(member));
-    return set;
-  }
-  if (kind !== "record" && kind !== "array") return value;
-  const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
-  if (kind === "record" && properties.some(([, one]) => !("value" in one) || typeof one.value === "function"))
-    return value;
-  const copy = remember(
-    kind === "array" ? [] : (Object.create(Object.getPrototypeOf(value) as object | null) as object),
-  );
-  for (const [name, one] of properties) Object.defineProperty(copy, name, { ...one, value: inner(one.value) });
   return Object.isExtensible(value) ? copy : Object.preventExtensions(copy);
 }
 

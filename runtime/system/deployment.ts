@@ -134,7 +134,7 @@ export function deploy(system: SystemDefinition, options: DeploymentOptions = {}
   const { clients = 1, schema = system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema } = options;
   checkBuiltSchema(schema, options.rewritten?.schema);
   for (const members of membership(system, clients)) {
-    checkMembers(members, schema);
+    checkMembers(members, schema, options.rewritten);
     const role = deployRole(members, table, options.rewritten, schema, numbering);
     roles.set(role.name, role);
   }
@@ -212,7 +212,11 @@ function membership(system: SystemDefinition, clients: number): readonly Members
 }
 
 /** @throws Error when a constructor argument has the wrong type, or a driver lacks a method of its role. */
-function checkMembers({ roleClass, configuration }: Members, schema: ProtocolSchema | undefined): void {
+function checkMembers(
+  { roleClass, configuration }: Members,
+  schema: ProtocolSchema | undefined,
+  rewritten: RewrittenSystem | undefined,
+): void {
   const { name, external } = roleOf(roleClass);
   if (external) {
     const methods = triggersOf(roleClass);
@@ -221,8 +225,8 @@ function checkMembers({ roleClass, configuration }: Members, schema: ProtocolSch
       fail(
         `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
       );
-  } else if (roleClass.name === name) {
-    // A subclass has its own constructor, which the schema does not describe.
+  } else if (roleClass.name === name || rewritten?.components[name] !== undefined) {
+    // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
     const problem = findArgumentProblem(schema, name, configuration);
     if (problem !== undefined)
       fail(

@@ -74,6 +74,12 @@ export interface SystemDefinition {
     /** Enables message loss, crashes and restarts. */
     readonly faults?: boolean;
   };
+  /**
+   * Stops an instance of a rewritten role when a handler touches state that the instance does not own.
+   *
+   * @defaultValue true
+   */
+  readonly checkOwnership?: boolean;
   /** The rewrite that `runInMemory` runs unless its options override it. `riven/unplugin` and `riven/jest` set it. */
   readonly rewritten?: RewrittenSystem;
   /**

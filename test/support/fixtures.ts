@@ -108,13 +108,15 @@ export interface CheckedFixture {
   readonly schema: ProtocolSchema | undefined;
 }
 
-/** Compiles a fixture. With `force`, the compiler emits the rewrite even if it refuses the plan. */
-export function checkFixture(fixture: Pick<Fixture, "files">, force = false): CheckedFixture {
+/** With `true`, the compiler emits a refused rewrite without the run-time ownership check; with `"checked"`, with it. */
+type Force = boolean | "checked";
+
+export function checkFixture(fixture: Pick<Fixture, "files">, force: Force = false): CheckedFixture {
   return openFixture(fixture)(force);
 }
 
 /** Returns a function that compiles the fixture. A second call reuses the first call's TypeScript program. */
-export function openFixture({ files }: Pick<Fixture, "files">): (force: boolean) => CheckedFixture {
+export function openFixture({ files }: Pick<Fixture, "files">): (force: Force) => CheckedFixture {
   const project = openInMemory(Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts")));
   return (force) => toChecked(compileProject(project, { forceUnsafe: force }));
 }

@@ -85,7 +85,7 @@ function diagnoseCounterexample(
   const isProtocolsFault = problem.kind === "invariant" || problem.kind === "assumption";
   const headline = isProtocolsFault
     ? "the protocol violates one of its own declarations in a simulated run"
-    : problem.kind === "crash"
+    : problem.kind === "crash" || problem.kind === "ownership"
       ? "a simulated run of the rewritten protocol fails"
       : "the rewritten protocol behaves differently from the original";
   const omitted = history.length - LONGEST_HISTORY;

@@ -11,6 +11,7 @@ import {
   type Incoming,
   type JournalEntry,
   type Outgoing,
+  type OwnershipError,
 } from "../../runtime/index.ts";
 import { changesOf, type Access } from "./trace/access.ts";
 import { Recorder } from "./trace/recorder.ts";
@@ -76,6 +77,8 @@ interface RunningProcess<Owner> {
 export class SimulatedCluster<Owner> {
   /** One sentence for each message that failed input validation. */
   readonly rejections: string[] = [];
+  /** The first violation of ownership, which has stopped its instance. */
+  violation: OwnershipError | undefined;
   readonly #deployment: Deployment;
   readonly #slots: ReadonlyMap<DeployedInstance, Slot<Owner>>;
   readonly #recorder = new Recorder();
@@ -301,6 +304,11 @@ export class SimulatedCluster<Owner> {
           guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
           emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
           onFailure: ({ error }) => (this.#failure = { error }),
+          comparesRoutingKeys: true,
+          onViolation: (error) => {
+            this.#failure = { error };
+            this.violation ??= error;
+          },
           onDeadLetter: (letter) => this.#deadLetters.push(letter),
           onRejected: (rejection) => this.rejections.push(rejection),
         }),

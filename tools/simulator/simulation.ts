@@ -54,7 +54,7 @@ const EXTERNAL_WORK: Work = { activation: undefined, fragment: undefined };
 const FAULTY_STEPS = 5_000;
 
 /**
- * Runs a system in this process until it is quiescent or has taken `maxSteps` steps.
+ * Runs a system in this process until it is quiescent, has taken `maxSteps` steps, or violates ownership.
  *
  * The scheduler resolves all nondeterminism: which message arrives next, when a timer fires, when a client issues an
  * operation, when a sync completes, and which faults occur. Hosts and routing are those of the real runtime, and payloads
@@ -187,7 +187,7 @@ class Simulation {
   }
 
   run(): SimulatedRun {
-    for (; this.#now < this.#maxSteps; this.#now++) {
+    for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
       if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
       for (const event of this.#injector?.inject(this.#now) ?? []) this.#trace.note(event);
@@ -220,6 +220,7 @@ class Simulation {
         return fields.size > 0 ? [{ instance, fields }] : [];
       }),
       problems: this.#problems,
+      violation: this.#cluster.violation,
       rejections: this.#cluster.rejections,
       hash: this.#trace.digest(),
     };

@@ -11,10 +11,11 @@ import type { Reach } from "./reach.ts";
  * - `invariant`: an invariant of the system does not hold.
  * - `durability`: a message depended on state that was not on stable storage, or durable state was lost.
  * - `assumption`: two messages contradict a `@Determines` declaration.
+ * - `ownership`: a handler touched state that its component or its routing key does not own.
  * - `crash`: a handler threw in only one of the two systems, or a message had no handler.
  */
 export type ViolationKind =
-  "cycle" | "replay mismatch" | "lost wake-up" | "invariant" | "durability" | "assumption" | "crash";
+  "cycle" | "replay mismatch" | "lost wake-up" | "invariant" | "durability" | "assumption" | "ownership" | "crash";
 
 export interface Violation {
   readonly kind: ViolationKind;

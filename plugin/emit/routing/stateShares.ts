@@ -2,7 +2,7 @@
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import type { Component, Partitioning } from "../../model/component.ts";
 import { timerCell } from "../../model/effect.ts";
-import { findHandler, findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { findHandler, findStateField, findTimer, type Handler, type Role } from "../../model/protocol.ts";
 import { printPropertyName } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
 import { printOwner } from "./owners.ts";
@@ -92,7 +92,9 @@ function findIterated(role: Role, component: Component): Exceptions {
     .filter(({ name, trigger }) => trigger.kind === "recover" || replication?.handlers[name] !== undefined)
     .map((handler) => [
       handler.name,
-      stateFields(inferFootprint(role, handler)).filter((field) => Object.hasOwn(positions, field)),
+      stateFields(inferFootprint(role, handler)).filter(
+        (field) => Object.hasOwn(positions, field) && findTimer(role, field) === undefined,
+      ),
     ]);
 }
 

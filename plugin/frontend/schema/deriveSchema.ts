@@ -1,7 +1,8 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
 import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Effect } from "../../model/effect.ts";
+import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readProtocol } from "../read/readProtocol.ts";
@@ -22,10 +23,10 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
   const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
   const senders = permittedSenders(open, protocol);
 
-  const describeParameter = (parameter: ts.Symbol): readonly NamedSchema[] => {
+  const describeParameter = (parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {
     const declaration = parameter.valueDeclaration;
-    if (declaration === undefined || !ts.isParameter(declaration) || declaration.dotDotDotToken !== undefined)
-      return [];
+    if (declaration === undefined || !ts.isParameter(declaration)) return [];
+    if (isRest !== (declaration.dotDotDotToken !== undefined)) return [];
     return [
       named(parameter.name, describe(checker.getTypeOfSymbol(parameter)), checker.isOptionalParameter(declaration)),
     ];
@@ -40,14 +41,18 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const describeHandler = (handler: Handler): HandlerSchema => {
       const parameter = typeOf(handler.name).getCallSignatures()[0]?.parameters[0];
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
-      return { ...(payload && { payload }), senders: senders(handler) };
+      const permitted = senders(handler);
+      const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
+      return { ...(payload && { payload }), senders: permitted, ...(unproven.length > 0 && { unproven }) };
     };
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
+    const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
     const durable = role.fields.filter((field) => field.durable);
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     return {
       external: role.external,
-      parameters: constructor?.parameters.flatMap(describeParameter) ?? [],
+      parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
+      ...(rest && { rest }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       handlers: Object.fromEntries(handlers.map((handler) => [handler.name, describeHandler(handler)])),
     };
@@ -58,4 +63,19 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
   });
   return { roles: Object.fromEntries(roles), definitions: definitions() };
+}
+
+/** Tests whether an internal role may send a payload that does not have the type that `receiver` declares. */
+function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): boolean {
+  const role = findRole(protocol, sender);
+  if (role === undefined || role.external) return false;
+  const isUnproven = (effect: Effect): boolean =>
+    effect.kind === "send" &&
+    effect.unproven === true &&
+    effect.message === receiver.name &&
+    effect.roles.includes(receiver.role);
+  return (
+    role.opaque.length > 0 ||
+    role.handlers.some(({ body }) => body === undefined || body.opaque.length > 0 || body.effects.some(isUnproven))
+  );
 }

@@ -44,6 +44,7 @@ export function partitionByKeys(
       keys: routesOf(chosen.keys),
       positions: positionsOf(chosen.policies),
       ...(Object.keys(owners.owners).length === 0 ? {} : { owners: owners.owners }),
+      ...(owners.unknown.length === 0 ? {} : { unknownOwners: owners.unknown }),
     },
   }));
 }
@@ -56,6 +57,7 @@ function requestsFunctions({ by }: PartitioningStep): boolean {
 
 interface Owners {
   readonly owners: { readonly [field: string]: RoutingKey };
+  readonly unknown: readonly string[];
   readonly blockers: readonly Blocker[];
 }
 
@@ -74,6 +76,7 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   });
   return {
     owners: Object.fromEntries(found.flatMap(({ field, key }) => (key === undefined ? [] : [[field, key] as const]))),
+    unknown: found.flatMap(({ field, key }) => (key === undefined ? [field] : [])),
     blockers: found.flatMap(({ field, key }): readonly Blocker[] => {
       if (key !== undefined || findStateField(problem.role, field)?.durable !== true) return [];
       const access = [...problem.footprints.values()]

@@ -34,6 +34,7 @@ const out = new (class {
   start = 0;
   position = 0;
   busy = false;
+  keepsUndefined = false;
 })();
 
 const float = new Float64Array(1);
@@ -46,11 +47,14 @@ const utf8 = new TextEncoder();
  * Encodes a payload. The returned bytes are never overwritten, so the caller may retain them.
  *
  * @param site Learns the payload's shape, which affects only speed.
+ * @param keepsUndefined Writes the properties whose value is undefined. A forward needs them, because it carries local
+ *   values, for which `in` and spreads must behave as before.
  * @throws PayloadError with the path of the first value that is not plain data.
  */
-export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array {
+export function encodePayload(payload: unknown, site?: EncodingSite, keepsUndefined = false): Uint8Array {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
+  out.keepsUndefined = keepsUndefined;
   out.start = out.position;
   try {
     write(payload, 0, site);
@@ -165,10 +169,10 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
     if (value[name] !== undefined) present++;
   }
   if (present === names.length) site?.learn(names);
-  writeHead(0xa0, present);
+  writeHead(0xa0, out.keepsUndefined ? names.length : present);
   for (const name of names) {
     const property = value[name];
-    if (property === undefined) continue;
+    if (property === undefined && !out.keepsUndefined) continue;
     writeText(name);
     write(property, depth + 1, undefined);
   }

@@ -69,15 +69,19 @@ describe("a recursive type", () => {
   });
 });
 
-test("an argument may be an instance with further members", () => {
+test("an argument may be a class instance only if its type has a method and no mutable data", () => {
   class Settings {
     readonly other = 1;
     get name(): string {
       return String(this.other);
     }
   }
-  expect(problemOf(object({ name: STRING }), new Settings(), "argument")).toBeUndefined();
-  expect(problemOf(object({ name: NUMBER }), new Settings(), "argument")).toBe('m.name is "1", but must be a number');
+  const log = { kind: "opaque", type: "() => void" } as const;
+  const problem = (schema: Schema): string | undefined => problemOf(schema, new Settings(), "argument");
+  expect(problem(object({ name: STRING, log }))).toBeUndefined();
+  expect(problem(object({ name: NUMBER, log }))).toBe('m.name is "1", but must be a number');
+  for (const schema of [object({ name: STRING }), object({ log, names: { kind: "array", element: STRING } })])
+    expect(problem(schema)).toBe("m is an instance of Settings, but must be plain data");
 });
 
 describe("a template literal type", () => {

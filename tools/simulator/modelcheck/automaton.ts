@@ -19,6 +19,7 @@ export interface Reaction {
   readonly sent: readonly number[];
   readonly events: readonly ExternalEvent[];
   readonly failures: readonly string[];
+  readonly violation: Outcome["violation"];
   /** True if the input was consumed without any other effect. */
   readonly isIdle: boolean;
 }
@@ -135,13 +136,13 @@ export class Automaton {
     from: number | undefined,
     by: Input | undefined,
     host: LocalHost,
-    { departures, events, failures }: Outcome,
+    { departures, events, failures, violation }: Outcome,
   ): Reaction {
     const to = this.#intern(host, from, by);
     const sent = departures.map((departure) => this.#wire.numberOf(departure, instance));
     this.#cache(host, to);
     const isIdle = from === to && sent.length === 0 && failures.length === 0;
-    const reaction: Reaction = { number: this.#reactions.length, to, sent, events, failures, isIdle };
+    const reaction: Reaction = { number: this.#reactions.length, to, sent, events, failures, violation, isIdle };
     this.#reactions.push(reaction);
     return reaction;
   }

@@ -41,6 +41,8 @@ export interface Outcome {
   readonly events: readonly ExternalEvent[];
   /** Descriptions of handlers that threw, and of rejected or unhandled messages. */
   readonly failures: readonly string[];
+  /** Describes the violation of ownership that stopped the instance, which is also one of the failures. */
+  readonly violation: string | undefined;
 }
 
 export class LocalHost {
@@ -62,6 +64,7 @@ export class LocalHost {
   #departures: Departure[] = [];
   #events: ExternalEvent[] = [];
   #failures: string[] = [];
+  #violation: string | undefined;
 
   /** @throws Error if the class cannot be constructed. */
   constructor(deployment: Deployment, instance: DeployedInstance, limits: LocalLimits) {
@@ -190,6 +193,11 @@ export class LocalHost {
         this.#send(sent);
       },
       onFailure: ({ handler, error }) => this.#failures.push(`${handler} threw ${String(error)}`),
+      comparesRoutingKeys: true,
+      onViolation: ({ summary }) => {
+        this.#violation = summary;
+        this.#failures.push(summary);
+      },
       onRejected: (rejection) => this.#failures.push(rejection),
       onDeadLetter: ({ to, handler, reason }) => {
         // A message to an unknown id is lost in the original system too.
@@ -204,7 +212,13 @@ export class LocalHost {
   #end(): Outcome {
     for (const acknowledgement of this.#host.channels?.takeAcknowledgements() ?? [])
       this.#departures.push({ kind: "acknowledgement", acknowledgement });
-    const outcome = { departures: this.#departures, events: this.#events, failures: this.#failures };
+    const outcome = {
+      departures: this.#departures,
+      events: this.#events,
+      failures: this.#failures,
+      violation: this.#violation,
+    };
+    this.#violation = undefined;
     [this.#departures, this.#events, this.#failures] = [[], [], []];
     return outcome;
   }

@@ -9,7 +9,8 @@ import { eventsOf, type Step, type World } from "./world.ts";
  * Returns the state graph of a deployment, which is built lazily as the caller traverses it.
  *
  * A transition's event lists what external nodes received and sent, in order. There is usually one item, and more when
- * a client responds to a reply. A handler that throws changes nothing and sends nothing.
+ * a client responds to a reply. A handler that throws changes nothing and sends nothing. A violation of ownership is an
+ * event too, which an unrewritten system never has.
  *
  * States omit the history by default, because the caller sees the events on the transitions. Protocol code runs both in
  * this function and during traversal, so wrap both in `withoutHostCalls`, which is too slow to enter once per state.
@@ -68,6 +69,6 @@ export class StateSpace implements TransitionSystem {
 }
 
 function eventOf(step: Step): string | undefined {
-  const events = eventsOf(step);
-  return events.length === 0 ? undefined : events.map(printEvent).join("; ");
+  const events = [...eventsOf(step).map(printEvent), ...step.reactions.flatMap(({ violation }) => violation ?? [])];
+  return events.length === 0 ? undefined : events.join("; ");
 }

@@ -7,6 +7,7 @@ import type {
   ExternalEvent,
   JournalEntry,
   Outgoing,
+  OwnershipError,
 } from "../../../runtime/index.ts";
 import type { Access } from "./access.ts";
 import type { PendingTimer } from "../host/simulatedClock.ts";
@@ -225,6 +226,8 @@ export interface SimulatedRun {
   readonly durable: ReadonlyMap<DeployedNode, readonly StoredByInstance[]>;
   /** One sentence for each message whose payload or sender failed input validation. */
   readonly rejections: readonly string[];
+  /** Present if the run ended early, because a handler touched state that its instance or its routing key does not own. */
+  readonly violation?: OwnershipError | undefined;
   /** Failures outside the handlers of roles, such as unhandled messages and drivers that threw. */
   readonly problems: readonly string[];
   /** A digest of all events of the run, including payloads. */

@@ -1,4 +1,11 @@
-import type { HandlerRoute, RewrittenSystem, RoleRoutes } from "../../../runtime/index.ts";
+import {
+  ownerOf,
+  type ComponentRoute,
+  type HandlerRoute,
+  type RewrittenSystem,
+  type RoleRoutes,
+  type StateShare,
+} from "../../../runtime/index.ts";
 
 /**
  * Returns the same system with a different mapping of keys to partitions. The hash function and the ids in use decide
@@ -9,6 +16,7 @@ export function saltRouting(rewritten: RewrittenSystem, salt: number): Rewritten
   if (salt === 0) return rewritten;
   const roles = mapValues(rewritten.routing.roles, (role: RoleRoutes) => ({
     ...role,
+    components: mapValues(role.components, (route) => saltComponent(route, salt)),
     handlers: mapValues(role.handlers, (route) => saltRoute(route, salt)),
   }));
   return { ...rewritten, routing: { roles } };
@@ -17,6 +25,16 @@ export function saltRouting(rewritten: RewrittenSystem, salt: number): Rewritten
 function saltRoute(route: HandlerRoute, salt: number): HandlerRoute {
   const { key } = route;
   return key === undefined ? route : { ...route, key: (payload, from) => [salt, key(payload, from)] };
+}
+
+function saltComponent(route: ComponentRoute, salt: number): ComponentRoute {
+  const saltShare = (share: StateShare): StateShare =>
+    typeof share === "string" || share.owner === "unknown"
+      ? share
+      : { ...share, owner: (keys: readonly unknown[]) => [salt, ownerOf(share, keys)] };
+  const { state, timers = {} } = route;
+  if (state === undefined) return route;
+  return { ...route, state: mapValues(state, saltShare), timers: mapValues(timers, saltShare) };
 }
 
 function mapValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {

@@ -55,7 +55,7 @@ export function simulateAndVerify(plan: () => SimulationOptions, options: Simula
 function compare(run: SimulatedRun, { original, observer, states }: SimulateAndVerifyOptions): RunOutcome {
   const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
   const ranAway = inRewritten !== undefined;
-  if (!run.isQuiescent) return { run, problem: undefined, ranAway };
+  if (!run.isQuiescent && run.violation === undefined) return { run, problem: undefined, ranAway };
   const inOriginal: Activation[] = [];
   const watching: VerifierObserver = {
     ...forwardTo(observer),

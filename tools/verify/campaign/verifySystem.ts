@@ -97,7 +97,7 @@ export function verifySystem(options: VerifyOptions): Verification {
     )
       caveats.push({ ...caveat, seed });
     if (run === undefined) return problem === undefined ? "idle" : "violated";
-    if (!run.isQuiescent) {
+    if (!run.isQuiescent && run.violation === undefined) {
       counter.addUnfinished(run, scheduler);
       return "unfinished";
     }

@@ -22,6 +22,7 @@ const KINDS: { readonly [K in ViolationKind]: true } = {
   invariant: true,
   durability: true,
   assumption: true,
+  ownership: true,
   crash: true,
 };
 

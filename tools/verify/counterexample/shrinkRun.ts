@@ -100,6 +100,7 @@ function familyOf(kind: ViolationKind): string {
     case "invariant":
     case "durability":
     case "assumption":
+    case "ownership":
     case "crash":
       return kind;
   }

@@ -3,6 +3,7 @@ import {
   type DeployedRole,
   type Deployment,
   type Invariant,
+  type OwnershipError,
   type SnapshotInvariant,
   triggersOf,
 } from "../../../runtime/index.ts";
@@ -30,7 +31,7 @@ export interface RunVerdict {
 }
 
 /**
- * Verifies one quiescent run, using nothing from the static analysis.
+ * Verifies one run that is quiescent, using nothing from the static analysis, or that the ownership check has ended.
  *
  * @param states Counts the global states of the replay.
  */
@@ -41,6 +42,11 @@ export function verifyRun(
   observer?: VerifierObserver,
   states?: DistinctStates,
 ): RunVerdict {
+  if (run.violation !== undefined) {
+    // A broken `@Determines` would explain the violation.
+    const problem = findViolatedAssumption(run) ?? explainViolation(run, run.violation);
+    return { problem, conflictingActivations: 0, neededWitness: false };
+  }
   const violated = findViolatedInvariant(
     invariants.filter((one) => "holds" in one),
     run.external.map(({ event }) => event),
@@ -108,6 +114,19 @@ function chooseProblem(
   return (
     inAnyOrder ?? { ...strict, trace: [...strict.trace, `Reordering commutative activations gave no witness: ${why}`] }
   );
+}
+
+function explainViolation(run: SimulatedRun, violation: OwnershipError): Problem {
+  const { instance } = violation.access;
+  const activation = run.activations.find(({ fragments }) =>
+    fragments.some(({ failure }) => failure?.error === violation),
+  );
+  return {
+    kind: "ownership",
+    handler: `${instance.role}.${activation?.handler ?? violation.access.handler}`,
+    summary: violation.summary,
+    trace: activation === undefined ? [] : [describeActivation(run, activation, instance)],
+  };
 }
 
 function explainLeakedLostWrite(run: SimulatedRun): Problem | undefined {

@@ -58,6 +58,12 @@ function canonical(value: unknown): unknown {
   return value;
 }
 
+it("keeps the undefined properties of a forward", () => {
+  const forward = { a: undefined, b: [{ c: undefined }] };
+  expect(decodePayload(encodePayload(forward, undefined, true))).toStrictEqual(forward);
+  expect(decodePayload(encodePayload(forward))).toStrictEqual({ b: [{}] });
+});
+
 function roundTrip(value: unknown): unknown {
   return decodePayload(encodePayload(value));
 }

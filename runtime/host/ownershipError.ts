@@ -1,0 +1,41 @@
+import { inspect } from "node:util";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
+
+/** An access that the routing table does not allow. */
+export interface ForbiddenAccess {
+  readonly instance: DeployedInstance;
+  readonly handler: string;
+  readonly field: string;
+  /** The keys that lead to the entry, outermost first. Empty when the access concerns the whole field. */
+  readonly keys: readonly unknown[];
+}
+
+/**
+ * Reports that a handler touched state that its instance does not own. The activation had no effect, and the instance
+ * has stopped. The stack trace leads to the access, unless the write was found after the handler returned.
+ */
+export class OwnershipError extends Error {
+  override readonly name = "OwnershipError";
+  /** The first sentence of the message, which describes the access. */
+  readonly summary: string;
+
+  /** @param did The predicate of a sentence about the handler. */
+  constructor(
+    readonly access: ForbiddenAccess,
+    did: string,
+  ) {
+    const summary = `${printInstance(access.instance)} stopped, because its handler ${access.handler} ${did}.`;
+    super(
+      `${summary} The activation had no effect. The rewrite is unsafe for this code: remove its step from the plan, and report a defect in Riven.`,
+    );
+    this.summary = summary;
+  }
+}
+
+/** Prints a key on one short line. A client may have chosen it. */
+export function printKey(key: unknown): string {
+  if (typeof key === "string") return JSON.stringify(key.length > LONGEST_KEY ? `${key.slice(0, LONGEST_KEY)}…` : key);
+  return Array.isArray(key) ? `[${key.map(printKey).join(", ")}]` : inspect(key, { depth: -1 });
+}
+
+const LONGEST_KEY = 80;

@@ -9,7 +9,7 @@ import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import { findHandler, findRole, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
-import { subterms, type Term } from "../model/term.ts";
+import { termsWithin, type Term } from "../model/term.ts";
 import { componentsConcerned, indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 import { storeUnderKey } from "./storeUnderKey.ts";
 
@@ -48,7 +48,7 @@ function fieldsOf(role: Role, handler: Handler): readonly Field[] {
 
 /** Returns the columns that a key segment reads. */
 function columnsIn(segment: Term): readonly (readonly string[])[] {
-  return segment.kind === "payload" ? [segment.path] : subterms(segment).flatMap(columnsIn);
+  return termsWithin(segment).flatMap((one) => (one.kind === "payload" ? [one.path] : []));
 }
 
 interface MissingColumn {

@@ -1,7 +1,7 @@
 /** Proposes `@Determines` where a fire-once send depends on a column that its key may in fact determine. */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
-import { subterms, type Term } from "../model/term.ts";
+import { termsWithin, type Term } from "../model/term.ts";
 import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 import { insertAt, type FixContext } from "./candidate.ts";
 
@@ -58,7 +58,7 @@ function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreemen
 }
 
 function columnsIn(term: Term): readonly string[] {
-  return term.kind === "payload" && term.path.length === 1 ? term.path : subterms(term).flatMap(columnsIn);
+  return termsWithin(term).flatMap((one) => (one.kind === "payload" && one.path.length === 1 ? one.path : []));
 }
 
 /**

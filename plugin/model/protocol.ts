@@ -50,7 +50,10 @@ export interface Field {
   readonly is: FieldRole;
   /** The value survives a crash. */
   readonly durable: boolean;
-  /** The initial value: a `literal`, a `record` of properties or of a collection's values, or `opaque`. */
+  /**
+   * The initial value: a `literal`, a `record` of all properties or of all values of a collection, or `opaque`, which
+   * may have any entries. A record has `spreads` only to say that lookups may also find inherited properties.
+   */
   readonly initial: Term;
   readonly type: string;
   readonly span: Span;
@@ -200,6 +203,12 @@ export function findStateField(role: Role, cellField: string): Field | undefined
   const shape: Shape = { kind: "map", value: { kind: "scalar" } };
   const initial: Term = { kind: "record", spreads: [], fields: {} };
   return { ...timer.field, name: cellField, initial, is: { kind: "state", shape }, type: "Map<string, boolean>" };
+}
+
+/** Tests whether the field of a cell provably starts as an empty collection. */
+export function startsEmpty(role: Role, cellField: string): boolean {
+  const initial = findStateField(role, cellField)?.initial;
+  return initial?.kind === "record" && Object.keys(initial.fields).length === 0;
 }
 
 export function findHandler(role: Role, name: string): Handler | undefined {

@@ -8,7 +8,7 @@
  * | `!`, `-`, `+`, `~`, `typeof` | one | `-a` |
  * | `?:` | condition, then, else | `a ? b : c` |
  * | `[]` | object, index | `a[b]` |
- * | `array` | elements | `[a, b]` |
+ * | `array` | elements (see comprehension.ts) | `[a, b]` |
  * | `.slice` … (a built-in method) | receiver, arguments | `a.slice(b)` |
  * | `.length`, `.0` … (any other property) | object | `a.length`, `a[0]` |
  * | `String`, `Math.floor` … (a built-in function) | arguments | `Math.floor(a)` |
@@ -53,7 +53,8 @@ export function pureForm(name: string, args: number): PureForm | undefined {
   if (name === "?:") return args === 3 ? { kind: "conditional" } : undefined;
   if (args === 1 && PREFIXES.has(name)) return { kind: "prefix", operator: name };
   if (args === 2 && BINARY.has(name)) return { kind: "binary", operator: name };
-  if (name.startsWith(".")) {
+  // The comparison of a sorted list is no argument that could be written.
+  if (name.startsWith(".") && name !== ".toSorted") {
     const own = name.slice(1);
     if (args >= 1 && METHODS.has(own)) return { kind: "method", name: own };
     return args === 1 && /^[\p{ID_Continue}$]+$/u.test(own) ? { kind: "property", name: own } : undefined;

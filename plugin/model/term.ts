@@ -2,6 +2,7 @@
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
  * equal terms in one activation denote equal values, which is all that the rules may rely on.
  */
+import { comprehensionOf, type Comprehension } from "./comprehension.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
 import { shortName } from "./pureForm.ts";
 import type { Span } from "./span.ts";
@@ -23,12 +24,19 @@ export type Term =
   | { readonly kind: "timerKey" }
   /** `self.id`. The same in every component and partition of a node, different between nodes. */
   | { readonly kind: "self" }
+  /** A value that is constant during a run: membership, or a field that no handler writes. */
+  | {
+      readonly kind: "configuration";
+      readonly field: string;
+      /** The source text. */
+      readonly path: string;
+      /** The primitive type of the value, if it is certainly present. */
+      readonly gives?: Primitive;
+      /** The value is the size or length of a collection, so it is never negative. */
+      readonly isCount?: true;
+    }
   /**
-   * A value that is constant during a run: membership, or a field that no handler writes. `path` is its source text.
-   */
-  | { readonly kind: "configuration"; readonly field: string; readonly path: string }
-  /**
-   * A loop variable, or the parameter of a per-element callback. Each loop has its own `loop` number. These numbers and
+   * A loop variable, or the parameter of a per-element callback. See comprehension.ts. Each loop has its own `loop` number. These numbers and
    * the `iterations` of effects come from one counter: an iteration's number is greater than that of its own variable,
    * and less than those of the variables of nested loops.
    */
@@ -179,11 +187,11 @@ export function subterms(term: Term): readonly Term[] {
 }
 
 /**
- * Caches a function of terms by object identity. Terms share subterms, so a recursive function without a cache may take
+ * Caches a function of terms, or of other immutable objects, by identity. Terms share subterms, so a recursive function without a cache may take
  * exponential time.
  */
-export function memoise<T>(compute: (term: Term) => T): (term: Term) => T {
-  const known = new WeakMap<Term, T>();
+export function memoise<T, K extends object = Term>(compute: (term: K) => T): (term: K) => T {
+  const known = new WeakMap<K, T>();
   return (term) => {
     if (!known.has(term)) known.set(term, compute(term));
     return known.get(term) as T;
@@ -229,18 +237,28 @@ export function serialOf(term: Term): number {
   return serial;
 }
 
+/** Bounds the subterms that one printed term shows. Terms share subterms, so the full text may be exponentially long. */
+const MAX_PRINTED = 400;
+
 /** Prints a term for users, as close to TypeScript as possible: `m.id`, `hash(m.key) % 4`, `each participants`. */
-export function printTerm(term: Term): string {
-  return printTermWith(term, "m");
-}
+export const printTerm = memoise((term) => printTermWith(term, "m"));
 
 /** Prints a term like {@link printTerm}, with another name for the payload. An empty name prints bare columns. */
 export function printTermWith(term: Term, payloadName: string): string {
-  return printExpression(term, payloadName).text;
+  return printExpression(term, { payloadName, variables: new Map(), printed: 0 }).text;
 }
 
-function printExpression(term: Term, payloadName: string): Printed {
-  const print = (subterm: Term): string => printTermWith(subterm, payloadName);
+interface Printing {
+  readonly payloadName: string;
+  /** The names of the variables of comprehensions, by loop number. */
+  readonly variables: Map<number, string>;
+  printed: number;
+}
+
+function printExpression(term: Term, printing: Printing): Printed {
+  if (printing.printed++ >= MAX_PRINTED) return tight("…");
+  const { payloadName, variables } = printing;
+  const print = (subterm: Term): string => printExpression(subterm, printing).text;
   switch (term.kind) {
     case "literal":
       return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
@@ -252,15 +270,19 @@ function printExpression(term: Term, payloadName: string): Printed {
       return tight(termSignature(term));
     case "timerKey":
       return tight("timerKey");
-    case "element":
-      return loose(`each ${print(term.of)}`);
+    case "element": {
+      const variable = variables.get(term.loop);
+      return variable === undefined ? loose(`each ${print(term.of)}`) : tight(variable);
+    }
     case "read": {
       const text = printCell(term.cell, print);
       return term.cell.aspect === "value" || term.cell.aspect === "size" ? tight(text) : loose(text);
     }
     case "pure": {
       if (term.display !== undefined) return tight(term.display);
-      const args = term.args.map((arg) => printExpression(arg, payloadName));
+      const collection = comprehensionOf(term);
+      if (collection !== undefined) return tight(printComprehension(collection, variables, print));
+      const args = term.args.map((arg) => printExpression(arg, printing));
       return printSynthetic(term.name, args) ?? printApplication(term.name, args);
     }
     case "record":
@@ -273,21 +295,39 @@ function printExpression(term: Term, payloadName: string): Printed {
   }
 }
 
+/** Prints `[log[x].ballot for x in log if x > m.from]`. */
+function printComprehension(
+  { kind, items }: Comprehension,
+  variables: Map<number, string>,
+  print: TermPrinter,
+): string {
+  const texts = items.map(({ element, loops, conditions, sorted }) => {
+    const headers = loops.map(({ loop, of }) => {
+      const name = variables.get(loop) ?? `x${variables.size === 0 ? "" : String(variables.size + 1)}`;
+      variables.set(loop, name);
+      const isState = of.kind === "read";
+      const source = isState ? printCell({ ...of.cell, aspect: "value" }, print) : print(of);
+      return ` for ${name} ${isState ? "in" : "of"} ${source}`;
+    });
+    const tests = conditions.map((condition) => ` if ${print(condition)}`);
+    return [print(element), ...headers, ...tests, sorted.length === 0 ? "" : " in sorted order"].join("");
+  });
+  const list = `[${texts.join(", ")}]`;
+  const constructor = { array: undefined, set: "new Set", map: "new Map", record: "Object.fromEntries" }[kind];
+  return constructor === undefined ? list : `${constructor}(${items.length === 0 ? "" : list})`;
+}
+
 /** Prints the functions that lowering invents for constructs that are not expressions. */
 function printSynthetic(name: string, args: readonly Printed[]): Printed | undefined {
   const texts = args.map(({ text }) => text);
   const [first = "", ...others] = texts;
   switch (name) {
-    case "when":
-    case "overridden":
-      return args[0];
     case "...":
       return loose(`...${first}`);
     case "entry":
       return tight(`[${texts.join(", ")}]`);
-    case "map":
-    case "set":
-      return tight(`new ${name === "map" ? "Map" : "Set"}(${texts.join(", ")})`);
+    case ".toSorted":
+      return printApplication(name, [...args.slice(0, 1), ...others.map(() => tight("…"))]);
     case "in":
       return loose(`${first} in ${others.join(", ")}`);
     case "element":
@@ -313,6 +353,12 @@ function printSynthetic(name: string, args: readonly Printed[]): Printed | undef
 
 /** Prints the structure of a term in prefix notation, for comparisons and tests. Never show the result to users. */
 export function termSignature(term: Term): string {
+  let printed = 0;
+  const print = (one: Term): string => (printed++ >= MAX_PRINTED ? "…" : signatureOf(one, print));
+  return print(term);
+}
+
+function signatureOf(term: Term, print: TermPrinter): string {
   switch (term.kind) {
     case "literal":
       if (typeof term.value === "object" && term.value !== null) return `${term.value.bigint}n`;
@@ -328,15 +374,15 @@ export function termSignature(term: Term): string {
     case "configuration":
       return term.path;
     case "element":
-      return `each ${termSignature(term.of)}`;
+      return `each ${print(term.of)}`;
     case "read":
-      return printCell(term.cell, termSignature);
+      return printCell(term.cell, print);
     case "pure":
-      return `${shortName(term.name)}(${term.args.map(termSignature).join(", ")})`;
+      return `${shortName(term.name)}(${term.args.map(print).join(", ")})`;
     case "record":
-      return printRecord(term, termSignature);
+      return printRecord(term, print);
     case "opaque":
-      return term.inputs === undefined ? `unknown (${term.why})` : `mix(${term.inputs.map(termSignature).join(", ")})`;
+      return term.inputs === undefined ? `unknown (${term.why})` : `mix(${term.inputs.map(print).join(", ")})`;
   }
 }
 

@@ -2,13 +2,14 @@
  * Builds refused steps as a naive compiler would: code runs where the plan puts it, with a private replica of every
  * field that it uses. Only tests use this, to show that the verifier catches the rewrites that the rules refuse.
  */
+import type { Exact } from "../model/exact.ts";
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, toKeySegment } from "../analysis/keys/keyTerms.ts";
 import { captureOf } from "../analysis/slicing/travel.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
-import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import {
   statefulFragments,
@@ -52,8 +53,10 @@ export function forceSlices(
   const handler = findHandler(role, fragment.handler);
   if (handler?.body === undefined) return [];
   const { effects } = handler.body;
+  // A forced rewrite needs no proof, so it may slice a summary.
+  const assumed = handler as Exact<Handler>;
   const infer = (ids: readonly number[], fields: readonly string[]): Slices =>
-    inferSlices(protocol, role, handler, ids, fields);
+    inferSlices(protocol, role, assumed, ids, fields);
   const changed = effects.flatMap((effect) =>
     fragment.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
   );

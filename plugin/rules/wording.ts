@@ -7,7 +7,7 @@ import type { Handler } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep } from "./rule.ts";
 import type { Split } from "./split.ts";
-import { printTerm, sameTerm, subterms, type Term } from "../model/term.ts";
+import { printTerm, sameTerm, termsWithin, type Term } from "../model/term.ts";
 
 const MAX_HEADLINE_LENGTH = 100;
 
@@ -47,8 +47,7 @@ export function printColumn(handler: Handler | undefined, term: Term): string {
 
 /** Returns the distinct columns that a value is computed from. */
 export function columnsBehind(term: Term): readonly Term[] {
-  if (term.kind === "payload" || term.kind === "sender") return [term];
-  const found = subterms(term).flatMap(columnsBehind);
+  const found = termsWithin(term).filter(({ kind }) => kind === "payload" || kind === "sender");
   return found.filter((one, i) => found.findIndex((other) => sameTerm(one, other)) === i);
 }
 

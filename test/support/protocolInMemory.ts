@@ -1,4 +1,5 @@
 /** Reads protocols from source text and applies plans, for tests of the passes after the frontend. */
+import type { Exact } from "../../plugin/model/exact.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../../plugin/model/component.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../plugin/model/protocol.ts";
@@ -24,16 +25,17 @@ export function codesOf({ diagnostics }: { readonly diagnostics: readonly Diagno
   return diagnostics.map(({ code }) => code);
 }
 
-export function roleOf(protocol: Protocol, name: string): Role {
+/** Finds a role. Its type says that it is exact, so that tests can pass it to any analysis. */
+export function roleOf(protocol: Protocol, name: string): Exact<Role> {
   const role = findRole(protocol, name);
   if (role === undefined) throw new Error(`no role ${name}`);
-  return role;
+  return role as Exact<Role>;
 }
 
-export function handlerOf(role: Role, name: string): Handler {
+export function handlerOf(role: Role, name: string): Exact<Handler> {
   const handler = findHandler(role, name);
   if (handler === undefined) throw new Error(`no handler ${name}`);
-  return handler;
+  return handler as Exact<Handler>;
 }
 
 export function componentOf({ rewrite }: { readonly rewrite: Rewrite }, role: string, name: string): Component {

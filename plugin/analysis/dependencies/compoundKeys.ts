@@ -14,6 +14,7 @@
  *
  * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
+import { tupleOf } from "../../model/comprehension.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
@@ -54,10 +55,8 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
     }));
     return { id: term.name, segments, texts: [] };
   }
-  const [tuple] = term.args;
-  if (term.name === "JSON.stringify" && term.args.length === 1 && tuple?.kind === "pure" && tuple.name === "array") {
-    return compoundOfJson(handler, tuple.args);
-  }
+  const [tuple] = term.name === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
+  if (tuple !== undefined) return compoundOfJson(handler, tuple);
   const pieces = piecesOf(handler, term);
   return pieces === undefined ? undefined : compoundOfTemplate(handler, pieces);
 }
@@ -92,9 +91,9 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   const [first, separator] = term.args;
   if (form?.kind === "language" && form.name === "String" && first !== undefined)
     return appendHole(EMPTY_TEMPLATE, first, "");
-  if (form?.kind === "method" && form.name === "join" && first?.kind === "pure" && first.name === "array") {
+  if (form?.kind === "method" && form.name === "join" && first !== undefined) {
     return separator?.kind === "literal" && typeof separator.value === "string"
-      ? joinPieces(handler, first.args, separator.value)
+      ? joinPieces(handler, tupleOf(first) ?? [], separator.value)
       : undefined;
   }
   if (form?.kind === "template") {

@@ -9,6 +9,7 @@
  * depends on the component's state: through its guard, destination or payload, through an exception, or through a
  * one-shot timer that the state armed. As usual, the message-flow graph treats all external roles as one node.
  */
+import { exactly } from "../../model/exact.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Term } from "../../model/term.ts";
@@ -92,8 +93,13 @@ function effectsBy(role: Role, handler: Handler, fields: ReadonlySet<string>): r
   const touches = inferFootprint(role, handler).accesses.some(({ cell }) => fields.has(cell.field));
   const isRolledBack = touches && (handler.body?.throws.length ?? 0) > 0;
   const isFired = touches && handler.trigger.kind === "after";
+  // A summary does not say which of its reads an effect depends on.
+  const isUnclear = touches && "why" in exactly(handler);
   return (handler.body?.effects ?? []).filter(
     (effect) =>
-      isRolledBack || isFired || inferEffectFootprint(effect).reads.some(({ cell }) => fields.has(cell.field)),
+      isRolledBack ||
+      isFired ||
+      isUnclear ||
+      inferEffectFootprint(effect).reads.some(({ cell }) => fields.has(cell.field)),
   );
 }

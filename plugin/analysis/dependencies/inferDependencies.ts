@@ -197,17 +197,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
 
 /** Tests whether a term's value depends only on its name and arguments, regardless of the handler that contains it. */
 export function isFunction(term: Term): boolean {
-  if (term.kind !== "pure") return true;
-  const form = pureForm(term.name, term.args.length);
-  if (form === undefined) return false;
-  return term.args.every((arg) => isFunction(arg) && !(form.kind === "tuple" && mayBeList(arg)));
-}
-
-/** Tests whether a tuple element may be a spread list. Terms do not record the positions of elements in that case. */
-function mayBeList(element: Term): boolean {
-  if (element.kind !== "pure") return false;
-  const form = pureForm(element.name, element.args.length);
-  return form?.kind !== "template" && form?.kind !== "prefix" && element.name !== "String";
+  return term.kind !== "pure" || (pureForm(term.name, term.args.length) !== undefined && term.args.every(isFunction));
 }
 
 function distinct(equations: readonly Equation[]): readonly Equation[] {

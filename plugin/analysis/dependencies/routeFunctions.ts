@@ -5,6 +5,7 @@
  * numbers, bigints and booleans, which serialization preserves. Lowering records where a module function may throw.
  * Wrapping a function in `pure` or `injective` declares that it does not.
  */
+import { tupleOf } from "../../model/comprehension.ts";
 import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
@@ -54,9 +55,8 @@ function isTotal(handler: Handler, term: Term): boolean {
   const types = term.args.map((arg) => primitiveOfTerm(handler, arg));
   switch (form.kind) {
     case "template":
-      return true;
     case "tuple":
-      return !types.includes("unknown"); // an element of unknown type may be a spread list, whose positions the term does not record
+      return true;
     case "module":
       return true; // `thrownByFunctions` checks these
     case "method":
@@ -88,8 +88,8 @@ function isList(term: Term | undefined): boolean {
 }
 
 function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
-  if (term?.kind !== "pure" || term.name !== "array") return false;
-  return term.args.every((arg) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, arg)));
+  const elements = term === undefined ? undefined : tupleOf(term);
+  return elements?.every((one) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, one))) === true;
 }
 
 /**

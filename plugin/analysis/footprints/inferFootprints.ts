@@ -8,7 +8,7 @@ import {
   type WriteOperation,
 } from "../../model/effect.ts";
 import { findStateField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
 
 export interface StateAccess {
@@ -99,8 +99,7 @@ export function inferEffectFootprint(effect: Effect): EffectFootprint {
 
 function makeEffectFootprint(effect: Effect): EffectFootprint {
   const named = new Set(effect.reads.map(({ cell }) => cell.field));
-  const unnamed = termsOf(effect)
-    .flatMap(cellsRead)
+  const unnamed = [...new Set(termsOf(effect).flatMap(cellsRead))]
     .filter((cell) => !named.has(cell.field))
     .map((cell) => ({ cell, span: effect.span }));
   return { reads: [...effect.reads, ...unnamed], writes: writeOf(effect)?.cell };
@@ -182,11 +181,15 @@ export function termsOf(effect: Effect): readonly Term[] {
 
 /** Keeps one access per span and cell. Lowering attaches the same access to every effect that depends on it. */
 function distinct(accesses: readonly Access[]): readonly Access[] {
-  const seen = new Set<string>();
+  const seen = new Map<string, Cell[]>();
   return [...new Set(accesses)].filter(({ cell, span }) => {
-    const name = JSON.stringify([span.file, span.start, span.end, cell.field, cell.keys, cell.aspect]);
-    if (seen.has(name)) return false;
-    seen.add(name);
+    const place = JSON.stringify([span.file, span.start, span.end, cell.field, cell.aspect, cell.keys.length]);
+    const cells = seen.get(place) ?? [];
+    const isSame = ({ keys }: Cell): boolean =>
+      keys.every((key, i) => key === cell.keys[i] || sameTerm(key, cell.keys[i] as Term));
+    if (cells.some(isSame)) return false;
+    seen.set(place, cells);
+    cells.push(cell);
     return true;
   });
 }

@@ -2,7 +2,8 @@
  * The reasons why a routing key is illegal. `route` is the routing key that was tried, and `key` is the key that
  * `access` uses instead.
  */
-import { memoise, sameTerm, subterms, type Term } from "../../model/term.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
+import { memoise, sameTerm, subterms, termsWithin, type Term } from "../../model/term.ts";
 import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
 import type { UnreliableEquation } from "../dependencies/keyScope.ts";
@@ -196,8 +197,14 @@ const kindOfKey = memoise((term): KeyKind => {
     case "element":
       return "per-element";
     case "pure":
-    case "record":
-      return kindOfComputed(subterms(term));
+    case "record": {
+      // The variables of a comprehension stand for its sources, not for the iterations of an enclosing loop.
+      const bound = new Set(comprehensionOf(term)?.items.flatMap(({ loops }) => loops.map(({ loop }) => loop)));
+      const isInner = (one: Term): boolean =>
+        one.kind === "element" ? bound.has(one.loop) : one.kind === "pure" || one.kind === "record";
+      const inside = termsWithin(term, (one) => (isInner(one) ? subterms(one) : []));
+      return kindOfComputed(bound.size === 0 ? subterms(term) : inside.filter((one) => !isInner(one)));
+    }
     case "opaque":
       return term.inputs === undefined ? "unknown" : kindOfComputed(term.inputs);
   }

@@ -1,6 +1,6 @@
 /** Ranks routing keys when state does not constrain the choice. Cardinality can only be estimated. */
 import type { Handler } from "../../model/protocol.ts";
-import { sameTerm, subterms, type Term } from "../../model/term.ts";
+import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { narrowness, type RouteTerm } from "./keyTerms.ts";
 
 /** Sorts keys by decreasing estimated number of values. */
@@ -29,5 +29,5 @@ function isHeldEqual(condition: Term, key: Term): boolean {
 }
 
 function isWithoutColumns(term: Term): boolean {
-  return term.kind !== "payload" && subterms(term).every(isWithoutColumns);
+  return termsWithin(term).every(({ kind }) => kind !== "payload");
 }

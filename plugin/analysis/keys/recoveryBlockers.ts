@@ -5,9 +5,11 @@
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
  * iterations: no local variable, no early exit, and no exception, which would roll back all of them.
  */
+import { loopOf } from "../../model/comprehension.ts";
+import { exactly, type Exact } from "../../model/exact.ts";
 import type { Effect, Region } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { subterms, type Cell, type Term } from "../../model/term.ts";
+import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 
@@ -19,6 +21,8 @@ export interface RecoveryBlocker {
 }
 
 export type RecoveryProblem =
+  /** The handler's guards and regions are unreliable. */
+  | { readonly kind: "opaque"; readonly why: string }
   /** An exception would roll back one partition instead of the whole node. */
   | { readonly kind: "throws"; readonly why: string }
   | { readonly kind: "not-partitioned"; readonly access: StateAccess }
@@ -44,6 +48,13 @@ export function findRecoveryBlocker(
   handler: Handler,
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
+  const exact = exactly(handler);
+  return "why" in exact
+    ? { kind: "recovery", handler: handler.name, span: exact.span, reason: { kind: "opaque", why: exact.why } }
+    : checkRecovery(role, exact, positions);
+}
+
+function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositions): RecoveryBlocker | undefined {
   const found = (span: Span, reason: RecoveryProblem): RecoveryBlocker => ({
     kind: "recovery",
     handler: handler.name,
@@ -102,29 +113,30 @@ function isOwnKey(term: Term | undefined): term is OwnKey {
 type OwnKey = Extract<Term, { readonly kind: "element" }> & { readonly of: Extract<Term, { readonly kind: "read" }> };
 
 function checkEffect(effect: Effect): RecoveryProblem | undefined {
-  const loops = new Set(
-    effect.guard.flatMap(({ term, negated }) =>
-      !negated && term.kind === "read" && isWhole(term.cell) ? [term.cell] : [],
-    ),
+  const loops = effect.guard.flatMap(({ term, negated }) =>
+    !negated && term.kind === "read" && isWhole(term.cell) ? [term.cell] : [],
   );
   const [own, other] = loops;
   if (own === undefined) return { kind: "outside-loop", effect };
   if (other !== undefined) return { kind: "pairs", effect };
   const guards = effect.guard.flatMap(({ term }) => (term.kind === "read" && term.cell === own ? [] : [term]));
-  const operands = termsOf(effect).filter((term) => !effect.guard.some((condition) => condition.term === term));
+  const operands = termsOf({ ...effect, guard: [] });
   const wrong = [...guards, ...operands].flatMap((term) => crossIterationReasons(term, own))[0];
   return wrong === undefined ? undefined : { kind: "cross-iteration", why: wrong };
 }
 
 /** Describes each dependency of a term on something other than the current entry. */
 function crossIterationReasons(term: Term, own: Cell): readonly string[] {
-  if (term.kind === "opaque") return [term.why];
-  if (isOwnKey(term)) return term.of.cell === own ? [] : ["the entry belongs to another loop"];
-  if (term.kind === "read" && isWhole(term.cell)) return [`it reads all of \`${term.cell.field}\``];
-  return subterms(term).flatMap((segment) => crossIterationReasons(segment, own));
+  const inside = (one: Term): readonly Term[] => {
+    const loop = loopOf(one);
+    return loop === undefined ? (isOwnKey(one) ? [] : subterms(one)) : [loop.of];
+  };
+  return termsWithin(term, inside).flatMap((one) => {
+    if (one.kind === "opaque") return [one.why];
+    if (isOwnKey(one)) return one.of.cell === own ? [] : ["the entry belongs to another loop"];
+    return one.kind === "read" && isWhole(one.cell) ? [`it reads all of \`${one.cell.field}\``] : [];
+  });
 }
-
-const SCALAR = /^(string|number|bigint|boolean|"[^"]*"|-?\d+n?|true|false)$/;
 
 /**
  * Finds a local name through which one iteration of a loop over state could pass a value to the next.
@@ -142,7 +154,7 @@ function loopCarried(
   const isOverState = region.kind === "loop" && wholes.some(isInHead);
   if (isCallback || isOverState) {
     const shared = region.uses.find(
-      ({ name, type }) => region.assigns.includes(name) || !(SCALAR.test(type) || type.startsWith("Ref<")),
+      ({ name, value }) => region.assigns.includes(name) || !(value.primitive || value.node !== undefined),
     );
     return shared === undefined ? undefined : { name: shared.name, span: region.span };
   }

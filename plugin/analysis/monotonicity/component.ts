@@ -1,4 +1,5 @@
 /** The handlers of a component, with their writes classified. */
+import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { isFixed } from "./terms/normaliseTerms.ts";
@@ -19,7 +20,7 @@ export interface ComponentView {
 }
 
 export function viewComponent(
-  role: Role,
+  role: Exact<Role>,
   forwarded: readonly string[],
   parks: { readonly [handler: string]: Parking },
 ): ComponentView {

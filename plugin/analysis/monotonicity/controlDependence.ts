@@ -5,7 +5,7 @@ import { sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView } from "./component.ts";
 import { countOf, increasesByOne } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
-import { elementsOf, isPresenceOf, type ClassifiedWrite } from "./joins.ts";
+import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
@@ -94,16 +94,17 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
 
 /** Tests whether a presence guard is redundant, because this activation creates the entry if it is absent. */
 function isEnsured(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
+  if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return false;
+  const tested = formula.test.observed ?? formula.test.cell;
   return component.writes.some(({ handler, effect, update, guards }) => {
     if (handler !== item.handler || update.kind !== "create" || !isPresenceOf(formula, effect.cell)) return false;
     if (!impliedBy(guards, item.guards)) return false;
-    if (formula.kind !== "test" || formula.test.kind !== "present") return false;
-    if (handler.after(formula.test.observed ?? formula.test.cell) > effect.id) return true;
-    // The other branch creates the entry with this element in it.
+    if (handler.after(tested) > effect.id) return true;
+    // Otherwise the entry is created with this element in it, on another branch or by `get(k) ?? new Set([x])`.
     if (!isWrite(item) || item.effect.operation !== "add") return false;
     const { field, keys } = item.effect.cell;
     const element = keys.at(-1);
-    const made = effect.value === undefined ? [] : (elementsOf(effect.value) ?? []);
+    const made = update.elements ?? [];
     return (
       isSamePlace({ field, keys: keys.slice(0, -1) }, effect.cell) &&
       made.some((one) => element !== undefined && sameTerm(one, element))

@@ -8,6 +8,7 @@
  * and fires once per key, in the activation that makes the guard true, so every handler that can make the guard true
  * must test it. Its operands are a function of the key, not of that activation.
  */
+import { exactly, type Exact } from "../../model/exact.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
 import { viewComponent } from "./component.ts";
@@ -29,21 +30,23 @@ import { controlDependenceOf } from "./controlDependence.ts";
  *   inputs.
  */
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
-  const plain = analyse(role, input.forwarded, {});
+  const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
+  if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
+  const exact = exactly(role);
+  if ("why" in exact) return { blockers: [{ kind: "opaque", ...exact, other: undefined }], parks: {}, facts: [] };
+  const plain = analyse(exact, input.forwarded, {});
   if (plain.blockers.length === 0) return plain;
   const blocked = new Set(plain.blockers.map(({ handler }) => handler));
-  const parkings = Object.entries(findParkings(role, input.forwarded));
+  const parkings = Object.entries(findParkings(exact, input.forwarded));
   const parks = Object.fromEntries(parkings.filter(([handler]) => blocked.has(handler)));
-  return Object.keys(parks).length === 0 ? plain : analyse(role, input.forwarded, parks);
+  return Object.keys(parks).length === 0 ? plain : analyse(exact, input.forwarded, parks);
 }
 
 function analyse(
-  role: Role,
+  role: Exact<Role>,
   forwarded: readonly string[],
   parks: { readonly [handler: string]: Parking },
 ): OrderSensitivity {
-  const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
-  if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
   const component = viewComponent(role, forwarded, parks);
   const rules = component.handlers.flatMap(({ effects }) =>
     effects.map((view): Rule => {

@@ -1,10 +1,12 @@
 /** The classification of a write, which decides whether its result is independent of order and repetition. */
+import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
+import type { Exact } from "../../model/exact.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
 import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
-import { inheritsEntries } from "../footprints/startingEntries.ts";
+import { inheritsEntries } from "./terms/initialValues.ts";
 import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import { defaultsIn, isStoredValue } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
@@ -16,8 +18,8 @@ import { writtenMaximum } from "./writtenMaximum.ts";
 export type Update =
   /** Adds an element to a set. */
   | { readonly kind: "element" }
-  /** Creates an entry if it is absent. The value is a function of the key. */
-  | { readonly kind: "create"; readonly value: Term }
+  /** Creates an entry if it is absent. The value is a function of the key, or a set with these `elements`. */
+  | { readonly kind: "create"; readonly value: Term; readonly elements?: readonly Term[] }
   /**
    * Stores the same function of the key every time. `replacesInitial` is set if the cell may start with another value.
    */
@@ -37,7 +39,7 @@ export interface ClassifiedWrite extends WriteView {
   readonly guards: readonly Guard[];
 }
 
-export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning): ClassifiedWrite {
+export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellMeaning): ClassifiedWrite {
   const { effect, handler } = view;
   const { cell, operation, span } = effect;
   const own = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
@@ -104,7 +106,7 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     if (elements !== undefined) {
       if (!ifAbsent) return noJoin("overwrites");
       const missing = elements.some((element) => !isAddedAnyway(view, element, guards));
-      return missing ? noJoin("first-wins") : is({ kind: "create", value: EMPTY }, guards);
+      return missing ? noJoin("first-wins") : is({ kind: "create", value: EMPTY, elements }, guards);
     }
     if (!isOfKey(handler.handler, value, cell.keys, effect.iterations) || isUndefined(value))
       return noJoin(ifAbsent ? "first-wins" : "overwrites");
@@ -114,10 +116,12 @@ export function classifyWrite(role: Role, view: WriteView, meaning: CellMeaning)
     const replacesInitial =
       !keepsInitial &&
       (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
-    if (!isContainerTerm(value)) return is({ kind: "value", value, replacesInitial }, guards);
+    // A copy of a list has the term of the original, so only a write inside it reveals that it is a container.
+    const isChangedInside = hasNestedWrites(role, cell);
+    if (!isContainerTerm(value) && !isChangedInside) return is({ kind: "value", value, replacesInitial }, guards);
     if (ifAbsent) return is({ kind: "create", value }, guards);
     // Replacing a container discards its contents, so a threshold on them could become false.
-    if (replacesInitial || hasNestedWrites(role, cell)) return noJoin("overwrites");
+    if (replacesInitial || isChangedInside) return noJoin("overwrites");
     return is({ kind: "value", value, replacesInitial }, guards);
   }
 }
@@ -180,16 +184,16 @@ function splitOwn(
 /** Stands for any empty set or map when written values are compared. */
 const EMPTY: Term = { kind: "literal", value: "a container" };
 
-export function isContainerTerm(term: Term | undefined): boolean {
-  return term?.kind === "record" || (term?.kind === "pure" && ["set", "map", "array", "record"].includes(term.name));
+export function isContainerTerm(term: Term): boolean {
+  return term.kind === "record" || (comprehensionOf(term) ?? sortOf(term)) !== undefined;
 }
 
 /** Returns the elements of a new set or empty map, or undefined for any other value. */
 export function elementsOf(value: Term): readonly Term[] | undefined {
-  if (value.kind !== "pure") return undefined;
-  if (value.name === "set")
-    return value.args.flatMap((arg) => (arg.kind === "pure" && arg.name === "array" ? arg.args : [arg]));
-  return value.name === "map" && value.args.length === 0 ? [] : undefined;
+  const { kind, items = [] } = comprehensionOf(value) ?? {};
+  // A conditional or repeated item stays whole, so it equals no element that is added.
+  if (kind === "set") return subterms(value);
+  return (kind === "map" || kind === "record") && items.length === 0 ? [] : undefined;
 }
 
 /** Tests whether an element of a new set is also added when the set already exists. */

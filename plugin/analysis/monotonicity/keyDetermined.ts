@@ -31,8 +31,9 @@ export function findNotOfKey(
     );
   /** The columns being visited. Two columns may determine each other. */
   const visiting = new Set<string>();
+  const determined = new Set<Term>();
   const find = (one: Term): Term | undefined => {
-    if (known.some((key) => sameTerm(key.term, one))) return undefined;
+    if (determined.has(one) || known.some((key) => sameTerm(key.term, one))) return undefined;
     if (isForwardedValue(one) || variesByIteration(one)) return one;
     switch (one.kind) {
       case "payload": {
@@ -58,6 +59,7 @@ export function findNotOfKey(
           const found = find(part);
           if (found !== undefined) return found;
         }
+        determined.add(one);
         return undefined;
     }
   };

@@ -5,7 +5,7 @@
  * Authors write this in many ways: `<`, `!(… <= …)`, ballots as tuples or objects, early returns. A comparison observes
  * only the order of its operands, so two tests are equivalent if they agree on all small values.
  */
-import { sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
+import { sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isUndefined, sameKeys } from "./terms/normaliseTerms.ts";
 import type { Comparison, Formula } from "./terms/formula.ts";
 
@@ -199,10 +199,12 @@ function isConstant(term: Term): boolean {
 
 /** Collects the constants that stand in for missing stored components. */
 export function defaultsIn(term: Term, components: readonly Pick<Component, "stored">[]): readonly Term[] {
-  const [first, second] = term.kind === "pure" && term.name === "??" ? term.args : [];
-  if (first !== undefined && second !== undefined && components.some((component) => isStoredValue(first, component)))
-    return [second];
-  return subterms(term).flatMap((part) => defaultsIn(part, components));
+  const defaultOf = (one: Term): Term | undefined => {
+    const [first, second] = one.kind === "pure" && one.name === "??" ? one.args : [];
+    return first !== undefined && components.some((component) => isStoredValue(first, component)) ? second : undefined;
+  };
+  const inside = (one: Term): readonly Term[] => (defaultOf(one) === undefined ? subterms(one) : []);
+  return termsWithin(term, inside).flatMap((one) => defaultOf(one) ?? []);
 }
 
 function compare(left: Value, is: Comparison, right: Value): boolean {

@@ -8,21 +8,25 @@ import type { Guard, WriteView } from "./views.ts";
  * above nor below any other. The static type is not enough: casts override it, and the type of `list[0]` ignores empty
  * lists.
  *
- * @param isCovered A default replaces a missing value, as in `m.n ?? 0`.
+ * @param covered The missing values that a default replaces. `m.n ?? 0` covers null and undefined; `{ n = 0 }` covers
+ *   only undefined.
  */
-export function mayBeIncomparable(view: WriteView, term: Term, isCovered = false): boolean {
+export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" | "undefined"): boolean {
   const lacks = (part: Term, orNull: boolean): boolean =>
-    !isCovered &&
+    (orNull ? covered !== "null" : covered === undefined) &&
     !view.guards.some((guard) => ensuresPresent(guard, part, orNull) || ensuresPresent(guard, term, orNull));
   if (term.kind === "literal") return isUndefined(term) && lacks(term, term.value === null);
   if (term.kind === "pure" && (term.name === "??" || term.name === "?:")) {
     const [first, ...others] = term.args;
-    const isDefault = term.name === "??" && first !== undefined;
-    return (
-      (isDefault && mayBeIncomparable(view, first, true)) ||
-      others.some((part) => mayBeIncomparable(view, part, isCovered))
+    if (first === undefined) return true;
+    if (term.name === "??" && mayBeIncomparable(view, first, "null")) return true;
+    // The second branch of `x === undefined ? 0 : x` is not undefined.
+    const isDefined = (part: Term, i: number): boolean => i === 1 && sameTerm(first, testForUndefined(part));
+    return others.some((part, i) =>
+      mayBeIncomparable(view, part, covered ?? (isDefined(part, i) ? "undefined" : undefined)),
     );
   }
+  if (term.kind === "opaque" || term.kind === "read") return term.kind === "opaque";
   if (wholeOf(term) === undefined || isFixed(term)) return subterms(term).some((part) => mayBeIncomparable(view, part));
   const columns = view.handler.handler.payload?.columns ?? [];
   const shape = payloadShapeOf(columns, term);
@@ -32,6 +36,10 @@ export function mayBeIncomparable(view: WriteView, term: Term, isCovered = false
     const one = payloadShapeOf(columns, part);
     return one.kind !== "opaque" && one.optional === true && lacks(part, one.orNull === true);
   });
+}
+
+function testForUndefined(term: Term): Term {
+  return { kind: "pure", name: "===", args: [term, { kind: "literal", value: undefined }], injective: false };
 }
 
 function accessPath(term: Term): readonly Term[] {

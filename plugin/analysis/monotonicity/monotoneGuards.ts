@@ -1,5 +1,6 @@
 /** Recognises monotone guards: conditions that no join can make false once they are true. */
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
+import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
 import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 
@@ -116,10 +117,13 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
         case "Math.ceil":
           return isMonotone(first);
         case ".length": {
-          if (first.kind !== "pure" || first.name !== ".filter") return false;
-          const [over, body] = first.args;
-          if (over === undefined || body === undefined || !isFixed(over)) return false;
-          return isMonotoneGuard(formulaOf(body, false, monotoneState.meaning), monotoneState);
+          const list = comprehensionOf(first);
+          const staysPresent = (one: Term): boolean =>
+            isMonotoneGuard(formulaOf(one, false, monotoneState.meaning), monotoneState);
+          return (
+            list?.kind === "array" &&
+            list.items.every(({ loops, conditions }) => loops.every(isFixed) && conditions.every(staysPresent))
+          );
         }
         default:
           return false;
@@ -154,7 +158,7 @@ function isNumber(term: Term): boolean {
     case "literal":
       return typeof term.value === "number";
     case "configuration":
-      return /\.(size|length)$/.test(term.path);
+      return term.gives === "number";
     case "read":
       return term.cell.aspect === "size" || term.gives === "number";
     case "pure":
@@ -170,7 +174,7 @@ const NUMBERS = ["-", "*", "/", "sum", ".length", "Math.max", "Math.min", "Math.
 
 function isPositive(term: Term): boolean {
   if (term.kind === "literal") return typeof term.value === "number" && term.value > 0;
-  return term.kind === "configuration" && /\.(size|length)$/.test(term.path);
+  return term.kind === "configuration" && term.isCount === true;
 }
 
 /** Matches `size === n`, which is true only temporarily, and returns the monotone side and the threshold. */
@@ -195,7 +199,7 @@ export interface TestedCell extends Cell {
 }
 
 export function cellsTested(formula: Formula, meaning: CellMeaning): readonly TestedCell[] {
-  if (formula.kind !== "test") return formula.of.flatMap((part) => cellsTested(part, meaning));
+  if (formula.kind !== "test") return [...new Set(formula.of.flatMap((part) => cellsTested(part, meaning)))];
   const { test } = formula;
   switch (test.kind) {
     case "present":
@@ -209,31 +213,24 @@ export function cellsTested(formula: Formula, meaning: CellMeaning): readonly Te
   }
 }
 
+const known = new WeakMap<CellMeaning, (term: Term) => readonly TestedCell[]>();
+
 function cellsOf(term: Term, meaning: CellMeaning): readonly TestedCell[] {
-  switch (term.kind) {
-    case "read":
-      return [term.cell, ...term.cell.keys.flatMap((key) => cellsOf(key, meaning))];
-    case "pure":
-      if (term.name === "?:" && term.args[0] !== undefined)
-        return [
-          ...cellsTested(formulaOf(term.args[0], false, meaning), meaning),
-          ...term.args.slice(1).flatMap((arg) => cellsOf(arg, meaning)),
-        ];
-      if (term.name === ".filter" && term.args[1] !== undefined)
-        return cellsTested(formulaOf(term.args[1], false, meaning), meaning);
-      return term.args.flatMap((arg) => cellsOf(arg, meaning));
-    case "element":
-      return cellsOf(term.of, meaning);
-    case "record":
-      return [...term.spreads, ...Object.values(term.fields)].flatMap((part) => cellsOf(part, meaning));
-    case "opaque":
-      return (term.inputs ?? []).flatMap((part) => cellsOf(part, meaning));
-    case "literal":
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "self":
-    case "configuration":
-      return [];
-  }
+  const cached = known.get(meaning) ?? memoise((one) => [...new Set(findCells(one, meaning))]);
+  known.set(meaning, cached);
+  return cached(term);
+}
+
+function findCells(term: Term, meaning: CellMeaning): readonly TestedCell[] {
+  const asValue = (part: Term): readonly TestedCell[] => cellsOf(part, meaning);
+  const asTest = (part: Term): readonly TestedCell[] => cellsTested(formulaOf(part, false, meaning), meaning);
+  const items = comprehensionOf(term)?.items;
+  if (items !== undefined)
+    return items.flatMap(({ element, loops, conditions, sorted }) => [
+      ...[element, ...loops, ...sorted].flatMap(asValue),
+      ...conditions.flatMap(asTest),
+    ]);
+  const isChoice = term.kind === "pure" && term.name === "?:";
+  const inside = subterms(term).flatMap((part, i) => (isChoice && i === 0 ? asTest(part) : asValue(part)));
+  return term.kind === "read" ? [term.cell, ...inside] : inside;
 }

@@ -2,8 +2,9 @@
  * A handler that has no effect unless an entry exists may have its message parked until the entry is created. This is
  * indistinguishable from a message that the network delayed.
  */
+import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
-import { inheritsEntries } from "../footprints/startingEntries.ts";
+import { inheritsEntries } from "./terms/initialValues.ts";
 import { viewComponent } from "./component.ts";
 import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
 import { readsState } from "./terms/normaliseTerms.ts";
@@ -11,7 +12,7 @@ import type { Parking } from "./orderBlocker.ts";
 import { nameOfPresence } from "./views.ts";
 
 /** Finds the direct handlers whose messages may be parked, and the entry that each waits for. */
-export function findParkings(role: Role, forwarded: readonly string[]): { readonly [handler: string]: Parking } {
+export function findParkings(role: Exact<Role>, forwarded: readonly string[]): { readonly [handler: string]: Parking } {
   const component = viewComponent(role, forwarded, {});
   const found = component.handlers.flatMap((view): readonly (readonly [string, Parking])[] => {
     const { handler, effects } = view;

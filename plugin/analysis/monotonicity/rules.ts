@@ -3,7 +3,7 @@
  * appear in every handler that can make its conditions true, so this module compares rules across handlers, up to
  * renaming of the key.
  */
-import { subterms, type Cell, type Term } from "../../model/term.ts";
+import { termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isTestedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
 import { nameFormula, termsIn } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
@@ -68,7 +68,7 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
 }
 
 function columnsIn(term: Term): readonly Term[] {
-  return term.kind === "payload" ? [term] : subterms(term).flatMap(columnsIn);
+  return termsWithin(term).filter(({ kind }) => kind === "payload");
 }
 
 /**

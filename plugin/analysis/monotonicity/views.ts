@@ -1,8 +1,9 @@
 /** The analysis's view of a handler: each effect with the guards that must hold for it. */
+import type { Exact } from "../../model/exact.ts";
 import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import type { Cell, Term } from "../../model/term.ts";
+import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { nameCell, readsState } from "./terms/normaliseTerms.ts";
@@ -38,7 +39,7 @@ export interface HandlerView {
 }
 
 export function viewHandler(
-  handler: Handler,
+  handler: Exact<Handler>,
   context: { readonly meaning: CellMeaning; readonly forwarded: boolean; readonly parking: Parking | undefined },
 ): HandlerView {
   const { meaning, forwarded, parking } = context;
@@ -47,18 +48,20 @@ export function viewHandler(
   for (const effect of handler.body?.effects ?? [])
     if (effect.kind === "write" && effect.operation === "set" && effect.value?.kind === "pure")
       written.set(effect.value, { cell: { ...effect.cell }, after: effect.id + 1, by: effect });
-  const after = (cell: Cell): number => {
+  const after = memoise((cell: Cell): number => {
     const stored = [...written.values()].find((one) => one.cell === cell);
     if (stored !== undefined) return stored.after;
     const known = reads.filter((access) => access.cell === cell);
-    const here = reads.filter((access) => nameCell({ ...access.cell, aspect: cell.aspect }) === nameCell(cell));
+    const here = reads.filter(
+      (access) => access.cell.field === cell.field && namePlace(access.cell) === namePlace(cell),
+    );
     const matching = here.filter(({ cell: { aspect } }) => aspect === cell.aspect);
     const listing = here.filter(({ cell: { aspect } }) => cell.aspect === "size" && aspect === "order");
     const alike = [known, matching, listing, here].find((accesses) => accesses.length > 0) ?? [];
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
-  };
+  });
   /** Counts, for each cell that a guard tests, the activation's earlier writes to that field. */
-  const writtenBefore = ({ formula }: Guard): string =>
+  const writtenBefore = memoise(({ formula }: Guard): string =>
     cellsTested(formula, meaning)
       .map((cell) => {
         const seen = after(cell.observed ?? cell);
@@ -67,20 +70,37 @@ export function viewHandler(
         );
         return own?.filter(({ id }) => id < seen).length ?? 0;
       })
-      .join();
-  // The same test before and after a write is two conditions: `had && this.seen.has(id)`.
-  const isSameTest = (a: Guard, b: Guard): boolean => a.name === b.name && writtenBefore(a) === writtenBefore(b);
+      .join(),
+  );
+  const plainGuards = memoise((condition: Condition) => guardsOf(condition, meaning));
+  const storedIn = memoise((term) => termsWithin(term).filter((one) => written.has(one)));
+  /**
+   * Splits a condition of an effect, in which the values that are stored whenever it is tested count as reads. A value
+   * that is stored only if the condition holds is being compared with the old state.
+   */
+  const guardsAt = (condition: Condition, effect: Effect): readonly Guard[] => {
+    const stored = storedIn(condition.term).flatMap((term) => {
+      const one = written.get(term);
+      const isBefore = one?.by.guard.every((other) => isAmong(other, effect.guard)) === true;
+      return isBefore && !isAmong(condition, one.by.guard) ? [[term, one] as const] : [];
+    });
+    if (stored.length === 0) return plainGuards(condition);
+    return guardsOf({ ...condition, term: asStored(condition.term, new Map(stored)) }, meaning);
+  };
   const effects: EffectView[] = [];
   const view: HandlerView = { handler, forwarded, effects, after, parking };
   const waits = parking === undefined ? undefined : nameOfPresence(parking);
   for (const effect of handler.body?.effects ?? []) {
-    const stored = [...written].filter(([, { by }]) => by.guard.every((one) => isAmong(one, effect.guard)));
-    const guards = effect.guard.flatMap((condition) =>
-      guardsOf({ ...condition, term: asStored(condition.term, storedRegardlessOf(condition, stored)) }, meaning),
-    );
-    const distinct = guards.filter(
-      (guard, i) => guard.name !== waits && guards.findIndex((other) => isSameTest(other, guard)) === i,
-    );
+    const seen = new Set<string>();
+    const distinct = effect.guard
+      .flatMap((condition) => guardsAt(condition, effect))
+      .filter((guard) => {
+        // The same test before and after a write is two conditions: `had && this.seen.has(id)`.
+        const test = `${writtenBefore(guard)} ${guard.name}`;
+        const isNew = !seen.has(test);
+        seen.add(test);
+        return isNew && guard.name !== waits;
+      });
     effects.push({ handler: view, effect, guards: distinct });
   }
   return view;
@@ -100,6 +120,8 @@ export function guardOf(formula: Formula, span: Span): Guard {
   return { formula, span, name: nameFormula(formula, []), readsState: termsIn(formula).some(readsState) };
 }
 
+const namePlace = memoise((cell: Cell) => nameCell({ ...cell, aspect: "value" }));
+
 /** The cell that stores a computed value, and the first effect that can observe it there. */
 interface Stored {
   readonly cell: Cell;
@@ -108,18 +130,10 @@ interface Stored {
 }
 
 function isAmong(condition: Condition, others: readonly Condition[]): boolean {
-  return others.some((one) => one.negated === condition.negated && isSameCondition(one, condition));
-}
-
-/**
- * Selects the values that are stored whenever the condition is tested. A value that is stored only if the condition
- * holds is being compared with the old state.
- */
-function storedRegardlessOf(
-  condition: Condition,
-  stored: readonly (readonly [Term, Stored])[],
-): ReadonlyMap<Term, Stored> {
-  return new Map(stored.filter(([, { by }]) => !isAmong(condition, by.guard)));
+  return (
+    others.includes(condition) ||
+    others.some((one) => one.negated === condition.negated && isSameCondition(one, condition))
+  );
 }
 
 /** Replaces each stored value by a read of its cell, so that `++count === n` tests the updated counter. */
@@ -143,5 +157,9 @@ export function isWrite(view: EffectView): view is WriteView {
 
 /** Tests whether every guard in `guards` also occurs in `others`. */
 export function impliedBy(guards: readonly Guard[], others: readonly Guard[]): boolean {
-  return guards.every(({ name }) => others.some((other) => other.name === name));
+  const names = namesOf(others);
+  // Effects share the first guards of a handler, so the last ones differ soonest.
+  return guards.findLast(({ name }) => !names.has(name)) === undefined;
 }
+
+const namesOf = memoise((guards: readonly Guard[]) => new Set(guards.map(({ name }) => name)));

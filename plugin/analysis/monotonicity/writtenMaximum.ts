@@ -113,9 +113,7 @@ function mayBeMissing(role: Role, stored: Leaf["stored"]): boolean {
 function isOrdered(role: Role, view: WriteView, { stored, next }: Leaf): boolean {
   const type = typeAt(role, stored);
   const columns = view.handler.handler.payload?.columns ?? [];
-  return (
-    type !== undefined && isNeverNaN(next) && !mayBeIncomparable(view, next) && isOfType(role, columns, next, type)
-  );
+  return type !== undefined && isNeverNaN(next) && !mayBeIncomparable(view, next) && isOfType(columns, next, type);
 }
 
 function typeAt(role: Role, stored: Leaf["stored"]): Primitive | undefined {

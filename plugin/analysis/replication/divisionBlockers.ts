@@ -1,12 +1,11 @@
 /** The reasons to refuse a division as a whole. replicatedHandler.ts checks individual handlers. */
 import type { Partitioning } from "../../model/component.ts";
-import { findTimer, type Handler, type Protocol } from "../../model/protocol.ts";
+import { findStateField, findTimer, startsEmpty, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
-import { startsEmpty } from "../footprints/startingEntries.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
-import { entryList } from "./entryLists.ts";
+import { isAllEntries } from "./entryLists.ts";
 
 export type DivisionBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
@@ -66,7 +65,7 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
         .filter((effect) => {
           const field = inferEffectFootprint(effect).writes?.field;
           if (field !== undefined && replicas.has(field)) return true;
-          return !effect.guard.some(({ term, negated }) => !negated && entryList(term, state) !== undefined);
+          return !effect.guard.some(({ term, negated }) => !negated && isAllEntries(term, state));
         })
         .map((effect): DivisionBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
     );
@@ -85,8 +84,11 @@ export function findStartingEntries(
         .filter((field) => state.fields.has(field)),
     ),
   );
-  return state.role.fields
-    .filter(({ name, is }) => used.has(name) && is.kind === "state")
-    .filter((field) => !startsEmpty(field))
-    .map(({ name, nameSpan }) => ({ kind: "initial-entries", field: name, span: nameSpan }));
+  return [...used]
+    .filter((field) => !startsEmpty(state.role, field))
+    .map((field) => ({
+      kind: "initial-entries",
+      field,
+      span: (findStateField(state.role, field) ?? state.role).nameSpan,
+    }));
 }

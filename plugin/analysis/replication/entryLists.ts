@@ -1,226 +1,130 @@
 /**
- * Recognises terms that list partitioned entries: `[...this.log]`, `this.log.values()`, and the results of `map` and
- * `filter` on them. If each element derives from a single entry, such a list is the union of the partitions' lists.
+ * Recognises lists and loops in which each element derives from a single partitioned entry. Such a list is the union of
+ * the partitions' lists.
  */
-import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { comprehensionOf, loopOf, sortOf, tupleOf, type Item } from "../../model/comprehension.ts";
+import type { Condition } from "../../model/effect.ts";
+import { sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import {
   columnOf,
   identifyingColumns,
   isWhole,
-  lacksColumn,
   shapeOf,
+  type ExactState,
   type PartitionedState,
 } from "./partitionedState.ts";
 
-export interface EntryList {
-  /** The term that the `of` of each element refers to. */
-  readonly over: Term;
-  readonly element: Element;
+/** An item with exactly one loop over partitioned entries. */
+export interface EntryItem extends Item {
+  /** The source of that loop. */
+  readonly source: Term;
 }
 
-type Element =
-  | { readonly kind: "key" | "entry" | "value"; readonly field: string }
-  /** A function of an element of another list. */
-  | { readonly kind: "computed"; readonly body: Term; readonly from: EntryList }
-  /** The element derives from a single entry in an unknown way. */
-  | { readonly kind: "unknown" };
+/** Tests whether a term reads all entries of a partitioned map or set. */
+export function isAllEntries(term: Term, { role, fields }: PartitionedState): boolean {
+  if (term.kind !== "read" || !fields.has(term.cell.field) || !isWhole(term.cell)) return false;
+  const { kind } = shapeOf(role, term.cell.field) ?? {};
+  return (term.cell.aspect === "order" || term.cell.aspect === "entries") && (kind === "map" || kind === "set");
+}
 
-/** Recognises a list in which every element derives from a single entry. Returns undefined for any other term. */
-export function entryList(term: Term, state: PartitionedState): EntryList | undefined {
-  if (term.kind === "read") return listOfField(term, term.cell, state);
-  if (term.kind !== "pure") return undefined;
-  const [first, ...others] = term.args;
-  if (first === undefined) return undefined;
-  switch (term.name) {
-    case ".keys":
-    case "Object.keys":
-      return viewOf(term, first, "key", state);
-    case ".values":
-    case "Object.values":
-      return viewOf(term, first, "value", state);
-    case "Object.entries":
-      return viewOf(term, first, "entry", state);
-    case "array":
-    case "Array.from":
-      return union(term, state);
-    case ".filter":
-    case ".toSorted":
-    case ".map":
-    case ".flatMap": {
-      const list = entryList(first, state);
-      if (list === undefined || !others.every((one) => isOfOneEntry(one, list, state))) return undefined;
-      return { over: term, element: elementAfter(term.name, list, others) };
-    }
-    default:
-      return undefined;
+/** Returns the items of a collection, or undefined unless each of its elements derives from a single entry. */
+export function entryItems(term: Term, state: ExactState): readonly EntryItem[] | undefined {
+  const sort = sortOf(term);
+  if (sort !== undefined) {
+    const items = isList(sort.list) ? entryItems(sort.list, state) : undefined;
+    const sources = items?.map(({ source }) => source) ?? [];
+    return sort.comparison === undefined || isOfOneEntry(sort.comparison, sources, state) ? items : undefined;
   }
+  const all = comprehensionOf(term)?.items ?? [];
+  const items = all.flatMap((item): readonly EntryItem[] => {
+    const sources = [...item.sorted, ...item.loops.map(({ of }) => of)];
+    const source = entrySource(sources, [item.element, ...item.conditions], state);
+    return source === undefined ? [] : [{ ...item, source }];
+  });
+  return all.length > 0 && items.length === all.length ? items : undefined;
 }
 
-function elementAfter(method: string, list: EntryList, [body]: readonly Term[]): Element {
-  if (method === ".filter" || method === ".toSorted") return list.element;
-  return method === ".map" && body !== undefined ? { kind: "computed", body, from: list } : { kind: "unknown" };
+/**
+ * Returns the source of the loop over entries that encloses an effect. Returns undefined unless there is exactly one,
+ * and the guard and `operands` depend on no other entry.
+ */
+export function entryLoop(guard: readonly Condition[], operands: readonly Term[], state: ExactState): Term | undefined {
+  const termsOf = (isLoop: boolean): readonly Term[] =>
+    guard.filter(({ ofLoop, negated }) => (ofLoop === true && !negated) === isLoop).map(({ term }) => term);
+  return entrySource(termsOf(true), [...termsOf(false), ...operands], state);
 }
 
-function listOfField(term: Term, cell: Cell, state: PartitionedState): EntryList | undefined {
-  const isAll = cell.aspect === "order" || cell.aspect === "entries";
-  if (!state.fields.has(cell.field) || !isWhole(cell) || !isAll) return undefined;
-  const shape = shapeOf(state.role, cell.field);
-  if (shape?.kind !== "map" && shape?.kind !== "set") return undefined;
-  return { over: term, element: { kind: shape.kind === "set" ? "key" : "entry", field: cell.field } };
-}
-
-function viewOf(term: Term, of: Term, kind: "key" | "value" | "entry", state: PartitionedState): EntryList | undefined {
-  const list = of.kind === "read" ? entryList(of, state) : undefined;
-  if (list?.element.kind === "key") return { over: term, element: list.element };
-  return list?.element.kind === "entry" ? { over: term, element: { kind, field: list.element.field } } : undefined;
-}
-
-/** Recognises a list that is built by spreading other entry lists, or by pushing in loops over them. */
-function union(term: Extract<Term, { readonly kind: "pure" }>, state: PartitionedState): EntryList | undefined {
-  const lists = term.args.map((arg) => entryList(arg, state) ?? pushedInLoop(arg, state));
-  const [first, ...others] = lists;
-  if (first === undefined || lists.includes(undefined)) return undefined;
-  const isOne = others.every((other) => other !== undefined && isSameElement(first.element, other.element));
-  return { over: term, element: isOne ? first.element : { kind: "unknown" } };
-}
-
-/** Lowering executes a loop twice, so a pushed value occurs twice, differing only in its loop number. */
-function isSameElement(one: Element, other: Element): boolean {
-  const [a, b] = [one, other].map((element) => (element.kind === "computed" ? element.body : element));
-  return isAlike(a, b);
-}
-
-/** Recognises `when(value, all of log, …)`: a value that a loop pushes for each entry that meets the conditions. */
-function pushedInLoop(term: Term, state: PartitionedState): EntryList | undefined {
-  if (term.kind !== "pure" || term.name !== "when") return undefined;
-  const [value, ...conditions] = term.args;
-  if (value === undefined) return undefined;
-  const loops = conditions.flatMap((condition) => entryList(condition, state) ?? []);
-  const [own, ...others] = loops;
-  if (own === undefined || others.length > 0) return undefined;
-  const rest = [value, ...conditions.filter((condition) => condition !== own.over)];
-  return rest.every((one) => isOfOneEntry(one, own, state))
-    ? { over: term, element: { kind: "computed", body: value, from: own } }
-    : undefined;
-}
-
-function isElementOf(term: Term, { over }: EntryList): boolean {
-  return term.kind === "element" && isSame(term.of, over);
-}
-
-/** Compares reads by identity, and terms derived from reads by structure. */
-function isSame(one: Term, other: Term): boolean {
-  return other.kind === "read" ? one.kind === "read" && one.cell === other.cell : isAlike(one, other);
-}
-
-/** Compares terms by structure, ignoring loop numbers. */
-function isAlike(one: unknown, other: unknown): boolean {
-  const [a, b] = [one, other].map((term) =>
-    JSON.stringify(term, (name, value: unknown) => (name === "loop" && typeof value === "number" ? 0 : value)),
+function entrySource(sources: readonly Term[], terms: readonly Term[], state: ExactState): Term | undefined {
+  // A map or set merges equal elements of different partitions, so only a list has one element per iteration.
+  const overEntries = sources.filter(
+    (one) => isAllEntries(one, state) || (isList(one) && entryItems(one, state) !== undefined),
   );
-  return a === b;
+  // A sorted list before a source only orders it, provided that it lists that source. Otherwise it is a loop itself.
+  const source = overEntries.at(-1);
+  const second = overEntries
+    .slice(0, -1)
+    .find((one) => sortOf(one) === undefined || !entryItems(one, state)?.every((item) => isSame(item.source, source)));
+  if (source === undefined || second !== undefined) return undefined;
+  const rest = [...sources.filter((one) => !overEntries.includes(one)), ...terms];
+  return rest.every((term) => isOfOneEntry(term, [source], state)) ? source : undefined;
 }
 
-/** Tests whether the current entry is the only partitioned state that a value depends on. */
-function isOfOneEntry(term: Term, list: EntryList, state: PartitionedState): boolean {
-  return findForeignTerm(term, list, state) === undefined;
+function isList(term: Term): boolean {
+  return comprehensionOf(term)?.kind === "array" || sortOf(term) !== undefined;
 }
 
-/** Finds a subterm that may depend on entries other than the current one, or on the arrangement of the entries. */
-export function findForeignTerm(term: Term, list: EntryList, state: PartitionedState): Term | undefined {
-  if (isElementOf(term, list)) return undefined;
-  if (term.kind === "opaque") return term;
-  if (term.kind === "read" && state.fields.has(term.cell.field)) {
-    const [key, ...others] = term.cell.keys;
-    if (key === undefined || !isOwnKey(key, list, state)) return term;
-    return firstForeign(others, list, state);
-  }
-  return firstForeign(subterms(term), list, state);
+/** Tests whether a term is the variable of a loop over `source`. */
+export function isElementOf(term: Term, source: Term): boolean {
+  return term.kind === "element" && isSame(term.of, source);
 }
 
-function firstForeign(terms: readonly Term[], list: EntryList, state: PartitionedState): Term | undefined {
-  for (const term of terms) {
-    const found = findForeignTerm(term, list, state);
-    if (found !== undefined) return found;
-  }
-  return undefined;
+/** Compares the sources of loops. A read is identified by its cell object. */
+function isSame(one: Term, other: Term | undefined): boolean {
+  if (one.kind === "read" && other?.kind === "read") return one.cell === other.cell;
+  return one === other || (other !== undefined && sameTerm(one, other));
 }
 
-/** Tests whether a value is the key of the current entry. */
-export function isOwnKey(term: Term, list: EntryList, state: PartitionedState): boolean {
-  const path = pathFrom(term, list);
-  if (path !== undefined) return isKeyAt(path, list, state);
+/** Tests whether a value depends neither on entries other than the current one, nor on their arrangement. */
+function isOfOneEntry(term: Term, sources: readonly Term[], state: ExactState): boolean {
+  const inside = (one: Term): readonly Term[] => {
+    const loop = loopOf(one);
+    if (loop !== undefined) return [loop.of];
+    return sources.some((source) => isElementOf(one, source)) ? [] : subterms(one);
+  };
+  return termsWithin(term, inside).every((one) => {
+    if (one.kind !== "read" || !state.fields.has(one.cell.field)) return one.kind !== "opaque";
+    const [key] = one.cell.keys;
+    return key !== undefined && sources.some((source) => isOwnKey(key, source, state));
+  });
+}
+
+/** Tests whether a value is the key of the current entry in a loop over `source`. */
+export function isOwnKey(term: Term, source: Term, state: ExactState): boolean {
+  if (term.kind === "element") return isElementOf(term, source) && isAllEntries(source, state);
   if (term.kind !== "read" || !state.fields.has(term.cell.field)) return false;
-  // When a map is iterated directly, its elements are its keys, and its values are reads under those keys.
-  const [key, ...columns] = term.cell.keys;
-  const isColumn = isKeyColumn(
-    columns.map((column) => writtenKey(column) ?? ""),
-    term.cell.field,
-    state,
-  );
-  return isColumn && key !== undefined && isOwnKey(key, list, state);
+  const [key, column, deeper] = term.cell.keys;
+  if (key === undefined || column === undefined || deeper !== undefined || term.cell.aspect !== "value") return false;
+  const isIdentifying = identifyingColumns(state.role, term.cell.field).some((name) => name === writtenKey(column));
+  return isIdentifying && isOwnKey(key, source, state);
 }
 
-/** Returns the property path from the list's element to a value, if the value is such a property. */
-export function pathFrom(term: Term, list: EntryList): readonly string[] | undefined {
-  if (isElementOf(term, list)) return [];
-  if (term.kind !== "pure" || !/^\.\w+$/.test(term.name) || term.args.length !== 1) return undefined;
-  const [of] = term.args;
-  const before = of === undefined ? undefined : pathFrom(of, list);
-  return before === undefined ? undefined : [...before, term.name.slice(1)];
-}
-
-/** Tests whether each element holds the key of its entry at `path`. */
-export function isKeyAt(path: readonly string[], list: EntryList, state: PartitionedState): boolean {
-  const { element } = list;
-  switch (element.kind) {
-    case "key":
-      return path.length === 0;
-    case "entry": {
-      // When a map is iterated directly, lowering represents the elements as keys rather than pairs.
-      if (list.over.kind === "read") return path.length === 0;
-      const [first, ...columns] = path;
-      return first === "0" ? columns.length === 0 : first === "1" && isKeyColumn(columns, element.field, state);
-    }
-    case "value":
-      return isKeyColumn(path, element.field, state);
-    case "computed": {
-      const term = path.reduce<Term | undefined>(
-        (value, name) => (value === undefined ? undefined : propertyOf(value, name, element.from, state)),
-        element.body,
-      );
-      return term !== undefined && isOwnKey(term, element.from, state);
-    }
-    case "unknown":
-      return false;
-  }
-}
-
-function isKeyColumn(path: readonly string[], field: string, { role }: PartitionedState): boolean {
-  return path.length === 1 && path.every((column) => identifyingColumns(role, field).includes(column));
-}
-
-/** Returns a property of the value that a callback produces. */
-function propertyOf(value: Term, name: string, from: EntryList, { role }: PartitionedState): Term | undefined {
-  if (value.kind === "record") {
-    const named = value.fields[name];
-    if (named?.kind !== "pure" || named.name !== "overridden") return columnOf(value, name);
-    // In `{ slot, ...entry }`, a `slot` property of the entry would win.
-    const [first, ...by] = named.args;
-    const survives = by.every((one) => {
-      const field = fieldOfEntry(one, from);
-      return field !== undefined && lacksColumn(role, field, name);
-    });
-    return survives ? first : undefined;
-  }
-  // Only index 0 is certain: later elements may follow a spread of unknown length.
-  const isList = value.kind === "pure" && (value.name === "array" || value.name === "entry");
-  return isList && name === "0" ? value.args[0] : columnOf(value, name);
-}
-
-/** Returns the field of which a value is a whole entry, if any. */
-function fieldOfEntry(term: Term, list: EntryList): string | undefined {
-  if (term.kind === "read") return term.cell.keys.length === 1 ? term.cell.field : undefined;
-  const isValue = list.element.kind === "entry" && pathFrom(term, list)?.join() === "1";
-  return isValue ? list.element.field : undefined;
+/** Lists the places in an item's element that hold the key of its entry, with the term at each. */
+export function keysIn(
+  { element, source }: EntryItem,
+  state: ExactState,
+): readonly { readonly path: readonly string[]; readonly term: Term }[] {
+  const columnsOf = (term: Term): readonly string[] => {
+    if (term.kind === "record") return [...new Set([...Object.keys(term.fields), ...term.spreads.flatMap(columnsOf)])];
+    const isEntry = term.kind === "read" && term.cell.keys.length === 1 && term.cell.aspect === "value";
+    return isEntry ? identifyingColumns(state.role, term.cell.field) : [];
+  };
+  const search = (term: Term | undefined, path: readonly string[]): ReturnType<typeof keysIn> => {
+    if (term === undefined) return [];
+    if (isOwnKey(term, source, state)) return [{ path, term }];
+    return (
+      tupleOf(term)?.flatMap((part, i) => search(part, [...path, String(i)])) ??
+      columnsOf(term).flatMap((name) => search(columnOf(term, name), [...path, name]))
+    );
+  };
+  return search(element, []);
 }

@@ -1,3 +1,5 @@
+import { comprehensionOf } from "../../model/comprehension.ts";
+import type { Exact } from "../../model/exact.ts";
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import {
   cellsRead,
@@ -13,6 +15,11 @@ export interface PartitionedState {
   readonly role: Role;
   /** The fields whose entries are on different partitions, including timers with keys. */
   readonly fields: ReadonlySet<string>;
+}
+
+/** The partitioned state of a component whose handlers are all exact. */
+export interface ExactState extends PartitionedState {
+  readonly role: Exact<Role>;
 }
 
 /** Tests whether a value depends on a partitioned entry, or on the number of entries. */
@@ -33,52 +40,29 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
  * Returns the columns of a field's entries that always equal the entry's key: every insertion sets them to the key, and
  * no handler changes them in place.
  */
-export function identifyingColumns(role: Role, field: string): readonly string[] {
+export function identifyingColumns(role: Exact<Role>, field: string): readonly string[] {
   const shape = shapeOf(role, field);
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
-  return Object.keys(shape.value.fields).filter((column) =>
-    holdsForAllWrites(role, field, column, (key, value) => {
-      const written = columnOf(value, column);
-      return written !== undefined && sameTerm(key, written);
-    }),
-  );
+  return Object.keys(shape.value.fields).filter((column) => isIdentifying(role, field, column));
 }
 
-/**
- * Tests whether no entry of a field has a column. The type is inconclusive: objects may have undeclared properties.
- */
-export function lacksColumn(role: Role, field: string, column: string): boolean {
-  return holdsForAllWrites(
-    role,
-    field,
-    column,
-    (_, value) => value.kind === "record" && value.spreads.length === 0 && !(column in value.fields),
-  );
-}
-
-/**
- * Tests whether a predicate holds for every value that a handler stores in a field, and no handler changes `column` in
- * place.
- */
-function holdsForAllWrites(
-  role: Role,
-  field: string,
-  column: string,
-  holds: (key: Term, value: Term) => boolean,
-): boolean {
+/** Tests whether every value that a handler stores in a field has its key in `column`, and no handler changes that. */
+function isIdentifying(role: Exact<Role>, field: string, column: string): boolean {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   return effects.every((effect) => {
     if (effect.kind !== "write" || effect.cell.field !== field) return true;
     const [key, inside] = effect.cell.keys;
     if (inside !== undefined) return ![undefined, column].includes(writtenKey(inside));
     // A deletion has no value and stores nothing.
-    return effect.value === undefined || (key === undefined ? isEmpty(effect.value) : holds(key, effect.value));
+    if (effect.value === undefined) return true;
+    const written = columnOf(effect.value, column);
+    return key === undefined ? isEmpty(effect.value) : written !== undefined && sameTerm(key, written);
   });
 }
 
 /** Recognises an empty collection, such as `new Map()` or `{}`. */
 export function isEmpty(value: Term): boolean {
-  const isMade = value.kind === "record" || (value.kind === "pure" && (value.name === "map" || value.name === "set"));
+  const isMade = value.kind === "record" || comprehensionOf(value) !== undefined;
   return isMade && subterms(value).length === 0;
 }
 
@@ -88,8 +72,7 @@ export function columnOf(value: Term, column: string): Term | undefined {
     case "payload":
       return { kind: "payload", path: [...value.path, column] };
     case "record": {
-      const named = value.fields[column];
-      if (named !== undefined) return named;
+      if (Object.hasOwn(value.fields, column)) return value.fields[column];
       const [only, ...others] = value.spreads;
       return only === undefined || others.length > 0 ? undefined : columnOf(only, column);
     }

@@ -2,15 +2,17 @@
  * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
  * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
  */
+import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
+import { exactly, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { memoise, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
-import { entryList, findForeignTerm, isOwnKey, type EntryList } from "./entryLists.ts";
+import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, type ExactState, type PartitionedState } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface ReplicationBlocker {
@@ -51,7 +53,6 @@ export interface ReplicationCheck {
 
 /** @param state The partitioned state. All other state that the handler accesses is replicated. */
 export function checkReplicated(handler: Handler, state: PartitionedState): ReplicationCheck {
-  const { body } = handler;
   const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({
     handler: handler.name,
     span,
@@ -70,6 +71,22 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   }
   const keyed = keyedAccess(handler, state);
   if (keyed !== undefined) return { sends: {}, sealed: [], blockers: [...blockers, found(keyed.access.span, keyed)] };
+  const refuse = ({ handler: name, why, span }: Inexact): ReplicationCheck => ({
+    sends: {},
+    sealed: [],
+    blockers: [...blockers, { handler: name, span, reason: { kind: "opaque", why } }],
+  });
+  const [exact, role] = [exactly(handler), exactly(state.role)];
+  if ("why" in exact) return refuse(exact);
+  if ("why" in role) return refuse(role);
+  const check = checkEffects(exact, { ...state, role });
+  return { ...check, blockers: [...blockers, ...check.blockers] };
+}
+
+function checkEffects(handler: Exact<Handler>, state: ExactState): ReplicationCheck {
+  const { name, body } = handler;
+  const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: name, span, reason });
+  const blockers: ReplicationBlocker[] = [];
   if (body === undefined) return { sends: {}, sealed: [], blockers };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
@@ -120,14 +137,14 @@ export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean
   return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
 }
 
-function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationProblem | undefined {
+function checkChange(effect: Exclude<Effect, SendEffect>, state: ExactState): ReplicationProblem | undefined {
   switch (effect.kind) {
     case "append":
       return { kind: "journal", effect };
     case "timer": {
       const loop = loopAround(effect, state);
       const isOwn = loop !== undefined && effect.key !== undefined && isOwnKey(effect.key, loop, state);
-      return isOwn && foreignIn(effect, loop, state) === undefined ? undefined : { kind: "timer", effect };
+      return isOwn ? undefined : { kind: "timer", effect };
     }
     case "write": {
       const { field, keys } = effect.cell;
@@ -141,21 +158,17 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       const loop = loopAround(effect, state);
       const [key] = keys;
       const isOwn = loop !== undefined && key !== undefined && isOwnKey(key, loop, state);
-      return isOwn && foreignIn(effect, loop, state) === undefined ? undefined : { kind: "other-entry", effect };
+      return isOwn ? undefined : { kind: "other-entry", effect };
     }
   }
 }
 
 function checkSend(
   effect: SendEffect,
-  state: PartitionedState,
+  state: ExactState,
 ): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
-  const loop = loopAround(effect, state);
-  if (loop !== undefined) {
-    const isByEntry = foreignIn(effect, loop, state) === undefined && isAboutElement(effect, loop);
-    return isByEntry ? { as: { kind: "each" }, seals: [] } : { reason: { kind: "sent-by-entries", effect } };
-  }
+  if (loopAround(effect, state) !== undefined) return { as: { kind: "each" }, seals: [] };
   const around = [
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),
@@ -179,26 +192,9 @@ function touches(effect: Effect, state: PartitionedState): boolean {
   );
 }
 
-/** Returns the loop over entries that encloses an effect, or undefined unless there is exactly one. */
-function loopAround(effect: Effect, state: PartitionedState): EntryList | undefined {
-  const loops = effect.guard.flatMap(({ term, negated }) => (negated ? [] : (entryList(term, state) ?? [])));
-  const [loop, ...others] = loops;
-  return others.length > 0 ? undefined : loop;
-}
-
-/** Finds a term of an effect that may depend on entries other than the current one. */
-function foreignIn(effect: Effect, loop: EntryList, state: PartitionedState): Term | undefined {
-  const terms = termsOf(effect).filter((term) => term !== loop.over);
-  return terms.flatMap((term) => findForeignTerm(term, loop, state) ?? [])[0];
-}
-
-/** Distinguishes a loop over a derived list from a truthiness test of that list: only a loop uses its elements. */
-function isAboutElement(effect: Effect, loop: EntryList): boolean {
-  return loop.over.kind === "read" || termsOf(effect).some((term) => term !== loop.over && mentions(term, loop.over));
-}
-
-function mentions(term: Term, over: Term): boolean {
-  return JSON.stringify(term).includes(JSON.stringify(over));
+/** Returns the source of the loop over entries whose current entry is all that an effect depends on. */
+function loopAround(effect: Effect, state: ExactState): Term | undefined {
+  return entryLoop(effect.guard, termsOf({ ...effect, guard: [] }), state);
 }
 
 function sentTwoWays(
@@ -219,7 +215,7 @@ function sentTwoWays(
  * Finds in-place changes to entries that may alias a received payload. Payloads are frozen, so such a change throws,
  * but only on partitions that have such an entry.
  */
-function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedState): readonly ThrowSite[] {
+function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: ExactState): readonly ThrowSite[] {
   const writes = role.handlers.flatMap(({ body }) => body?.effects ?? []).filter((effect) => effect.kind === "write");
   return effects.flatMap((effect): readonly ThrowSite[] => {
     if (effect.kind !== "write" || !fields.has(effect.cell.field)) return [];
@@ -233,25 +229,19 @@ function frozenChanges({ effects }: HandlerBody, { role, fields }: PartitionedSt
   });
 }
 
-const FRESH_COLLECTIONS: ReadonlySet<string> = new Set([
-  "map",
-  "set",
-  "array",
-  "Array.from",
-  ".map",
-  ".filter",
-  ".flatMap",
-]);
-
 /** Tests whether the object at a key path within `value` may have arrived in a message. */
 function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolean {
-  if (value.kind === "payload") return true;
-  if (value.kind === "pure" && key === undefined && FRESH_COLLECTIONS.has(value.name)) return false;
-  if (value.kind !== "record") return subterms(value).some((subterm) => mayAliasPayload(subterm, []));
-  if (key === undefined) return false;
+  if (key === undefined) return mayBeReceived(value);
+  if (value.kind !== "record") return mayBeReceived(value) || subterms(value).some(mayBeReceived);
   const name = writtenKey(key);
   const named = name === undefined ? undefined : value.fields[name];
   return named === undefined
     ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper))
     : mayAliasPayload(named, deeper);
 }
+
+const mayBeReceived = memoise((value): boolean => {
+  if (value.kind === "payload" || (value.kind === "opaque" && value.inputs === undefined)) return true;
+  const isFresh = value.kind === "record" || (comprehensionOf(value) ?? sortOf(value)) !== undefined;
+  return !isFresh && subterms(value).some(mayBeReceived);
+});

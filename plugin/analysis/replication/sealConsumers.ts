@@ -8,13 +8,17 @@
  * order-independent too. A map or set that such a loop fills inherits the order, so the same condition applies to every
  * handler of the role that reads that whole field.
  */
-import type { Effect } from "../../model/effect.ts";
+import { comprehensionOf, loopOf } from "../../model/comprehension.ts";
+import { exactly, type Exact } from "../../model/exact.ts";
+import { pureForm } from "../../model/pureForm.ts";
+import type { Condition, Effect } from "../../model/effect.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, subterms, type Term } from "../../model/term.ts";
+import { cellsRead, memoise, subterms, termsWithin, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
+import { isElementOf } from "./entryLists.ts";
 import type { Seal } from "./seals.ts";
-import { shapeOf } from "./partitionedState.ts";
+import { isWhole } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface OrderDependence {
@@ -22,64 +26,67 @@ export interface OrderDependence {
   readonly span: Span;
   /** The field that inherited the order. Undefined if the handler observes the column itself. */
   readonly field: string | undefined;
+  /** The construct that makes the handler only a summary, if that is why it may observe the order. */
+  readonly why?: string;
 }
 
 /** A collection whose order the rewrite changes: the column, or a field that inherited its order. */
 type Source =
-  | ({ readonly kind: "column"; readonly path: readonly string[] } & Pick<Seal, "isList" | "isKey">)
-  | { readonly kind: "field"; readonly field: string; readonly isMap: boolean };
+  | ({ readonly kind: "column"; readonly path: readonly string[] } & Pick<Seal, "isKey">)
+  | { readonly kind: "field"; readonly field: string };
 
 /** Finds a place where the receiving role can observe the order of a sealed column. */
 export function findOrderDependence(
   protocol: Protocol,
   role: Role,
   handler: Handler,
-  { column: { path }, isList, isKey }: Seal,
+  { column: { path }, isKey }: Seal,
 ): OrderDependence | undefined {
   const fields = new Set<string>();
-  const first = findOrderUse(protocol, role, handler, { kind: "column", path, isList, isKey }, fields);
-  if (first !== undefined) return { handler: handler.name, span: first, field: undefined };
+  const check = (one: Handler, source: Source): OrderDependence | undefined => {
+    const field = source.kind === "field" ? source.field : undefined;
+    // An opaque handler may observe any order.
+    const [opaque] = inferFootprint(role, one).opaque;
+    if (opaque !== undefined) return { handler: one.name, span: opaque.span, field };
+    const exact = exactly(one);
+    if ("why" in exact) return { handler: one.name, span: exact.span, field, why: exact.why };
+    const span = findOrderUse(protocol, exact, orderOf(source), fields);
+    return span === undefined ? undefined : { handler: one.name, span, field };
+  };
+  const first = check(handler, { kind: "column", path, isKey });
+  if (first !== undefined) return first;
   for (const field of fields) {
-    const source: Source = { kind: "field", field, isMap: shapeOf(role, field)?.kind === "map" };
     for (const other of role.handlers) {
-      const span = findOrderUse(protocol, role, other, source, fields);
-      if (span !== undefined) return { handler: other.name, span, field };
+      const found = check(other, { kind: "field", field });
+      if (found !== undefined) return found;
     }
   }
   return undefined;
 }
 
 /**
- * Finds a place where a handler observes the order of `source`. Adds the fields that inherit the order to
+ * Finds a place where a handler observes the order. Adds the fields that inherit the order to
  * `orderedFields`.
  */
 function findOrderUse(
   protocol: Protocol,
-  role: Role,
-  handler: Handler,
-  source: Source,
+  { body }: Exact<Handler>,
+  order: Order,
   orderedFields: Set<string>,
 ): Span | undefined {
-  // An opaque handler may observe any order.
-  const [opaque] = inferFootprint(role, handler).opaque;
-  if (opaque !== undefined) return opaque.span;
-  const { body } = handler;
   if (body === undefined) return undefined;
   const iterations: LoopEffect[] = [];
   for (const effect of body.effects) {
-    const loops = effect.guard.filter(({ term, negated }) => !negated && isList(term, source));
+    const loops = effect.guard.filter(({ term, negated, ofLoop }) => ofLoop === true && !negated && order.isList(term));
     const [loop, inner] = loops;
-    const isSafe =
-      loop === undefined ? termsOf(effect).every((term) => isOrderFree(term, source)) : inner === undefined;
+    const isSafe = loop === undefined ? termsOf(effect).every(order.isFree) : inner === undefined;
     if (!isSafe) return effect.span;
-    if (loop !== undefined) iterations.push({ effect, loop: loop.term });
+    if (loop !== undefined) iterations.push({ effect, loop });
   }
-  const thrown = body.throws.find(
-    (site) => causesOfThrow(body, site)?.every((term) => isOrderFree(term, source)) !== true,
-  );
+  const thrown = body.throws.find((site) => causesOfThrow(body, site)?.every(order.isFree) !== true);
   if (thrown !== undefined) return thrown.span;
   const seen =
-    checkIterations(iterations, source) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
+    checkIterations(iterations, order) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
@@ -95,49 +102,53 @@ function isOrdered(protocol: Protocol, effect: Effect): boolean {
   return handlers.some(({ name, trigger }) => name === effect.message && trigger.kind === "message" && trigger.fifo);
 }
 
-function isSourceRead(field: string, depth: number, source: Source): boolean {
-  return source.kind === "field" && field === source.field && depth === 0;
-}
-
 /** An effect in a loop over the source. */
 interface LoopEffect {
   readonly effect: Effect;
-  readonly loop: Term;
+  readonly loop: Condition;
 }
 
 /**
  * Finds a place that reveals the order of iterations. No iteration may observe another's write: each write must be
  * under the key of its own element, or be a join that is not read until the loop ends.
  */
-function checkIterations(iterations: readonly LoopEffect[], source: Source): Span | undefined {
-  const isOwn = ({ loop }: LoopEffect, [key]: readonly Term[]): boolean =>
-    key !== undefined && isIdentifying(key, loop, source);
+function checkIterations(iterations: readonly LoopEffect[], order: Order): Span | undefined {
+  const isOwn = ([key]: readonly Term[]): boolean => key !== undefined && order.isIdentifying(key);
   const joins = new Map<string, string | undefined>();
   const changed = new Set<string>();
   for (const iteration of iterations) {
     const { writes } = inferEffectFootprint(iteration.effect);
     if (writes === undefined) continue;
     changed.add(writes.field);
-    if (!isOwn(iteration, writes.keys)) joins.set(writes.field, joinOf(iteration.effect));
+    if (!isOwn(writes.keys)) joins.set(writes.field, joinOf(iteration.effect));
   }
   for (const iteration of iterations) {
     const { effect, loop } = iteration;
     const { reads, writes } = inferEffectFootprint(effect);
-    const isIndependent = termsOf(effect).every((term) => term === loop || isOfOwnIteration(term, loop, source));
+    const terms = termsOf({ ...effect, guard: effect.guard.filter((one) => one !== loop) });
+    const isIndependent = terms.every((term) => order.isOfIteration(term) && !hasOtherElement(term, loop.term, order));
     // A journal records the order of its appends.
     if (!isIndependent || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
     if (writes !== undefined && joins.has(writes.field) && (join === undefined || join !== joins.get(writes.field)))
       return effect.span;
-    const listed = cellsRead(loop);
+    const listed = cellsRead(loop.term);
     const foreign = reads.find(({ cell }) => {
       const { field, keys } = cell;
       if (joins.has(field)) return field !== writes?.field;
-      return changed.has(field) && !isOwn(iteration, keys) && !listed.includes(cell);
+      return changed.has(field) && !isOwn(keys) && !listed.includes(cell);
     });
     if (foreign !== undefined) return foreign.span;
   }
   return undefined;
+}
+
+/** Tests whether a term uses an element of the source that another loop selected. */
+function hasOtherElement(term: Term, source: Term, { isFree, isList }: Order): boolean {
+  const isElement = (one: Term): boolean => one.kind === "element" && isList(one.of);
+  return termsWithin(term, (one) => (isFree(one) || isElement(one) ? [] : subterms(one))).some(
+    (one) => isElement(one) && !isElementOf(one, source),
+  );
 }
 
 /**
@@ -162,122 +173,85 @@ function joinOf(effect: Effect): string | undefined {
 const EXTREMES: ReadonlySet<string> = new Set(["Math.max", "Math.min"]);
 const JOINS: ReadonlySet<string> = new Set(["add", "max", "delete"]);
 
-/** Tests whether a term is the source, or is derived from it element by element. */
-function isList(term: Term, source: Source): boolean {
+/** Decides how terms depend on the order of one source. The functions cache their results, because terms are shared. */
+interface Order {
+  /** Tests whether a term is the source, or a list that is derived from it element by element. */
+  readonly isList: (term: Term) => boolean;
+  /** Tests whether a value is independent of the order. */
+  readonly isFree: (term: Term) => boolean;
+  /** Tests whether a value depends on the order only through the current element of a loop. */
+  readonly isOfIteration: (term: Term) => boolean;
+  /** Tests whether a value differs for each element of the source. */
+  readonly isIdentifying: (term: Term) => boolean;
+}
+
+const FOLDS: ReadonlySet<string> = new Set([".some", ".has", ".get", ".includes", ".size", ".length"]);
+
+function orderOf(source: Source): Order {
+  const mentions = memoise((term): boolean => touches(term, source) || subterms(term).some(mentions));
+  const isList = memoise((term): boolean => {
+    const list = comprehensionOf(term);
+    if (list?.kind !== "array") return isSource(term, source);
+    return (
+      list.items.every(({ element, loops, conditions, sorted }) => {
+        const sources = loops.map(({ of }) => of);
+        const rest = [element, ...conditions, ...sorted, ...sources.filter((one) => !isList(one))];
+        return rest.every(sources.some(isList) ? isOfIteration : isFree);
+      }) && mentions(term)
+    );
+  });
+  const isIndependent = (term: Term, holds: (part: Term) => boolean): boolean => {
+    if (!mentions(term)) return true;
+    switch (term.kind) {
+      case "read":
+        return (!touches(term, source) || term.cell.aspect === "size") && term.cell.keys.every(holds);
+      case "element":
+      case "record":
+        return subterms(term).every(holds);
+      case "pure": {
+        const loop = loopOf(term);
+        if (loop !== undefined) return holds(loop.of);
+        const [first, ...others] = term.args;
+        // A second argument, as in `includes(value, 1)`, skips elements by position.
+        if (FOLDS.has(term.name) && first !== undefined && isList(first))
+          return others.length <= 1 && others.every(isOfIteration);
+        const isSpread = (one: Term): boolean => one.kind === "pure" && one.name === "..." && one.args.every(isList);
+        return term.args.every((one) => holds(one) || (EXTREMES.has(term.name) && isSpread(one)));
+      }
+      default:
+        return false;
+    }
+  };
+  const isFree: Order["isFree"] = memoise((term) => isIndependent(term, isFree));
+  const isOfIteration: Order["isOfIteration"] = memoise((term) => {
+    if (term.kind === "element" && isList(term.of)) return true;
+    // An opaque term may depend on earlier iterations.
+    return term.kind !== "opaque" && isIndependent(term, isOfIteration);
+  });
+  return { isList, isFree, isOfIteration, isIdentifying: (term) => isUnique(term, [], source) };
+}
+
+function isSource(term: Term, source: Source): boolean {
   if (term.kind === "payload") return source.kind === "column" && isPath(term.path, source.path);
-  if (term.kind === "read") return isSourceRead(term.cell.field, term.cell.keys.length, source) && isAll(term);
+  return term.kind === "read" && touches(term, source) && ["order", "entries"].includes(term.cell.aspect);
+}
+
+/** Tests whether a term itself, apart from its subterms, involves the source or an object that contains it. */
+function touches(term: Term, source: Source): boolean {
+  if (term.kind === "opaque") return term.inputs === undefined;
+  if (source.kind === "field") return term.kind === "read" && term.cell.field === source.field && isWhole(term.cell);
+  if (term.kind !== "payload") return false;
+  const length = Math.min(term.path.length, source.path.length);
+  return isPath(term.path.slice(0, length), source.path.slice(0, length));
+}
+
+/** Tests whether the property at `path` of a value differs for each element of the source. */
+function isUnique(term: Term, path: readonly string[], source: Source): boolean {
+  if (term.kind === "element")
+    return isSource(term.of, source) && (source.kind === "field" ? path.length === 0 : source.isKey(path));
   if (term.kind !== "pure") return false;
-  const [first, ...others] = term.args;
-  // The keys of a list are its indices, which reveal the order.
-  const isOfPositions = [".keys", ".entries", "Object.keys", "Object.entries"].includes(term.name);
-  if (isOfPositions && source.kind === "column" && source.isList) return false;
-  if (isOfPositions || [".values", "Object.values", "array", "Array.from"].includes(term.name))
-    return first !== undefined && others.length === 0 && isList(first, source);
-  const isPerElement = term.name === ".map" || term.name === ".filter" || term.name === ".flatMap";
-  return (
-    isPerElement &&
-    first !== undefined &&
-    isList(first, source) &&
-    others.every((one) => isOfOwnIteration(one, first, source))
-  );
-}
-
-function isAll(term: Extract<Term, { readonly kind: "read" }>): boolean {
-  return term.cell.aspect === "order" || term.cell.aspect === "entries";
-}
-
-const FOLDS: ReadonlySet<string> = new Set([".some", ".every", ".has", ".get", ".includes", ".size", ".length"]);
-
-/** Tests whether a value is independent of the order of the source. */
-function isOrderFree(term: Term, source: Source): boolean {
-  if (!mentions(term, source)) return true;
-  if (term.kind === "read") {
-    const { keys, aspect } = term.cell;
-    const isWhole = isSourceRead(term.cell.field, keys.length, source);
-    return (!isWhole || aspect === "size") && keys.every((key) => isOrderFree(key, source));
-  }
-  if (term.kind === "pure") {
-    const [first, ...others] = term.args;
-    const list = first !== undefined && isList(first, source) ? first : undefined;
-    if (FOLDS.has(term.name) && list !== undefined) {
-      // A second argument, as in `includes(value, 1)`, skips elements by position.
-      return others.length <= 1 && others.every((one) => isOfOwnIteration(one, list, source));
-    }
-    if (EXTREMES.has(term.name)) {
-      return term.args.every((one) => isOrderFree(one, source) || isSpreadOfSource(one, source));
-    }
-    return term.args.every((one) => isOrderFree(one, source));
-  }
-  if (term.kind === "record") return subterms(term).every((subterm) => isOrderFree(subterm, source));
-  return false;
-}
-
-/** Recognises the argument `...list`. */
-function isSpreadOfSource(term: Term, source: Source): boolean {
-  if (term.kind !== "pure" || term.name !== "...") return false;
-  const [list] = term.args;
-  return list !== undefined && isList(list, source);
-}
-
-/** Tests whether a value depends on the source's order only through the current element. */
-function isOfOwnIteration(term: Term, loop: Term, source: Source): boolean {
-  if (term.kind === "element" && (term.of === loop || isSameRead(term.of, loop))) return true;
-  // An opaque term may depend on earlier iterations.
-  if (term.kind === "opaque") return false;
-  if (isOrderFree(term, source)) return true;
-  return subterms(term).length > 0 && subterms(term).every((subterm) => isOfOwnIteration(subterm, loop, source));
-}
-
-function isSameRead(one: Term, other: Term): boolean {
-  return one.kind === "read" && other.kind === "read" && one.cell === other.cell;
-}
-
-/** Tests whether a value differs for each element of the source. */
-function isIdentifying(term: Term, loop: Term, source: Source): boolean {
-  const path = columnsOf(term, loop);
-  return path !== undefined && isUniqueAt(path, loop, source);
-}
-
-/**
- * Tests whether the elements of a list are pairwise distinct at `path`. This is never known for a list of map values.
- */
-function isUniqueAt(path: readonly string[], loop: Term, source: Source): boolean {
-  // When a map in state is iterated directly, lowering represents the elements as keys rather than pairs.
-  if (loop.kind !== "pure") return source.kind === "field" ? path.length === 0 : source.isKey(path);
-  const [first] = loop.args;
-  switch (loop.name) {
-    case "array":
-    case ".filter":
-      if (first?.kind === "read") return isPath(path, source.kind === "field" && source.isMap ? ["0"] : []);
-      return first !== undefined && isUniqueAt(path, first, source);
-    case ".keys":
-    case "Object.keys":
-      return isPath(path, []);
-    case ".entries":
-    case "Object.entries":
-      return isPath(path, ["0"]);
-    default:
-      return false;
-  }
-}
-
-function columnsOf(term: Term, loop: Term): readonly string[] | undefined {
-  if (term.kind === "element") return term.of === loop || isSameRead(term.of, loop) ? [] : undefined;
-  if (term.kind !== "pure" || !/^\.\w+$/.test(term.name) || term.args.length !== 1) return undefined;
-  const [of] = term.args;
-  const before = of === undefined ? undefined : columnsOf(of, loop);
-  return before === undefined ? undefined : [...before, term.name.slice(1)];
-}
-
-/** Tests whether a term involves the source, or an object that contains it. */
-function mentions(term: Term, source: Source): boolean {
-  if (term.kind === "opaque" && term.inputs === undefined) return true;
-  if (term.kind === "payload" && source.kind === "column") {
-    const length = Math.min(term.path.length, source.path.length);
-    return isPath(term.path.slice(0, length), source.path.slice(0, length));
-  }
-  if (term.kind === "read" && isSourceRead(term.cell.field, term.cell.keys.length, source)) return true;
-  return subterms(term).some((subterm) => mentions(subterm, source));
+  const form = pureForm(term.name, term.args.length);
+  return form?.kind === "property" && term.args.every((of) => isUnique(of, [form.name, ...path], source));
 }
 
 function isPath(one: readonly string[], other: readonly string[]): boolean {

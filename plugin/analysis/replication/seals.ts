@@ -2,10 +2,11 @@
  * A seal is a payload column that lists the entries of a partitioned field. Each partition sends its own entries, and
  * the receiver's runtime merges them: it concatenates lists and takes the union of maps, sets and records.
  */
+import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
-import { subterms, type Cell, type Term } from "../../model/term.ts";
-import { entryList, isKeyAt, pathFrom } from "./entryLists.ts";
-import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { cellsRead, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { entryItems, isOwnKey, keysIn, type EntryItem } from "./entryLists.ts";
+import { dependsOnPartitioned, isWhole, shapeOf, type ExactState } from "./partitionedState.ts";
 
 export interface Seal {
   readonly column: SealedColumn;
@@ -24,7 +25,7 @@ export interface UnsealableColumn {
 /** Classifies the columns of a payload that depend on partitioned state. */
 export function findSeals(
   payload: Term,
-  state: PartitionedState,
+  state: ExactState,
 ): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
   const found = sealsIn(payload, [], state);
   return {
@@ -33,7 +34,7 @@ export function findSeals(
   };
 }
 
-function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | UnsealableColumn)[] {
+function sealsIn(term: Term, path: readonly string[], state: ExactState): readonly (Seal | UnsealableColumn)[] {
   if (!dependsOnPartitioned(term, state)) return [];
   if (path.length > 0) {
     const seal = sealOf(term, path, state);
@@ -48,75 +49,70 @@ function sealsIn(term: Term, path: readonly string[], state: PartitionedState): 
 const MAP: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
 const SET: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 0 };
 
-function sealOf(term: Term, path: readonly string[], state: PartitionedState): Seal | undefined {
+function sealOf(term: Term, path: readonly string[], state: ExactState): Seal | undefined {
   const column = { path };
   if (term.kind === "read") {
     const container = wholeField(term.cell, state);
     return container === undefined ? undefined : { column, ...container };
   }
-  if (term.kind !== "pure") return undefined;
-  // A map, set or record iterates in the order of the list that it is built from.
-  const source: Term = { ...term, name: "array" };
-  const keyedColumn = (): SealedColumn => {
-    const order = orderOf(source, state);
-    return order === undefined ? column : { path, order, isKeyed: true };
-  };
-  switch (term.name) {
-    case "Object.fromEntries":
-    case "map": {
-      const list = entryList(source, state);
-      return list !== undefined && isKeyAt(["0"], list, state) ? { column: keyedColumn(), ...MAP } : undefined;
-    }
-    case "set": {
-      // Sets can be merged by union whatever their elements are.
-      const list = entryList(source, state);
-      return list === undefined ? undefined : { column: keyedColumn(), ...SET };
-    }
-    default: {
-      const list = entryList(term, state);
-      if (list === undefined) return undefined;
-      const order = orderOf(term, state);
-      return {
-        column: order === undefined ? column : { path, order },
-        isList: true,
-        isKey: (at) => isKeyAt(at, list, state),
-      };
-    }
+  const items = entryItems(term, state);
+  if (items === undefined) return undefined;
+  const holdsKey = (item: EntryItem, at: readonly string[]): boolean =>
+    keysIn(item, state).some((key) => key.path.length === at.length && key.path.every((name, i) => name === at[i]));
+  const only = onlyItem(items);
+  const order = only === undefined ? undefined : orderOf(term, only, state);
+  const kind = comprehensionOf(term)?.kind ?? "array";
+  if (kind === "array") {
+    const isKey = (at: readonly string[]): boolean => only !== undefined && holdsKey(only, at);
+    return { column: order === undefined ? column : { path, order }, isList: true, isKey };
   }
+  // A map, set or record iterates in the order of the list that it is built from.
+  const keyed: SealedColumn = order === undefined ? column : { path, order, isKeyed: true };
+  // Sets can be merged by union whatever their elements are. Maps can only if no two partitions have the same key.
+  if (kind === "set") return { column: keyed, ...SET };
+  const fields = new Set(items.flatMap(({ source }) => cellsRead(source).map(({ field }) => field)));
+  return fields.size === 1 && items.every((item) => holdsKey(item, ["0"])) ? { column: keyed, ...MAP } : undefined;
 }
 
-function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"> | undefined {
+/** Returns the item of a collection that has at most one element per entry. */
+function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
+  return second === undefined && item?.loops.length === 1 ? item : undefined;
+}
+
+function wholeField(cell: Cell, { role }: ExactState): Omit<Seal, "column"> | undefined {
   const shape = shapeOf(role, cell.field);
   if (!isWhole(cell) || cell.aspect !== "value" || shape === undefined || "lattice" in shape) return undefined;
   return shape.kind === "set" ? SET : shape.kind === "map" ? MAP : undefined;
 }
 
 /**
- * Returns the source text of the comparator that last sorted a list, if it totally orders the entries. The comparator
- * must subtract their numeric keys, as in `(a, b) => a.slot - b.slot` or its reverse.
+ * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it
+ * must subtract the numeric keys of entries, as in `(a, b) => a.slot - b.slot` or its reverse, and the elements must
+ * still hold these keys.
  */
-function orderOf(term: Term, state: PartitionedState): string | undefined {
-  if (term.kind !== "pure") return undefined;
-  const [of, comparison] = term.args;
-  if (of === undefined) return undefined;
-  if (term.name === "array" && comparison === undefined) return orderOf(of, state);
-  if (term.name !== ".toSorted" || comparison?.kind !== "pure" || comparison.name !== "-") return undefined;
-  const list = entryList(of, state);
-  const [left, right] = comparison.args;
-  if (list === undefined || left === undefined || right === undefined) return undefined;
-  const [path, same] = [pathFrom(left, list), pathFrom(right, list)];
-  const [a, b] = [loopOf(left), loopOf(right)];
-  if (path === undefined || path.join() !== same?.join() || a === b || !isKeyAt(path, list, state)) return undefined;
-  const access = path.map((name) => (/^\d/.test(name) ? `[${name}]` : `.${name}`)).join("");
+function orderOf(term: Term, item: EntryItem, state: ExactState): string | undefined {
+  const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
+  const comparison = again === undefined ? sortOf(sorted)?.comparison : undefined;
+  if (comparison?.kind !== "pure" || comparison.name !== "-") return undefined;
+  const [a, b] = comparison.args.map((side) =>
+    isOwnKey(side, item.source, state) ? termsWithin(side).find((one) => one.kind === "element")?.loop : undefined,
+  );
+  const keys = keysIn(item, state);
+  const { path } = keys.find((key) => key.term.kind === comparison.args[0]?.kind) ?? keys[0] ?? {};
+  if (a === undefined || b === undefined || a === b || path === undefined) return undefined;
+  const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
   const parameters = `(a: ${typeText(path)}, b: ${typeText(path)})`;
   return a < b ? `${parameters} => a${access} - b${access}` : `${parameters} => b${access} - a${access}`;
 }
 
-/** Identifies the comparator parameter that a term uses. The first parameter has the smaller number. */
-function loopOf(term: Term): number {
-  return term.kind === "element" ? term.loop : Math.max(...subterms(term).map(loopOf));
+function typeText([name, ...rest]: readonly string[]): string {
+  return name === undefined ? "number" : `{ readonly ${propertyText(name)}: ${typeText(rest)} }`;
 }
 
-function typeText([name, ...rest]: readonly string[]): string {
-  return name === undefined ? "number" : `{ readonly ${name}: ${typeText(rest)} }`;
+function propertyText(name: string): string {
+  return isIdentifier(name) || /^(0|[1-9]\d{0,8})$/.test(name) ? name : JSON.stringify(name);
+}
+
+function isIdentifier(name: string): boolean {
+  return /^[A-Za-z_$][\w$]*$/.test(name);
 }

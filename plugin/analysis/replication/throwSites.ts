@@ -1,10 +1,14 @@
 /** Approximates the inputs of a throw site, for which lowering produces no term. */
+import type { Exact } from "../../model/exact.ts";
 import type { HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 
 /** Returns the terms that may decide whether an expression throws, or undefined if they are unknown. */
-export function causesOfThrow(body: HandlerBody, { span, guard, unless }: ThrowSite): readonly Term[] | undefined {
+export function causesOfThrow(
+  body: Exact<HandlerBody>,
+  { span, guard, unless }: ThrowSite,
+): readonly Term[] | undefined {
   if (guard === undefined) return undefined;
   const operands = unless === undefined ? [...readsIn(body, span), ...usesOf(regionAround(body.root, span))] : [unless];
   return [...guard.map(({ term }) => term), ...operands];

@@ -7,6 +7,7 @@
  * forwarded as values. The activation therefore still accesses the upstream state atomically, and no code that runs
  * later can throw. The exception is a handler that moves as a whole, which may throw anywhere.
  */
+import type { Exact } from "../../model/exact.ts";
 import type { Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -25,7 +26,7 @@ export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
 export function inferSlices(
   protocol: Protocol,
   role: Role,
-  handler: Handler,
+  handler: Exact<Handler>,
   effects: readonly number[],
   owned: readonly string[] = [],
 ): Slices {

@@ -17,7 +17,8 @@ import { scramble, shuffle } from "./localObjects.ts";
 
 /** What a sorted list is sorted by. */
 function comparisonOf(sorted: Term): Term {
-  const [list] = sorted.kind === "pure" ? sorted.args : [];
+  const [spread] = sorted.kind === "pure" ? sorted.args : [];
+  const [list] = spread?.kind === "pure" ? spread.args : [];
   const comparison = list?.kind === "pure" ? list.args[1] : undefined;
   return comparison ?? { kind: "literal", value: undefined };
 }

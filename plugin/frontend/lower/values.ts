@@ -200,12 +200,17 @@ function freshTerm(object: Fresh): Term {
   for (const [name, value] of object.fields) fields[name] = memberTerm(object, value);
   const parts = object.parts.flatMap((part) => {
     const terms = [...(part.key === undefined ? [] : [part.key]), memberTerm(object, part.value)];
-    if (part.when === undefined || part.when.length === 0) return terms;
+    if (part.when === undefined || part.when.length === 0) return terms.length > 1 ? [pure("entry", terms)] : terms;
     const [only, ...others] = terms;
     return [when(only === undefined || others.length > 0 ? pure("entry", terms) : only, part.when)];
   });
   if (object.is === "record" && parts.length === 0) return { kind: "record", spreads: object.spreads, fields };
-  const whole = madeElsewhere(object) ?? pure(object.is, [...Object.values(fields), ...object.spreads, ...parts]);
+  const named = Object.entries(fields).map(([value, term]) =>
+    object.is === "record" ? pure("entry", [{ kind: "literal", value }, term]) : term,
+  );
+  const whole =
+    madeElsewhere(object) ??
+    pure(object.is, [...named, ...object.spreads.map((one) => pure("spread", [one])), ...parts]);
   return object.sortedBy === undefined ? whole : pure(object.is, [pure(".toSorted", [whole, object.sortedBy])]);
 }
 

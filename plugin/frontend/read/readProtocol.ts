@@ -15,6 +15,7 @@ import type { Span } from "../../model/span.ts";
 import { writtenKey, type Cell } from "../../model/term.ts";
 import type { FieldFacts } from "../lower/fieldFacts.ts";
 import type { ForgetConditions } from "../lower/forgetting.ts";
+import { withComprehensions } from "../lower/comprehensions.ts";
 import { lowerHandler, lowerWrites, type HandlerSource, type HandlerWrites } from "../lower/lowerHandler.ts";
 import { typeText } from "../lower/typeText.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
@@ -47,7 +48,7 @@ export function readProtocol(open: OpenProject): Protocol {
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   return {
-    roles: declarations.map((declaration) => readRole(declaration, open)),
+    roles: declarations.map((declaration) => withComprehensions(readRole(declaration, open))),
     modules: [...files].map((file) => readModule(file, open.root, program.getTypeChecker(), askNamesOf(open))),
   };
 }

@@ -29,6 +29,7 @@
  * activation, a forward leaves C1 only when these are stable, and C2 sends later still. C2 has nothing to recover. It
  * rejects a forward from an earlier incarnation of the node, which is an omission.
  */
+import { exactly } from "../../model/exact.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
@@ -37,6 +38,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { printSend, type SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
+import { refuseInexactSlice } from "./refusals/opaqueCode.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 import {
@@ -72,7 +74,9 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   if (handler?.body === undefined) return { refusals: [], slices: [] };
   const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
-  const { slices, refused } = inferSlices(step.protocol, step.role, handler, fragment.effects);
+  const exact = exactly(handler);
+  if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
+  const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);
   return {
     refusals: refused.map((one) => refuseSlice(step, fragment, one)),
     slices: slices.map((slice) => ({ handler: handler.name, slice })),

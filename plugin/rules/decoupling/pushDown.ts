@@ -12,6 +12,7 @@
  * - Its values are totally ordered, so that "not above" is transitive. Numbers and strings together are not.
  * - An acknowledged forward has been applied: the fragment cannot throw, which would roll the write back.
  */
+import { exactly, type Exact } from "../../model/exact.ts";
 import { mayBeIncomparable } from "../../analysis/monotonicity/mayBeIncomparable.ts";
 import { isOfType } from "../../analysis/monotonicity/terms/isOfType.ts";
 import { isOutdated } from "../../analysis/monotonicity/isOutdated.ts";
@@ -19,7 +20,7 @@ import { meaningOf, shapeAt } from "../../analysis/monotonicity/terms/locations.
 import { isNeverNaN } from "../../analysis/monotonicity/terms/notANumber.ts";
 import { isWrite, viewHandler, type WriteView } from "../../analysis/monotonicity/views.ts";
 import { spansOf } from "../../analysis/footprints/regionReads.ts";
-import { initialValuesAt } from "../../analysis/footprints/startingEntries.ts";
+import { initialValuesAt } from "../../analysis/monotonicity/terms/initialValues.ts";
 import type { Forward } from "../../model/component.ts";
 import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
@@ -28,9 +29,10 @@ import { sameTerm, type Cell, type Primitive, type Term } from "../../model/term
 import type { Split, SplitSlice } from "../split.ts";
 
 /** Locates the forwarded value that must exceed all earlier ones, or returns undefined if every forward may matter. */
-export function boundOf(role: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
+export function boundOf(original: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
   const body = findHandler(receiver.role, name)?.body;
-  if (body === undefined || body.throws.length > 0) return undefined;
+  const role = exactly(original);
+  if ("why" in role || body === undefined || body.throws.length > 0) return undefined;
   const { effects } = body;
   const [first] = effects;
   const tests = first?.guard.flatMap((condition) => maxTestOf(condition) ?? []) ?? [];
@@ -79,7 +81,7 @@ function raisesTo({ cell, value, operation }: WriteEffect, test: MaxTest): boole
   return cell.field === test.cell.field && operation === "set" && value !== undefined && sameTerm(value, test.value);
 }
 
-function isMonotone(role: Role, cell: Cell): boolean {
+function isMonotone(role: Exact<Role>, cell: Cell): boolean {
   const shape = shapeAt(role, cell);
   const type = shape?.kind === "scalar" ? shape.gives : undefined;
   if (type === undefined) return false;
@@ -88,13 +90,11 @@ function isMonotone(role: Role, cell: Cell): boolean {
   const writes = role.handlers
     .flatMap((handler) => viewHandler(handler, context).effects.filter(isWrite))
     .filter(({ effect }) => effect.cell.field === cell.field);
-  return (
-    initial.every((value) => isOfType(role, [], value, type)) && writes.every((write) => raises(role, write, type))
-  );
+  return initial.every((value) => isOfType([], value, type)) && writes.every((write) => raises(write, type));
 }
 
 /** Tests whether a write replaces the current value of its cell by a larger one of the same type. */
-function raises(role: Role, view: WriteView, type: Primitive): boolean {
+function raises(view: WriteView, type: Primitive): boolean {
   const { effect, handler } = view;
   return effect.guard
     .flatMap((condition) => maxTestOf(condition) ?? [])
@@ -102,8 +102,7 @@ function raises(role: Role, view: WriteView, type: Primitive): boolean {
       (test) =>
         raisesTo(effect, test) &&
         !isOutdated(handler, test.cell, effect) &&
-        (resultTypeOf(test.value) === type ||
-          isOfType(role, handler.handler.payload?.columns ?? [], test.value, type)) &&
+        (resultTypeOf(test.value) === type || isOfType(handler.handler.payload?.columns ?? [], test.value, type)) &&
         !mayBeIncomparable(view, test.value),
     );
 }

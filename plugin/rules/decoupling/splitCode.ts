@@ -1,4 +1,5 @@
 /** A split, or the refusals that apply to it under every rule. */
+import { exactly } from "../../model/exact.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
@@ -8,7 +9,7 @@ import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
 import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
 import { refuseSeparatedFifo, refuseOrderedFragment } from "./refusals/separatedFifo.ts";
-import { refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
+import { refuseInexactSlice, refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
 import { assertOneDirection, refuseForgottenBetween, refuseTriggers } from "./refusals/splitRefusals.ts";
 import { refuseThrows } from "./refusals/separatedExceptions.ts";
 import { statefulFragments, type DecouplingStep, type MovedFragment, type OtherComponent } from "../rule.ts";
@@ -92,11 +93,14 @@ function sliceFragments(
   const { protocol, role } = step;
   const found = fragments.flatMap((fragment) => {
     const handler = findHandler(role, fragment.handler);
-    return handler === undefined
-      ? []
-      : [{ fragment, handler, ...inferSlices(protocol, role, handler, fragment.effects, owned) }];
+    if (handler === undefined) return [];
+    const exact = exactly(handler);
+    if ("why" in exact)
+      return [{ fragment, handler, slices: [], refusals: [refuseInexactSlice(step, fragment, exact)] }];
+    const { slices, refused } = inferSlices(protocol, role, exact, fragment.effects, owned);
+    return [{ fragment, handler, slices, refusals: refused.map((one) => refuseSlice(step, fragment, one)) }];
   });
-  const refusals = found.flatMap(({ fragment, refused }) => refused.map((one) => refuseSlice(step, fragment, one)));
+  const refusals = found.flatMap((one) => one.refusals);
   if (refusals.length > 0) return { refusals };
   const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
   const slices = found.flatMap(({ fragment, handler, slices: own }) =>

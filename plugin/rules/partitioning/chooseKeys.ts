@@ -24,10 +24,10 @@ import {
   type Handler,
   type Protocol,
   type Role,
+  startsEmpty,
 } from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
-import { startsEmpty } from "../../analysis/footprints/startingEntries.ts";
 import type { PartitioningStep } from "../rule.ts";
 
 export interface ChosenKeys {
@@ -102,10 +102,7 @@ function findInitialEntries(protocol: Protocol, role: Role, handler: Handler): R
   const accesses = inferFootprint(role, handler).accesses.filter(
     ({ cell }) => findTimer(role, cell.field) === undefined,
   );
-  const access = accesses.find(({ cell }) => {
-    const field = findStateField(role, cell.field);
-    return field !== undefined && !startsEmpty(field);
-  });
+  const access = accesses.find(({ cell }) => !startsEmpty(role, cell.field));
   return access === undefined
     ? undefined
     : {

@@ -4,7 +4,8 @@
  *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
- * - A replicated handler is not opaque, and has no journal append, no one-shot timer without a key, and no forward. It
+ * - Every handler is exact (model/exact.ts).
+ * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
  *   throws on all partitions or on none.
  * - Its writes to R depend only on R, the message and configuration.
  * - It accesses K only in loops over whole fields, where each iteration accesses its own entry and nothing that other
@@ -156,7 +157,10 @@ function looksIntended(
   // No division allows a timer without a key, and the other rules explain that better.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   return everywhere.some(
-    ({ handler, sealed }) => sealed.length > 0 || (replicas.size > 0 && handler.trigger.kind === "message"),
+    ({ handler, sealed, blockers }) =>
+      sealed.length > 0 ||
+      (handler.trigger.kind === "message" &&
+        (replicas.size > 0 || blockers.some(({ reason }) => reason.kind === "opaque"))),
   );
 }
 

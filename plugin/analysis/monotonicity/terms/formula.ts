@@ -1,6 +1,6 @@
 /** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
-import { writtenKey, type Cell, type Term } from "../../../model/term.ts";
+import { memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { isFixed, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
 
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
@@ -93,7 +93,8 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
       if (first !== undefined && second?.kind === "literal" && !second.value) return of(first);
       break;
     case "?:":
-      if (first !== undefined && second !== undefined && third !== undefined) {
+      // Both branches repeat the condition, so each nested choice in it doubles the formula.
+      if (first !== undefined && second !== undefined && third !== undefined && choicesIn(first) <= MAX_CHOICES) {
         const both = (condition: boolean, value: Term): Formula => ({
           kind: negated ? "or" : "and",
           of: [of(first, condition === negated), of(value)],
@@ -110,11 +111,9 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
       if (term.args.length > 0 && term.args.every((one) => one.kind === "read" && one.cell.aspect === "has"))
         return { kind: negated ? "and" : "or", of: term.args.map((part) => of(part)) };
       break;
-    case ".every":
     case ".some":
       if (first !== undefined && second !== undefined && !readsState(first)) {
-        const every = (term.name === ".every") !== negated;
-        return test({ kind: "each", quantifier: every ? "every" : "some", over: first, of: of(second) });
+        return test({ kind: "each", quantifier: negated ? "every" : "some", over: first, of: of(second) });
       }
       break;
     default: {
@@ -128,6 +127,14 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
   }
   return test({ kind: "truth", term, negated });
 }
+
+const MAX_CHOICES = 4;
+
+/** Returns how deeply `?:` is nested in the conditions of other `?:`. */
+const choicesIn = memoise((term): number => {
+  if (term.kind !== "pure") return 0;
+  return Math.max(0, ...term.args.map((arg, i) => choicesIn(arg) + (term.name === "?:" && i === 0 ? 1 : 0)));
+});
 
 function test(one: Test): Formula {
   return { kind: "test", test: one };
@@ -189,9 +196,7 @@ function isEquality(is: Comparison | undefined): boolean {
 
 function isTruthValue(term: Term): boolean {
   if (term.kind === "read") return term.cell.aspect === "has";
-  return (
-    term.kind === "pure" && (term.name in COMPARISONS || ["!", "in", ".every", ".some", "Boolean"].includes(term.name))
-  );
+  return term.kind === "pure" && (term.name in COMPARISONS || ["!", "in", ".some", "Boolean"].includes(term.name));
 }
 
 export function termsIn(formula: Formula): readonly Term[] {

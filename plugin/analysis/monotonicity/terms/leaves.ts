@@ -1,3 +1,4 @@
+import { comprehensionOf, tupleOf } from "../../../model/comprehension.ts";
 import type { Role, Shape } from "../../../model/protocol.ts";
 import type { Cell, Term } from "../../../model/term.ts";
 import { shapeAt } from "./locations.ts";
@@ -44,7 +45,7 @@ function propertyOf(value: Term, name: string): Term | undefined {
       return only === undefined || others.length > 0 ? undefined : propertyOf(only, name);
     }
     case "pure":
-      if (value.name === "array") return value.args[Number(name)];
+      if (comprehensionOf(value) !== undefined) return tupleOf(value)?.[Number(name)];
       return { kind: "pure", name: `.${name}`, args: [value], injective: false };
     default:
       return undefined;

@@ -1,7 +1,8 @@
 /** A location is the path of a cell with its keys abstracted, such as `votes[*][*]` or `entries[*].done`. */
+import type { Exact } from "../../../model/exact.ts";
 import { findStateField, type Role, type Shape } from "../../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
-import { initialValuesAt } from "../../footprints/startingEntries.ts";
+import { initialValuesAt } from "./initialValues.ts";
 import type { CellMeaning } from "./formula.ts";
 import { isUndefined, simplify } from "./normaliseTerms.ts";
 
@@ -66,7 +67,7 @@ type Literal = Extract<Term, { kind: "literal" }>;
  * Interprets the cells that are only ever set to one constant, their mark. Such a cell is either marked or unmarked,
  * and a truthiness or equality test may reveal which.
  */
-export function meaningOf(role: Role): CellMeaning {
+export function meaningOf(role: Exact<Role>): CellMeaning {
   const writes = role.handlers.flatMap(({ body }) =>
     (body?.effects ?? []).flatMap((effect) => {
       if (effect.kind !== "write" || effect.operation === "add") return [];
@@ -100,7 +101,11 @@ export function meaningOf(role: Role): CellMeaning {
       const found = markOf(cell);
       if (found === undefined) return undefined;
       const isTrue = Boolean(found.mark.value);
-      const initial = initialValuesAt(role, locationOf(role, cell)).filter((one) => one.kind === "literal");
+      const starts = initialValuesAt(role, locationOf(role, cell));
+      const initial = starts.filter((one) => one.kind === "literal");
+      // An unknown initial value may be as truthy as the mark without being the mark, unless there are only two values.
+      if (initial.length < starts.length && (shape.gives !== "boolean" || (shape.optional === true && !isTrue)))
+        return undefined;
       const unmarked = [...found.before, ...initial.filter((one) => !sameTerm(one, found.mark))];
       if (unmarked.some(({ value }) => Boolean(value) === isTrue)) return undefined;
       return isTrue ? "present" : found.isOptional ? undefined : "absent";

@@ -1,7 +1,9 @@
 /** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
+import { comprehensionOf } from "../../../model/comprehension.ts";
 import {
   cellsRead,
   dependsOnAnything,
+  memoise,
   sameTerm,
   serialOf,
   subterms,
@@ -14,7 +16,7 @@ export function readsState(term: Term): boolean {
 }
 
 /** Tests whether a term consists of constants and configuration, and so is equal in all activations of a node. */
-export function isFixed(term: Term): boolean {
+export const isFixed = memoise((term): boolean => {
   switch (term.kind) {
     case "literal":
     case "self":
@@ -31,10 +33,10 @@ export function isFixed(term: Term): boolean {
     case "record":
       return subterms(term).every(isFixed);
   }
-}
+});
 
 /** Rewrites a term to the equivalent form that the analysis matches. Reads keep the identity of their cell objects. */
-export function simplify(term: Term): Term {
+export const simplify = memoise((term): Term => {
   switch (term.kind) {
     case "pure": {
       const args = term.args.map(simplify);
@@ -59,21 +61,18 @@ export function simplify(term: Term): Term {
     case "opaque":
       return term;
   }
-}
+});
 
 function simplifyCall(term: Extract<Term, { kind: "pure" }>): Term {
   const [first, second, third] = term.args;
   switch (term.name) {
     case "?:":
       if (second !== undefined && third !== undefined) {
-        // A list is always truthy, so the undefined branch is never taken.
-        if (first !== undefined && isList(first) && isUndefined(third)) return second;
+        // A collection is always truthy, so the undefined branch is never taken.
+        if (first !== undefined && comprehensionOf(first) !== undefined && isUndefined(third)) return second;
         if (sameTerm(second, third)) return second;
       }
       return term;
-    case "array":
-      // `[...peers]` has the same members as `peers`.
-      return term.args.length === 2 && first?.kind === "element" && second?.kind === "configuration" ? second : term;
     case ".length":
       return (first === undefined ? undefined : sizeOf(first)) ?? term;
     default:
@@ -81,29 +80,22 @@ function simplifyCall(term: Extract<Term, { kind: "pure" }>): Term {
   }
 }
 
-function isList(term: Term): boolean {
-  return term.kind === "configuration" || (term.kind === "pure" && term.name === "array");
-}
-
 export function isUndefined(term: Term | undefined): boolean {
   return term?.kind === "literal" && (term.value === undefined || term.value === null);
 }
 
-/** Returns the collection that a list was copied from. */
-function withoutCopies(term: Term): Term {
-  const [only, ...others] = term.kind === "pure" ? term.args : [];
-  const copies = ["array", "Array.from", ".keys", ".values", "Object.keys", "Object.values", "Object.entries"];
-  return term.kind === "pure" && copies.includes(term.name) && only !== undefined && others.length === 0
-    ? withoutCopies(only)
-    : term;
-}
-
 /** Rewrites `[...set].length` and `Object.keys(entries).length` as reads of the size, which do not observe order. */
 function sizeOf(term: Term): Term | undefined {
-  const whole = withoutCopies(term);
-  if (whole === term || whole.kind !== "read" || whole.cell.aspect !== "order") return undefined;
-  return { kind: "read", cell: { ...whole.cell, aspect: "size" } };
+  const list = comprehensionOf(term);
+  const [item, second] = list?.kind === "array" ? list.items : [];
+  if (item === undefined || second !== undefined || item.conditions.length > 0) return undefined;
+  const [loop, inner] = item.loops;
+  if (loop?.of.kind !== "read" || inner !== undefined || !["order", "entries"].includes(loop.of.cell.aspect))
+    return undefined;
+  return { kind: "read", cell: { ...loop.of.cell, aspect: "size" } };
 }
+
+const MAX_NAME_LENGTH = 4000;
 
 /** A canonical name that replaces every occurrence of a term. */
 export interface Binding {
@@ -113,11 +105,17 @@ export interface Binding {
 
 /**
  * Returns a string that is equal for terms that are equal up to their bindings: `m.id` in one handler and `m.ballot.id`
- * in another may both be the key. Loops are numbered by first occurrence.
+ * in another may both be the key. Loops are numbered by first occurrence. An opaque term has the name of no other.
  */
 export function nameTerm(term: Term, bindings: readonly Binding[]): string {
   const loops: number[] = [];
-  const name = (one: Term): string => {
+  const name = memoise((one): string => {
+    const text = spell(one);
+    // Shared subterms can make a name exponentially long. Such a term is equal only to itself.
+    const context = [one, ...bindings.map((binding) => binding.term)];
+    return text.length <= MAX_NAME_LENGTH ? text : `term ${context.map(serialOf).join()}`;
+  });
+  const spell = (one: Term): string => {
     const bound = bindings.find((binding) => sameTerm(binding.term, one));
     if (bound !== undefined) return bound.name;
     switch (one.kind) {

@@ -1,13 +1,14 @@
 /** Opaque code may access any field of its class, so it must stay with every handler that uses a field. */
+import type { Inexact } from "../../../model/exact.ts";
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
-import type { DecouplingStep } from "../../rule.ts";
+import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { requestedAt, headline } from "../../wording.ts";
+import { cannotSlice, requestedAt, headline } from "../../wording.ts";
 
 /** Refuses to separate an opaque handler from a handler that uses any field of the class. */
 export function refuseOpaque(
@@ -66,6 +67,23 @@ export function refuseOpaqueComponents(step: DecouplingStep, split: Split): read
       handler: originalOf(split, handler.name),
     }));
   return senders.flatMap((sender) => refuseOpaque(step, footprints(receiver), footprints(sender), sender.component));
+}
+
+/** Refuses to slice a handler whose guards and regions are unreliable. */
+export function refuseInexactSlice(
+  step: DecouplingStep,
+  fragment: MovedFragment,
+  { handler, why, span }: Inexact,
+): Diagnostic {
+  return createDiagnostic("RVN212", cannotSlice(handler, step.component, "it contains opaque code"), span, {
+    label: `this code hides which statements of \`${handler}\` depend on each other`,
+    related: requestedAt(fragment.request, "the move"),
+    scenario: [
+      `the compiler cannot analyse ${why}.`,
+      `a statement in \`${step.component}\` could run under other conditions, or with other values, than in \`${handler}\`.`,
+    ],
+    help: `rewrite this code so that the compiler can analyse it, or keep all of \`${handler}\` in one component.`,
+  });
 }
 
 /** Tests whether a handler uses a field. Configuration counts, because opaque code may reassign it. */

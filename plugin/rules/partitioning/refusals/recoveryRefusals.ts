@@ -6,7 +6,7 @@ import { labelThrow, type Refusal } from "./refusal.ts";
 export function explainRecovery({ handler, span, reason }: RecoveryBlocker): Refusal {
   const { label, consequence, help } = describe(reason);
   return {
-    code: "RVN318",
+    code: reason.kind === "opaque" ? "RVN315" : "RVN318",
     summary: `\`${handler}\` cannot recover each partition separately`,
     span,
     label,
@@ -21,6 +21,12 @@ function describe(reason: RecoveryProblem): {
   readonly help?: string;
 } {
   switch (reason.kind) {
+    case "opaque":
+      return {
+        label: `Riven cannot analyse ${reason.why}`,
+        consequence: "Riven cannot show that this code treats each entry independently.",
+        help: "rewrite this code so that the compiler can analyse it",
+      };
     case "throws":
       return {
         label: labelThrow(reason.why),

@@ -258,6 +258,8 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
 }
 
 export function refuseSealing(step: PartitioningStep, { send, seal, receiver, seen }: SealBlocker): Diagnostic {
+  if (seen?.why !== undefined)
+    return refuseOpaquePartitioning(step, { handler: `${receiver}.${seen.handler}`, why: seen.why, span: seen.span });
   const column = `\`${seal.column.path.join(".")}\``;
   const source = seen?.field === undefined ? column : `\`${seen.field}\`, which inherits it from ${column}`;
   return refuse(step, {

@@ -59,7 +59,7 @@ describe("decompose", () => {
   it("does not inline module functions that extract nothing or are not fully analysed", () => {
     const id = pure("`${}:${}`", SHARD, NUMBER);
     const [key, shard] = [column(), upTo(column(), ".lastIndexOf")];
-    for (const means of [pure(".trim", key), pure("??", shard, key)]) {
+    for (const means of [pure(".trim", key), pure("unnamed", shard, key)]) {
       const call: Term = { kind: "pure", name: "protocol.ts#shardOf", args: [id], injective: false, means };
       expect(decompose(put, call)).toBe(call);
     }

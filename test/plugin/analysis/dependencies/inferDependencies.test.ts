@@ -120,16 +120,16 @@ describe("isFunction", () => {
     pure("protocol.ts#hash", A),
     pure("?:", A, B, A),
     pure("??", A, B),
+    pure("array", A, pure(".split", A, B)),
     pure("array", A, pure("`${}/`", A), pure("-", A), pure("String", A)),
   ])("accepts %j", (term) => {
     expect(isFunction(term)).toBe(true);
   });
 
-  it.each([
-    pure("some way that lowering has named", A),
-    pure("array", A, pure(".split", A, B)),
-    pure("array", pure("protocol.ts#all", A)),
-  ])("rejects %j, whose value depends on the handler", (term) => {
-    expect(isFunction(term)).toBe(false);
-  });
+  it.each([pure("some way that lowering has named", A), pure("array", A, pure("when", B, A))])(
+    "rejects %j, whose value depends on the handler",
+    (term) => {
+      expect(isFunction(term)).toBe(false);
+    },
+  );
 });

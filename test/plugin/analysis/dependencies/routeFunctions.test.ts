@@ -67,7 +67,6 @@ const NOT_KNOWN: readonly string[] = [
   "[m.s, ...m.list]",
   "m.s < m.t",
   "m.s.split('/').length",
-  "(m.yes ? [m.s] : [m.t])[0]",
 ];
 
 const { handler, termOf } = readExpressions([...COMPUTABLE, ...FAILS.map(([text]) => text), ...NOT_KNOWN]);

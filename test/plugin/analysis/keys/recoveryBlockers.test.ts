@@ -22,6 +22,7 @@ const IN_PIECES: readonly string[] = [
   // Nested entries live with their outer entry.
   "for (const [id, cells] of this.grid) for (const at of cells.keys()) this.members.at(id).tell({ id: at, n: 0 });",
   "this.seen.merge(this.tags);",
+  "for (const id of Object.keys(this.counts)) this.rows.delete(id);",
   // Variables carried outside a loop over state: in a loop without effects, in another loop, or beside the loop.
   `let n = 0; for (const id of this.tags) n += id.length; for (const id of this.tags) ${SEND}`,
   `let n = 0; for (const a of ["x"]) { n += a.length; for (const id of this.tags) ${SEND} }`,
@@ -34,7 +35,6 @@ const AS_ONE: readonly (readonly [body: string, reason: string, at: string, posi
   ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.count });", "not-partitioned", "this.count"],
   ["for (const id of this.tags) this.members.at(id).tell({ id, n: this.tags.size });", "other-entry", "this.tags.size"],
   ['for (const id of this.tags) this.rows.delete(id + "x");', "other-entry", "this.rows"],
-  ["for (const id of Object.keys(this.counts)) this.rows.delete(id);", "other-entry", "this.rows"],
   ["for (const n of this.list) this.members.at(String(n)).tell({ id: String(n), n });", "other-entry", "this.list"],
   [`for (const id of this.grid.keys()) ${SEND}`, "other-entry", "this.grid", { grid: [1] }],
   [`for (const id of this.grid.keys()) ${SEND}`, "other-entry", "this.grid", { grid: [0, 1] }],
@@ -42,17 +42,14 @@ const AS_ONE: readonly (readonly [body: string, reason: string, at: string, posi
   ["for (const id of this.tags) this.stored.delete(id);", "writes", "this.stored"],
   ["for (const id of this.tags) this.journal.append({ id });", "writes", "this.journal"],
   ["for (const id of this.tags) for (const n of this.rows.keys()) this.rows.delete(n);", "pairs", "this.rows"],
+  [`const all = [...this.tags]; for (const id of all) for (const _ of all) ${SEND}`, "pairs", "this.members"],
   // Dependencies on other entries.
   [
     "for (const id of this.tags) this.members.at(id).tell({ id: [...this.tags].join(), n: 0 });",
     "cross-iteration",
     "this",
   ],
-  [
-    "for (const id of this.tags) this.members.at(id).tell({ id: [id].map(String).join(), n: 0 });",
-    "cross-iteration",
-    "this",
-  ],
+  ["for (const id of this.tags) this.members.at(id).tell({ id: [id].map(String).join(), n: 0 });", "opaque", "\\[id"],
   // Values that one iteration passes to the next.
   [
     `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${SEND} }`,

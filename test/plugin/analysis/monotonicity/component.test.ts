@@ -1,3 +1,4 @@
+import type { Exact } from "../../../../plugin/model/exact.ts";
 import { isTestedAt, mayChange, viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
 import type { Update } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import type { Field, Handler, Role, Shape } from "../../../../plugin/model/protocol.ts";
@@ -120,7 +121,7 @@ it.each<[what: string, update: Update, written: Cell, asked: Cell, expected: boo
   ["the object that encloses the entries", value(A), at("votes"), cell("order", "votes", ID), true],
   ["other entries", value(A), at("grid", ID), cell("entries", "votes"), false],
 ])("mayChange: %s", (_what, update, written, asked, expected) => {
-  const component = viewComponent(ROLE, [], {});
+  const component = viewComponent(ROLE as Exact<Role>, [], {});
   const [handler] = component.handlers;
   if (handler === undefined) throw new Error("The role has a handler.");
   const effect = { kind: "write", id: 0, span: SPAN, guard: [], reads: [], operation: "set" } as const;

@@ -28,9 +28,12 @@ describe("proof facts and parking", () => {
     expect(linesOf(component, sensitivityOf(component))).toEqual([
       "not-of-key in voted: this.clients.at(m.client).done({ id: m.id }) / this.decided.add(m.id)",
     ]);
-    const promised = { ...component, role: promising(component.role, "voted", "id", "client") };
+    const promised = {
+      ...component,
+      role: promising(component.role, "voted", "id", "client") as typeof component.role,
+    };
     expect(linesOf(promised, sensitivityOf(promised))).toEqual([]);
-    const other = { ...component, role: promising(component.role, "voted", "client", "id") };
+    const other = { ...component, role: promising(component.role, "voted", "client", "id") as typeof component.role };
     expect(sensitivityOf(other).blockers).toHaveLength(1);
   });
 

@@ -1,4 +1,6 @@
 /** Tests the number of effects that precede a read. */
+import type { Exact } from "../../../../plugin/model/exact.ts";
+import type { Handler } from "../../../../plugin/model/protocol.ts";
 import { viewHandler } from "../../../../plugin/analysis/monotonicity/views.ts";
 import type { Access } from "../../../../plugin/model/effect.ts";
 import type { Aspect, Cell } from "../../../../plugin/model/term.ts";
@@ -12,7 +14,11 @@ const seen = (field: string, aspect: Aspect, after: number): Access => ({
 
 function afterIn(reads: readonly Access[], asked: Cell): number {
   const meaning = { truth: () => undefined, equality: () => undefined };
-  return viewHandler(handler("h", { reads }), { meaning, forwarded: false, parking: undefined }).after(asked);
+  return viewHandler(handler("h", { reads }) as Exact<Handler>, {
+    meaning,
+    forwarded: false,
+    parking: undefined,
+  }).after(asked);
 }
 
 test.each<[string, readonly Access[], Cell, number]>([

@@ -1,4 +1,4 @@
-import { identifyingColumns, isEmpty, lacksColumn } from "../../../../plugin/analysis/replication/partitionedState.ts";
+import { identifyingColumns, isEmpty } from "../../../../plugin/analysis/replication/partitionedState.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
 import { column } from "../../../support/model.ts";
@@ -48,15 +48,6 @@ it.each([
   expect(identifyingColumns(STORE, field)).toEqual(expected);
 });
 
-it.each([
-  ["named", "id", true],
-  ["named", "slot", false],
-  ["spread", "id", false],
-  ["whole", "id", false],
-])("tests whether all entries of `%s` lack `%s`: %s", (field, name, expected) => {
-  expect(lacksColumn(STORE, field, name)).toBe(expected);
-});
-
 const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
 
 it.each<[string, Term, boolean]>([
@@ -64,7 +55,7 @@ it.each<[string, Term, boolean]>([
   ["{ a: m.a }", { kind: "record", spreads: [], fields: { a: column("a") } }, false],
   ["new Map()", pure("map"), true],
   ["new Set()", pure("set"), true],
-  ["new Set(m.all)", pure("set", column("all")), false],
+  ["new Set([m.all])", pure("set", column("all")), false],
   ["now()", pure("now"), false],
   ["m.all", column("all"), false],
 ])("tests whether %s is empty", (_what, term, expected) => {

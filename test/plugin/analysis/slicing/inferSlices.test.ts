@@ -1,4 +1,5 @@
 /** Tests which statements move out of a handler together with their state, and why others cannot. */
+import type { Exact } from "../../../../plugin/model/exact.ts";
 import { inferSlices, smallestStatements, type SliceBlocker } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";
@@ -18,7 +19,7 @@ interface PrintedSlice {
 interface Read {
   readonly protocol: Protocol;
   readonly role: Role;
-  readonly handler: Handler;
+  readonly handler: Exact<Handler>;
 }
 
 /** Reads a role that has the handler `go`. */

@@ -87,7 +87,7 @@ describe("writes and reads of keyed state", () => {
         this.only.take({ id: m.id, all, n: [...this.m1.values()].length });
         if (this.m1.has(m.id)) this.s1.clear();
       }`).reads.map((access) => access.cell.aspect);
-    expect(reads).toEqual(["size", "order", "order", "has"]);
+    expect(reads).toEqual(["size", "order", "order", "value", "has"]);
   });
 });
 
@@ -211,7 +211,7 @@ describe("loops", () => {
     [
       "every member of a configuration",
       "for (const { id } of this.others) if (!this.seen.has(id)) return;",
-      ".some(this.others, !(has seen[each this.others.ids]))",
+      ".some(this.others.ids, !(has seen[each this.others.ids]))",
     ],
     ["its condition", 'while (this.seen.size > 3) if (m.stop === "") return;', '&&(>(seen.size, 3), ===(m.stop, ""))'],
     [
@@ -287,7 +287,7 @@ describe("loops", () => {
         for (const [id, voters] of this.log) voters.delete(m.id);
         if (this.others.ids.every((id) => this.done.has(id)) && [...this.log].length > 0) this.only.take({ id: m.id });
       }`).reads.map((access) => `${access.cell.field}.${access.cell.aspect}`);
-    expect(aspects).toEqual(["log.order", "done.has", "log.order"]);
+    expect(aspects).toEqual(["log.order", "done.has", "log.order", "log.value"]);
   });
 
   it("runs a while loop under its condition, on state that it changes", () => {

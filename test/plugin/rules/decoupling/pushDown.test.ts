@@ -1,4 +1,6 @@
-import { applySource, codesOf, componentOf } from "../../../support/protocolInMemory.ts";
+import type { Handler } from "../../../../plugin/model/protocol.ts";
+import { applyPlans } from "../../../../plugin/planner/applyPlans.ts";
+import { codesOf, componentOf, readSource } from "../../../support/protocolInMemory.ts";
 
 const MESSAGE = "m: { id: string; n: number; counts: boolean; price: { net: number } }";
 
@@ -109,8 +111,18 @@ it.each([
   expect(boundOf(shop(order, more))).toBeUndefined();
 });
 
-function boundOf(source: string): unknown {
-  const applied = applySource(source, 'plan(Shop, { desk: { moves: ["order"] } })');
+it("suppresses no forward if another handler is only a summary", () => {
+  expect(boundOf(shop(HIGHEST), "offer")).toBeUndefined();
+});
+
+function boundOf(source: string, summary?: string): unknown {
+  const { protocol, plans } = readSource(source, 'plan(Shop, { desk: { moves: ["order"] } })');
+  const mark = (one: Handler): Handler =>
+    one.name === summary
+      ? { ...one, body: one.body && { ...one.body, inexact: [{ why: "recursion", span: one.span }] } }
+      : one;
+  const roles = protocol.roles.map((role) => ({ ...role, handlers: role.handlers.map(mark) }));
+  const applied = applyPlans({ ...protocol, roles }, plans);
   expect(codesOf(applied)).toEqual([]);
   const { forwards } = componentOf(applied, "Shop", "main");
   expect(forwards.map(({ channel }) => channel)).toContain("acknowledged");

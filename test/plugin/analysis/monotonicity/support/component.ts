@@ -1,4 +1,5 @@
 /** Builds components from TypeScript source for tests of the monotonicity analysis. */
+import type { Exact } from "../../../../../plugin/model/exact.ts";
 import { inferOrderSensitivity } from "../../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { OrderSensitivity } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { Protocol, Role } from "../../../../../plugin/model/protocol.ts";
@@ -13,7 +14,7 @@ export class Other { @On() take(m: { id: string }): void {} }
 
 export interface Component {
   readonly protocol: Protocol;
-  readonly role: Role;
+  readonly role: Exact<Role>;
 }
 
 /** Reads the role `Node` with this class body. `top` is placed above the class. */

@@ -82,18 +82,15 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["[...this.a].length > 1", "size of a>1"],
   ["Array.from(this.votes.keys()).length > 1", "size of votes>1"],
   ["Object.keys(this.names).length > 1", "size of names>1"],
-  ["[...this.a, m.id].length > 1", ".length(array(order of a,m.id))>1"],
+  ["[...this.a, m.id].length > 1", ".length(array(when(each0(order of a),each(each0(order of a))),m.id))>1"],
   ["m.ids.length > 1", ".length(m.ids)>1"],
   // Quantifiers over fixed collections.
   ["this.members.every((p) => this.a.has(p))", "every(this.members,has of a[each0(this.members)])"],
   ["!this.members.every((p) => this.a.has(p))", "some(this.members,not has of a[each0(this.members)])"],
   ["this.members.some((p) => this.a.has(p))", "some(this.members,has of a[each0(this.members)])"],
   ["!this.members.some((p) => !this.a.has(p))", "every(this.members,has of a[each0(this.members)])"],
-  [
-    "[...this.others].every((p) => this.a.has(p.id))",
-    "every(array(this.others,each0(this.others.ids)),has of a[each0(this.others.ids)])",
-  ],
-  ["[...this.a].every((p) => this.b.has(p))", ".every(array(order of a),has of b[each0(array(order of a))])"],
+  ["[...this.others].every((p) => this.a.has(p.id))", "every(this.others.ids,has of a[each0(this.others.ids)])"],
+  ["[...this.a].every((p) => this.b.has(p))", "not .some(order of a,!(has of b[each0(order of a)]))"],
   // Presence of entries.
   ["m.id in this.names", "has of names[m.id]"],
   ["!(m.id in this.names)", "not has of names[m.id]"],

@@ -1,8 +1,6 @@
 import { isOfType } from "../../../../../plugin/analysis/monotonicity/terms/isOfType.ts";
 import type { Primitive, Term } from "../../../../../plugin/model/term.ts";
-import { componentOf } from "../support/component.ts";
 
-const { role } = componentOf("constructor(private readonly shirt: { size: string }) {} @On() h(m: { n: number }) {}");
 const TYPES: readonly Primitive[] = ["string", "number", "bigint", "boolean"];
 
 const one: Term = { kind: "literal", value: 1 };
@@ -22,10 +20,10 @@ it.each<[string, Term, readonly Primitive[]]>([
   ["an element of a function of a number", elementOf("String"), []],
   [
     "the number of other peers",
-    { kind: "configuration", field: "others", path: "this.others.others.size" },
+    { kind: "configuration", field: "others", path: "this.others.others.size", gives: "number" },
     ["number"],
   ],
   ["a configured property named size", { kind: "configuration", field: "shirt", path: "this.shirt.size" }, []],
 ])("infers the type of %s", (_, term, types) => {
-  expect(TYPES.filter((type) => isOfType(role, [], term, type))).toEqual(types);
+  expect(TYPES.filter((type) => isOfType([], term, type))).toEqual(types);
 });

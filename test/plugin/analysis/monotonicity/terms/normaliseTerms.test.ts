@@ -1,5 +1,6 @@
 import { nameTerm, simplify } from "../../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
+import { opaque } from "../../../../support/model.ts";
 
 const column: Term = { kind: "payload", path: ["n"] };
 const other: Term = { kind: "payload", path: ["m"] };
@@ -10,16 +11,17 @@ const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", 
 const read = (aspect: Aspect): Term => ({ kind: "read", cell: { field: "s", keys: [], aspect } });
 const record = (spread: Term): Term => ({ kind: "record", spreads: [spread], fields: {} });
 
+const key: Term = { kind: "element", loop: 3, of: read("order") };
+const listOf = (kind: string, ...conditions: readonly Term[]): Term =>
+  pure(kind, pure("when", pure("f", key), pure("each", key), ...conditions));
+
 describe("simplify", () => {
   test.each<[string, Term, Term]>([
     ["a choice between equal values", pure("?:", column, other, other), other],
     ["the same inside another call", pure("f", pure("?:", column, other, other)), pure("f", other)],
     ["the same with another argument", pure("f", column, pure("?:", column, other, other)), pure("f", column, other)],
-    ["a member of a list that is always there", pure("?:", members, member, nothing), member],
     ["an element of a list literal", pure("?:", pure("array", column), column, nothing), column],
-    ["a copy of the members", pure("array", member, members), members],
-    ["the length of a copy", pure(".length", pure("array", read("order"))), read("size")],
-    ["the length of a copy of a copy", pure(".length", pure("Array.from", pure(".keys", read("order")))), read("size")],
+    ["the length of a copy", pure(".length", listOf("array")), read("size")],
   ])("%s", (_, term, expected) => {
     expect(simplify(term)).toEqual(expected);
   });
@@ -28,6 +30,10 @@ describe("simplify", () => {
     ["a choice between different values", pure("?:", column, column, other)],
     ["an optional value", pure("?:", column, other, nothing)],
     ["an optional value chosen by a function", pure("?:", pure("f", column), other, nothing)],
+    ["a value under a configured condition", pure("?:", members, member, nothing)],
+    ["the length of a filtered list", pure(".length", listOf("array", column))],
+    ["the length of a list that holds one collection", pure(".length", pure("array", listOf("array")))],
+    ["the length of a list of pairs of entries", pure(".length", listOf("array", pure("each", member)))],
     ["a member or another value", pure("?:", members, member, column)],
     ["a list of two", pure("array", column, members)],
     ["a list of a member and a column", pure("array", member, column)],
@@ -47,6 +53,7 @@ describe("nameTerm", () => {
 
   test.each<[string, Term, Term]>([
     ["the same member twice, and two members", pure("f", member, member), pure("f", member, again)],
+    ["opaque terms with the same id, span and inputs", opaque([column]), opaque([column])],
     ["copies of two things", record(column), record(other)],
     ["undefined and its name as a string", nothing, { kind: "literal", value: "undefined" }],
     ["zeros", { kind: "literal", value: 0 }, { kind: "literal", value: -0 }],

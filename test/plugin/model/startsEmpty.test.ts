@@ -1,5 +1,5 @@
-import { startsEmpty } from "../../../../plugin/analysis/footprints/startingEntries.ts";
-import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
+import { startsEmpty } from "../../../plugin/model/protocol.ts";
+import { readSource, roleOf } from "../../support/protocolInMemory.ts";
 
 const EMPTY: readonly string[] = [
   "= new Map<string, number>();",
@@ -41,12 +41,13 @@ ${all.map((text, i) => `  private f${String(i)}${text}`).join("\n")}
   constructor(private readonly given = new Map<string, number>()) {}
   @On() put(m: { id: string }): void {}
 }`);
-const { fields } = roleOf(protocol, "Node");
+const role = roleOf(protocol, "Node");
+const { fields } = role;
 
 function isEmpty(text: string): boolean {
   const field = fields.find(({ name }) => name === `f${String(all.indexOf(text))}`);
   if (field === undefined) throw new Error(`There is no field with ${text}`);
-  return startsEmpty(field);
+  return startsEmpty(role, field.name);
 }
 
 describe("startsEmpty", () => {
@@ -59,6 +60,10 @@ describe("startsEmpty", () => {
   });
 
   it("does not trust the default of a constructor parameter", () => {
-    expect(fields.filter(({ name }) => name === "given").map(startsEmpty)).toEqual([false]);
+    expect(startsEmpty(role, "given")).toBe(false);
+  });
+
+  it("does not take an undeclared field for empty", () => {
+    expect(startsEmpty(role, "other")).toBe(false);
   });
 });

@@ -1,23 +1,21 @@
 /** The entries and values that a class starts with. They count as writes that precede every activation. */
-import { findStateField, type Field, type Role } from "../../model/protocol.ts";
-import type { Term } from "../../model/term.ts";
-
-/** Tests whether a field provably starts as an empty collection. */
-export function startsEmpty({ initial }: Field): boolean {
-  return initial.kind === "record" && Object.keys(initial.fields).length === 0;
-}
+import { findStateField, type Role } from "../../../model/protocol.ts";
+import type { Term } from "../../../model/term.ts";
 
 /**
- * Lists the values that a location may start with; `unknown` stands for any number of any values.
+ * Lists the values that a location may start with; an opaque term stands for any number of any values.
  *
  * @param location A field, then `*` for each entry and `.name` for a property.
  */
 export function initialValuesAt(role: Role, [field = "", ...path]: readonly string[]): readonly Term[] {
-  const initial = findStateField(role, field)?.initial;
-  return path.reduce<readonly Term[]>(
-    (values, step) => values.flatMap((value) => partsOf(value, step)),
-    initial === undefined ? [] : [initial],
-  );
+  const initial: Term = findStateField(role, field)?.initial ?? {
+    kind: "opaque",
+    id: 0,
+    inputs: undefined,
+    why: "an undeclared field",
+    span: role.nameSpan,
+  };
+  return path.reduce<readonly Term[]>((values, step) => values.flatMap((value) => partsOf(value, step)), [initial]);
 }
 
 /** Whether a lookup at a location may find an inherited property, which no handler has written and no size counts. */

@@ -1,0 +1,95 @@
+/**
+ * The terms of collections that a handler builds. Every analysis and printer parses them here.
+ *
+ * | term | meaning |
+ * |---|---|
+ * | `array(item…)`, `set(item…)` | a list or a set |
+ * | `map(item…)`, `record(item…)` | a map, or a record with computed keys; each element is `entry(key, value)` |
+ * | `when(element, condition…)` | an item that is present under the conditions, once per iteration of the loops among them |
+ * | any other item | exactly one element, even if it is a collection |
+ * | `each(e)` | a loop condition; `e` is the loop's `element` term, and `e.of` is its source |
+ * | `.some(source, condition)` | `some`; `every` is `!(.some(source, !(condition)))` |
+ * | `.toSorted(list, comparison?)` | `comparison` is the comparator's result on two instances of the list's element |
+ *
+ * Chains such as `filter` and `map` are fused, so a source is an original collection wherever possible:
+ *
+ * | source | `e` |
+ * |---|---|
+ * | a read of all entries | the key or index; the entry's value is a read under that key |
+ * | an array or set in the payload or configuration | the element |
+ * | a map or record in the payload or configuration | the pair, with the key `.0(e)` and the value `.1(e)` |
+ * | a collection term that cannot be fused | the element |
+ *
+ * For example, `[...this.log].filter(([s]) => s > m.from).map(([s, v]) => v.ballot)` is
+ * `array(when(log[e].ballot, each(e), >(e, m.from)))`. A plain copy of a payload or configuration array is that term
+ * itself. Indices, and values that pass from one iteration to the next, are opaque.
+ *
+ * A loop statement has its source as an `ofLoop` guard, unless that is configuration, and then the list's conditions as
+ * ordinary guards. A list derived from a sorted list has the `.toSorted` term as its first condition, and a loop has it
+ * as its first `ofLoop` guard. In a comparison, the first argument has the smaller loop numbers.
+ */
+import type { Term } from "./term.ts";
+
+export type LoopVariable = Extract<Term, { readonly kind: "element" }>;
+
+export interface Comprehension {
+  readonly kind: "array" | "set" | "map" | "record";
+  readonly items: readonly Item[];
+}
+
+export interface Item {
+  readonly element: Term;
+  /** Outermost first. */
+  readonly loops: readonly LoopVariable[];
+  readonly conditions: readonly Term[];
+  /** The sorted lists that determine the order of the iterations. */
+  readonly sorted: readonly Term[];
+}
+
+/** Parses a list, set, map or record with computed keys. Returns undefined for any other term. */
+export function comprehensionOf(term: Term): Comprehension | undefined {
+  if (term.kind !== "pure") return undefined;
+  const { name: kind, args } = term;
+  const isCollection = kind === "array" || kind === "set" || kind === "map" || kind === "record";
+  return isCollection ? { kind, items: args.map(itemOf) } : undefined;
+}
+
+function itemOf(term: Term): Item {
+  const [element = term, ...rest] = argumentsOf(term, "when") ?? [];
+  return {
+    element,
+    loops: rest.flatMap((one) => loopOf(one) ?? []),
+    conditions: rest.filter((one) => loopOf(one) === undefined && sortOf(one) === undefined),
+    sorted: rest.filter((one) => sortOf(one) !== undefined),
+  };
+}
+
+/** Tests whether an item is exactly one element. */
+export function isSingle({ loops, conditions, sorted }: Item): boolean {
+  return loops.length + conditions.length + sorted.length === 0;
+}
+
+/** Returns the elements of a list of known length, or the key and value of an `entry`. */
+export function tupleOf(term: Term): readonly Term[] | undefined {
+  const list = comprehensionOf(term);
+  if (list?.kind !== "array") return argumentsOf(term, "entry");
+  return list.items.every(isSingle) ? list.items.map(({ element }) => element) : undefined;
+}
+
+/**
+ * Returns the variable of a loop condition. The condition depends on the whole source, whereas the variable elsewhere
+ * denotes one element.
+ */
+export function loopOf(term: Term): LoopVariable | undefined {
+  const [variable] = argumentsOf(term, "each") ?? [];
+  return variable?.kind === "element" ? variable : undefined;
+}
+
+export function sortOf(term: Term): { readonly list: Term; readonly comparison: Term | undefined } | undefined {
+  const [list, comparison] = argumentsOf(term, ".toSorted") ?? [];
+  return list === undefined ? undefined : { list, comparison };
+}
+
+function argumentsOf(term: Term, name: string): readonly Term[] | undefined {
+  return term.kind === "pure" && term.name === name ? term.args : undefined;
+}

@@ -5,7 +5,12 @@
 export const hostDeclarations = `
 declare class TextEncoder { encode(text: string): Uint8Array }
 declare class TextDecoder { decode(bytes: Uint8Array): string }
-declare var console: { log(...data: unknown[]): void; error(...data: unknown[]): void; warn(...data: unknown[]): void };
+declare class URL {
+  constructor(text: string, base?: string); toString(): string; toJSON(): string;
+  href: string; origin: string; protocol: string; username: string; password: string; host: string; hostname: string;
+  port: string; pathname: string; search: string; hash: string;
+}
+declare var console: Record<"log" | "info" | "warn" | "error" | "debug" | "trace", (...data: unknown[]) => void>;
 declare var performance: { now(): number };
 declare var process: {
   env: Record<string, string | undefined>; pid: number; argv: string[];

@@ -1,12 +1,7 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
-import {
-  printEffect,
-  type Effect,
-  type HandlerBody,
-  type SendEffect,
-  type WriteEffect,
-} from "../../../plugin/model/effect.ts";
+import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../plugin/model/effect.ts";
 import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
+import type { Term } from "../../../plugin/model/term.ts";
 import { printGraph } from "../../support/printGraph.ts";
 import { evaluateGuard, evaluatePath, evaluateTerm, UNKNOWN, type Activation } from "./evaluateTerm.ts";
 import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
@@ -111,7 +106,7 @@ class Oracle {
       effects.filter((one) => one.guard.length > 0 && this.#happens.get(one) !== undefined).length,
     );
     const writes = effects.filter((effect) => effect.kind === "write");
-    const listedSends = effects.filter((effect) => effect.kind === "send");
+
     const readPaths = [
       ...reads,
       ...writes.filter((write) => UPDATES.includes(write.operation) || this.#isLattice(write)),
@@ -132,7 +127,7 @@ class Oracle {
         return { kind: "wrong guard", details: `the ${printAccess(access)} has a false guard` };
     }
     for (const sent of sends) {
-      const covering = listedSends.filter((send) => this.#describes(send, sent));
+      const covering = effects.filter((effect) => this.#describes(effect, sent));
       const what = `${sent.message} ${String(sent.site)} to ${sent.to} with ${sent.value}`;
       if (covering.length === 0) return { kind: "missing send", details: `no effect covers the ${what}` };
       if (!covering.some(isPossible)) return { kind: "wrong guard", details: `the ${what} has a false guard` };
@@ -145,15 +140,9 @@ class Oracle {
       return mayThrow ? undefined : { kind: "missing exception", details: `no throw site explains ${thrown}` };
     }
     const isAbsent = (effect: Effect): boolean => {
-      if (effect.kind === "send") return !sends.some((sent) => this.#describes(effect, sent));
+      if (effect.kind !== "write") return !sends.some((sent) => this.#describes(effect, sent));
       // A conditional update may leave its cell alone, and so may `push(...[])` or an empty `Object.assign`.
-      if (
-        effect.kind !== "write" ||
-        effect.operation === "max" ||
-        effect.operation === "putIfAbsent" ||
-        this.#isLattice(effect)
-      )
-        return false;
+      if (effect.operation === "max" || effect.operation === "putIfAbsent" || this.#isLattice(effect)) return false;
       const listed = evaluatePath(effect.cell, this.#activation);
       if (effect.value?.kind === "opaque" || listed.includes(UNKNOWN)) return false;
       return !accesses.some((access) => !isRead(access) && access.paths.some((path) => overlaps(listed, path)));
@@ -185,27 +174,33 @@ class Oracle {
     });
   }
 
-  #describes({ message, destination, payload }: SendEffect, sent: Sent): boolean {
-    const agrees = (value: unknown, actual: string): boolean => {
-      if (value !== UNKNOWN) this.#count("values compared");
-      return value === UNKNOWN || printGraph(value, true) === actual;
+  #describes(effect: Effect, sent: Sent): boolean {
+    const agrees = (term: Term | undefined, test: (value: unknown) => boolean): boolean => {
+      const value = term === undefined ? UNKNOWN : evaluateTerm(term, this.#activation);
+      return value === UNKNOWN || test(value);
     };
-    const column = (name: string): unknown => {
-      const term = payload?.kind === "record" ? payload.fields[name] : undefined;
-      return term === undefined ? UNKNOWN : evaluateTerm(term, this.#activation);
+    const isReceiver = (id: unknown): boolean => id === sent.to;
+    const carries = (payload: Term | undefined): boolean => {
+      const { site, value } = payload?.kind === "record" ? payload.fields : {};
+      const isValue = (expected: unknown): boolean => {
+        this.#count("values compared");
+        return printGraph(expected, true) === sent.tree;
+      };
+      return agrees(site, (expected) => expected === sent.site) && agrees(value, isValue);
     };
-    const to =
-      destination.kind === "reply"
-        ? this.#activation.message.from
-        : destination.kind === "one"
-          ? evaluateTerm(destination.id, this.#activation)
-          : UNKNOWN;
-    const site = column("site");
-    return (
-      message === sent.message &&
-      (site === UNKNOWN || site === sent.site) &&
-      (to === UNKNOWN || to === sent.to) &&
-      agrees(column("value"), sent.tree)
-    );
+    switch (effect.kind) {
+      case "write":
+        return false;
+      case "timer":
+        return effect.operation === sent.message && agrees(effect.key, isReceiver);
+      case "append":
+        return sent.message === "append" && carries(effect.value);
+      case "send": {
+        const { destination } = effect;
+        const id: Term | undefined =
+          destination.kind === "reply" ? { kind: "sender" } : destination.kind === "one" ? destination.id : undefined;
+        return effect.message === sent.message && agrees(id, isReceiver) && carries(effect.payload);
+      }
+    }
   }
 }

@@ -35,6 +35,8 @@ export const MODULE: Declarations = {
   depth: "function depth(n: number): number { return n > 0 ? depth(n - 1) + 1 : 0; }",
   hash: "export function hash(text: string): number { let h = 0; for (let i = 0; i < text.length; i++) h = (h * 31 + text.charCodeAt(i)) >>> 0; return h; }",
   shard: 'export function shard(key: string): string { return key === "c" ? "a" : key; }',
+  trusted: "export const trusted = pure((key: string): string => key.slice(0, 1));",
+  tagged: 'export const tagged = injective((key: string): string => "t" + key);',
   newEntry: "function newEntry(name: string): Entry { return { name, count: 0, tags: [] }; }",
   DEFAULT_ENTRY: 'const DEFAULT_ENTRY = newEntry("d");',
   Meter: `class Meter {
@@ -58,6 +60,8 @@ function field(name: string, type: string, ...initial: readonly string[]): Decla
 
 export const MEMBERS: Declarations = {
   clients: "private readonly clients = peers(() => Client);",
+  trail: "private readonly trail = journal<{ site: number; value: unknown }>();",
+  alarms: 'private readonly alarms = timers<"due">(); @After("due") fired(key: string): void {}',
   node: "private readonly node = self();",
   prefix: ['private readonly prefix: string = "a";', "private readonly prefix = PREFIX + LIMIT;"],
   limit: [
@@ -127,6 +131,18 @@ export const MEMBERS: Declarations = {
     "private listOf(key: string): number[] { if (!this.lists.has(key)) this.lists.set(key, []); return this.lists.get(key)!; }",
   innerOf:
     "private innerOf(key: string): Map<string, number> { const inner = this.nested.get(key) ?? new Map<string, number>(); this.nested.set(key, inner); return inner; }",
+};
+
+/** For each field, what it holds under the message's key. */
+export const OBSERVATIONS: Declarations = {
+  ...Object.fromEntries(
+    ["counts", "entries", "archive", "lists", "nested"].map((name) => [name, `this.${name}.get(m.k)`]),
+  ),
+  ...Object.fromEntries(["seen", "done", "members", "once"].map((name) => [name, `this.${name}.has(m.k)`])),
+  ...Object.fromEntries(["highest", "shares"].map((name) => [name, `this.${name}.get(m.k)?.value`])),
+  scores: "this.scores[m.k]",
+  rack: "this.rack.coats.get(m.k), this.rack.hats[m.k]",
+  votes: "this.votes.count(m.k)",
 };
 
 /** The type of each column, and the values that messages carry in it, as source text. */

@@ -22,6 +22,8 @@ export interface Sketch {
   readonly handlers: readonly Derivation[];
   /** Selects among the declarations of each name. Zero selects the plainest. */
   readonly variant: number;
+  /** The role has a handler that replies with all state under the message's key, so a misplaced write shows in the sends. */
+  readonly isObserved: boolean;
   /** Each number determines the handler, the sender and the columns of one message. */
   readonly messages: readonly number[];
 }
@@ -133,6 +135,7 @@ function generateSketch(random: fc.Random): Sketch {
   return {
     handlers: Array.from({ length: pick([2, 2, 3]) }, () => derive("S", HANDLER_SCOPE, pick([4, 7, 10, 14]))),
     variant: pick([0, 1 + below(1000)]),
+    isObserved: below(3) > 0,
     messages: Array.from({ length: 10 }, () => below(2 ** 30)),
   };
 }
@@ -158,6 +161,7 @@ function smallerTrees(root: Derivation): readonly Derivation[] {
 function smallerSketches(sketch: Sketch): readonly Sketch[] {
   const { handlers, messages, variant } = sketch;
   return [
+    ...(sketch.isObserved ? [{ ...sketch, isObserved: false }] : []),
     ...(variant === 0 ? [] : [{ ...sketch, variant: 0 }]),
     ...handlers.flatMap((tree, i) =>
       smallerTrees(tree).map((other) => ({ ...sketch, handlers: handlers.with(i, other) })),

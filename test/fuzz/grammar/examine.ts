@@ -70,7 +70,7 @@ function checkDesugaring(program: FuzzedProgram, engine: Engine, run: readonly O
 }
 
 function countPrecision({ opaque, handlers }: Role, count: Count): void {
-  for (const { body } of handlers) {
+  for (const { body } of handlers.filter(({ name }) => name.startsWith("on"))) {
     const [why] = [...opaque, ...(body?.opaque ?? [])];
     count(`handlers ${why !== undefined ? "opaque" : body?.inexact.length === 0 ? "exact" : "inexact"}`);
     if (why !== undefined) count(`opaque: ${why.why.replace(/`[^`]*`/g, "…")}`);

@@ -1,7 +1,7 @@
 /** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
 import { transformSync } from "@swc/core";
 import { randomUUID } from "node:crypto";
-import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "riven";
+import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
 import type { Program } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
 import { printGraph } from "../../support/printGraph.ts";
@@ -13,6 +13,7 @@ export type Fields = Record<string, unknown>;
 /** Evaluates a program's module anew, and returns a function that evaluates the name of one of its declarations. */
 export type Engine = (riven: Fields, console: object) => (name: string) => unknown;
 
+/** A send. A journal's `append` and a timer's `set` and `clear` count as messages too; `to` is then the timer's key. */
 export interface Sent {
   readonly message: string;
   readonly to: string;
@@ -52,7 +53,7 @@ export function compileFunction(parameters: readonly string[], body: string): (.
 export function inV8({ source }: FuzzedProgram): Engine {
   const script = source
     .replace(/^import (.*), type Ref \} from "riven";/m, "const $1 } = riven;")
-    .replace(/^import .*|@(Role|On)\(.*?\) /gm, "")
+    .replace(/^import .*|@(Role|On|After)\(.*?\) /gm, "")
     .replace(/^export /gm, "")
     .replaceAll("/**/", "iterate();");
   const { code } = transformSync(script, { swcrc: false, jsc: { target: "esnext", parser: { syntax: "typescript" } } });
@@ -86,6 +87,10 @@ export function payloadOf({ payload }: Message): Fields {
   return freeze(make()) as Fields;
 }
 
+function sent(message: string, to: string, { site, value }: Fields = {}): Sent {
+  return { message, to, site, value: printGraph(value), tree: printGraph(value, true) };
+}
+
 class Client {
   readonly id: string;
   readonly #sends: Sent[];
@@ -103,8 +108,8 @@ class Client {
     this.#send("notice", payload);
   }
 
-  #send(message: string, { site, value }: Fields): void {
-    this.#sends.push({ message, to: this.id, site, value: printGraph(value), tree: printGraph(value, true) });
+  #send(message: string, payload: Fields): void {
+    this.#sends.push(sent(message, this.id, payload));
   }
 }
 
@@ -167,9 +172,16 @@ export class Instance {
   }
 
   #start(): void {
-    const lattices = { Counter, GrowMap, GrowSet, MaxReg, Once, Tally };
+    const real = { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure };
+    const due = {
+      set: (_: number, key: string) => void this.#sends.push(sent("set", key)),
+      clear: (key: string) => void this.#sends.push(sent("clear", key)),
+    };
     const riven = {
-      ...lattices,
+      ...real,
+      journal: () => Object.freeze({ append: (record: Fields) => void this.#sends.push(sent("append", "", record)) }),
+      timers: () => Object.freeze({ due }),
+      After: decorator,
       On: decorator,
       Role: decorator,
       peers: () => new Clients(this.#sends),

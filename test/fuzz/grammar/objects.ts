@@ -158,7 +158,7 @@ function arrays(list: string, item: string, type: string): Required<Pick<Alterna
         "Array.from({ length: @i }, (_, $i) => @a<i:i>)",
         "new Array<A>(@i).fill(@a)",
         "Array<A>(2)",
-        "[@a, , @a] as Array<A>",
+        "Array<A>(1).concat(@A)",
         "[...new Set(@A)]",
         "[...@A.values()]",
       ],
@@ -237,7 +237,7 @@ const sets: Alternatives = {
 const records: Alternatives = {
   leaf: ["{ a: 1 } as Record<string, number>", "TABLE"],
   common: [
-    "{ [@s]: @n, b: @n } as Record<string, number>",
+    "{ [@s]: @n, x: @n } as Record<string, number>",
     "{ ...@R, ...@R }",
     "Object.fromEntries(@M)",
     "Object.create(null) as Record<string, number>",

@@ -109,6 +109,8 @@ const keys: Alternatives = {
       "orDefault(@b ? undefined : @k)",
       "Names.prefixed(@k)",
       "shard(@k)",
+      "trusted(@k)",
+      "tagged(@k)",
     ],
     ...[
       "(($x: string) => @k<x:k>)(@k)",
@@ -367,7 +369,7 @@ const booleans: Alternatives = {
       "/^a/.test(@s)",
       "PATTERN.test(@s)",
       "@=b &&= @b",
-      "(@u as object) instanceof Map",
+      "(@u as unknown) instanceof Map",
       "@c instanceof Gauge",
     ],
     ...[

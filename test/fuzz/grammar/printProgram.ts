@@ -1,5 +1,5 @@
 /** Turns a derivation into a module with one role, and the messages for it. */
-import { COLUMNS, MEMBERS, MODULE } from "./declarations.ts";
+import { COLUMNS, MEMBERS, MODULE, OBSERVATIONS } from "./declarations.ts";
 import {
   enter,
   fits,
@@ -26,10 +26,13 @@ export interface FuzzedProgram {
   readonly messages: readonly Message[];
 }
 
+const RIVEN_NAMES =
+  /\b(After|Counter|GrowMap|GrowSet|MaxReg|On|Once|Role|Tally|injective|journal|peers|pure|self|timers)\b/g;
+
 export const CLIENTS = ["a", "b"];
 
 /** @param name Distinguishes the roles of programs that are compiled together. */
-export function printProgram({ handlers, variant, messages }: Sketch, name = ""): FuzzedProgram {
+export function printProgram({ handlers, variant, isObserved, messages }: Sketch, name = ""): FuzzedProgram {
   const hoisted = { member: [] as string[], module: [] as string[] };
   let serial = 0;
   const print = (tree: Derivation, scope: Scope, isVariable: boolean, isDelimited: boolean): string => {
@@ -55,7 +58,10 @@ export function printProgram({ handlers, variant, messages }: Sketch, name = "")
     (tree, i) => `@On() on${i}(m: Message, from: Ref<Client>): void { ${print(tree, HANDLER_SCOPE, false, true)} }`,
   );
   const own = [...methods, ...hoisted.member];
-  const members = [...mentioned(MEMBERS, own, variant), ...own];
+  const fields = mentioned(MEMBERS, own, variant);
+  const observed = mentioned(OBSERVATIONS, [...fields, ...own], 0).join(", ");
+  const observer = `@On() look(m: Message, from: Ref<Client>): void { from.reply({ site: 0, value: [${observed}] }); }`;
+  const members = [...fields, ...own, ...(isObserved ? [observer] : [])];
   const columns = Object.entries(COLUMNS).filter(
     ([column]) => column === "k" || new RegExp(`m\\.${column}\\b|\\b${column}: `).test(own.join()),
   );
@@ -69,22 +75,23 @@ export function printProgram({ handlers, variant, messages }: Sketch, name = "")
     ...members,
     "}",
   ];
+  const declarations = mentioned(MODULE, rest, variant);
   const lines = [
-    'import { Counter, GrowMap, GrowSet, MaxReg, On, Once, peers, Role, self, Tally, type Ref } from "riven";',
-    ...mentioned(MODULE, rest, variant),
+    `import { ${[...new Set([...declarations, ...rest].join().match(RIVEN_NAMES))].join(", ")}, type Ref } from "riven";`,
+    ...declarations,
     ...rest,
   ];
   return {
     name,
     source: lines.join("\n").replace(/\b(Client|Server)\b/g, `$1${name}`),
-    messages: messages.map((seed) => {
+    messages: [...messages, ...(isObserved ? messages.slice(0, 4) : [])].map((seed, i) => {
       const properties = columns.flatMap(([column, [, ...values]]) => {
         const value = choose(values, seed, column);
         return value === "undefined" ? [] : [`${column}: ${value}`];
       });
       return {
-        handler: `on${seed % handlers.length}`,
-        from: choose(CLIENTS, seed, "from"),
+        handler: i < messages.length ? `on${seed % handlers.length}` : "look",
+        from: choose(CLIENTS, seed + i, "from"),
         payload: `{ ${properties.join(", ")} }`,
       };
     }),
@@ -100,7 +107,7 @@ function choose(all: readonly string[], seed: number, name: string): string {
 
 /** Lists the declarations that the texts mention, directly or through each other. */
 function mentioned(declarations: typeof MODULE, texts: readonly string[], variant: number): readonly string[] {
-  const mention = declarations === MEMBERS ? /(?<=this\.|this\["|x\d+\.)\w+|\w+(?=: [xy]\d+)/g : /\w+/g;
+  const mention = declarations === MODULE ? /\w+/g : /(?<=this\.|this\["|x\d+\.)\w+|\w+(?=: [xy]\d+)/g;
   const found = new Map<string, string>();
   const pending = [...texts];
   for (const text of pending)

@@ -114,7 +114,10 @@ export const STATEMENTS: Alternatives = {
     "if (@n > (@sM.get(@k) ?? 0)) @sM.set(@k, @n);",
     ...each("log info warn error debug trace", (name) => `console.${name}(@k, @n);`),
 
-    // Sends.
+    // Sends, journals and timers.
+    "this.trail.append({ site: $site, value: @u });",
+    "this.alarms.due.set(10, @k);",
+    "this.alarms.due.clear(@k);",
     "this.clients.at(@s).notice({ site: $site, value: @u });",
     "for (const $x of this.clients) { $x.notice({ site: $site, value: @u }); }",
     "{ const value = @u, $x = { site: $site, value }; @S from.reply($x); }",

@@ -375,7 +375,7 @@ export class ComponentHost {
         guard === undefined
           ? method.call(this.#membrane.view, payload, from)
           : guard(method.bind(this.#membrane.view, payload, from));
-      if (isServer && restoreBuiltIns()) throw new TypeError("The handler replaced a member of a built-in prototype.");
+      if (isServer && restoreBuiltIns()) throw new TypeError("The handler replaced a member of a built-in object.");
       if (isPromise(result))
         throw new TypeError(
           "The handler is asynchronous. A handler must be synchronous, so that it runs to completion.",
@@ -392,7 +392,10 @@ export class ComponentHost {
       this.#oneShots?.rollback();
       this.channels?.rollback();
       // The log is left alone, because it would record a replicated round as applied.
-      if (this.violation !== undefined) return this.#stop(this.violation);
+      if (this.violation !== undefined) {
+        this.#stop(this.violation);
+        return undefined;
+      }
       this.#durability?.rollback();
       if (error instanceof InputError) return undefined; // #reject has reported it
       this.counters.failures++;
@@ -409,12 +412,11 @@ export class ComponentHost {
     return result;
   }
 
-  #stop(violation: OwnershipError): undefined {
+  #stop(violation: OwnershipError): void {
     const { onViolation } = this.#options;
     this.counters.failures++;
     if (onViolation === undefined) throw violation;
     onViolation(violation);
-    return undefined;
   }
 
   /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */

@@ -4,73 +4,66 @@
  * local records too, which no membrane observes, so the built-ins themselves are protected.
  *
  * Without `__proto__`, a chain of keys can reach only `Object`, `Function`, their prototypes, and the methods of those
- * four. The functions are frozen. The two prototypes are only sealed, because a frozen one would make assignments such
- * as `error.toString = …` fail throughout the process. Their members are compared around each activation instead.
+ * four. The methods are frozen. The four are only sealed, because libraries assign `Object.hasOwn` or `error.toString`,
+ * and freezing would make both fail. Their members are compared around each activation instead.
  */
+import { compile } from "../wire/codec/learnedShapes.ts";
 
-const OBJECT = Object.prototype as unknown as Members;
-const FUNCTION = Function.prototype as unknown as Members;
+const SEALED: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
 
-type Members = { readonly [Name in keyof typeof Object.prototype | keyof CallableFunction | Legacy]: unknown };
-type Legacy = "__defineGetter__" | "__defineSetter__" | "__lookupGetter__" | "__lookupSetter__";
-
-interface Saved {
-  readonly object: Members;
-  readonly function: Members;
+interface Member {
+  readonly owner: object;
+  readonly name: string;
+  readonly value: unknown;
 }
 
-let saved: Saved | undefined;
+/** The members that an assignment can replace. */
+let members: readonly Member[] = [];
+let isIntact: (() => boolean) | undefined;
 
 /**
  * Protects the built-ins of this realm for good, or accepts the members that code outside handlers has since replaced.
  * Call it before protocol code runs.
  */
 export function protectBuiltIns(): void {
-  if (saved !== undefined && isIntact(saved)) return;
-  Reflect.deleteProperty(OBJECT, "__proto__"); // as `node --disable-proto=delete` does
+  if (isIntact?.() === true) return;
+  Reflect.deleteProperty(Object.prototype, "__proto__"); // as `node --disable-proto=delete` does
   // The set grows during the iteration.
-  const reached = new Set<object>([OBJECT, FUNCTION]);
+  const reached = new Set(SEALED);
   for (const builtIn of reached) {
-    if (builtIn === OBJECT || builtIn === FUNCTION) Object.seal(builtIn);
+    if (SEALED.includes(builtIn)) Object.seal(builtIn);
     else Object.freeze(builtIn);
-    for (const value of Object.values(membersOf(builtIn))) if (Object(value) === value) reached.add(value as object);
+    for (const { value } of membersOf(builtIn)) if (Object(value) === value) reached.add(value as object);
   }
-  saved = { object: membersOf(OBJECT), function: membersOf(FUNCTION) };
+  members = SEALED.flatMap(membersOf);
+  isIntact =
+    compileComparison() ?? (() => members.every(({ owner, name, value }) => Reflect.get(owner, name) === value));
 }
 
 /** Undoes any replacement of a member since {@link protectBuiltIns}, and returns whether there was one. */
 export function restoreBuiltIns(): boolean {
-  if (saved === undefined || isIntact(saved)) return false;
-  for (const [name, value] of Object.entries(saved.object)) Reflect.set(OBJECT, name, value);
-  for (const [name, value] of Object.entries(saved.function)) Reflect.set(FUNCTION, name, value);
+  if (isIntact === undefined || isIntact()) return false;
+  for (const { owner, name, value } of members) Reflect.set(owner, name, value);
   return true;
 }
 
-function membersOf(builtIn: object): Members {
-  const members = Object.entries(Object.getOwnPropertyDescriptors(builtIn));
-  return Object.fromEntries(
-    members.filter(([, member]) => "value" in member).map(([name, { value }]) => [name, value]),
-  ) as Members;
+/** Lists the data properties that hold objects or can be assigned. */
+function membersOf(owner: object): readonly Member[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(owner)).flatMap(([name, member]) => {
+    const value: unknown = member.value;
+    return member.writable === true || Object(value) === value ? [{ owner, name, value }] : [];
+  });
 }
 
-/** Names every writable member, because a loop over them would cost a tenth of a short activation. */
-function isIntact({ object, function: callable }: Saved): boolean {
-  return (
-    OBJECT.constructor === object.constructor &&
-    OBJECT.hasOwnProperty === object.hasOwnProperty &&
-    OBJECT.isPrototypeOf === object.isPrototypeOf &&
-    OBJECT.propertyIsEnumerable === object.propertyIsEnumerable &&
-    OBJECT.toLocaleString === object.toLocaleString &&
-    OBJECT.toString === object.toString &&
-    OBJECT.valueOf === object.valueOf &&
-    OBJECT.__defineGetter__ === object.__defineGetter__ &&
-    OBJECT.__defineSetter__ === object.__defineSetter__ &&
-    OBJECT.__lookupGetter__ === object.__lookupGetter__ &&
-    OBJECT.__lookupSetter__ === object.__lookupSetter__ &&
-    FUNCTION.constructor === callable.constructor &&
-    FUNCTION.apply === callable.apply &&
-    FUNCTION.bind === callable.bind &&
-    FUNCTION.call === callable.call &&
-    FUNCTION.toString === callable.toString
+/** Unrolls the comparison, which V8 then reduces to almost nothing. A loop would slow short activations noticeably. */
+function compileComparison(): (() => boolean) | undefined {
+  const parameters = Object.fromEntries<unknown>([
+    ...SEALED.map((owner, index) => [`owner${String(index)}`, owner] as const),
+    ...members.map(({ value }, index) => [`value${String(index)}`, value] as const),
+  ]);
+  const tests = members.map(
+    ({ owner, name }, index) =>
+      `owner${String(SEALED.indexOf(owner))}[${JSON.stringify(name)}] === value${String(index)}`,
   );
+  return compile(parameters, `() => ${tests.join(" && ")}`) as (() => boolean) | undefined;
 }

@@ -64,7 +64,7 @@ function areEmbeddable(names: readonly string[]): boolean {
 }
 
 /**
- * Compiles a function from source text, which may embed only numbers and names that {@link LearnedShapes} has checked.
+ * Compiles a function from source text, which must embed no unchecked input.
  * Returns undefined if the process forbids code generation.
  */
 export function compile(parameters: { readonly [name: string]: unknown }, text: string): unknown {

@@ -178,7 +178,7 @@ it("names the instance, the handler, the field and the key, keeps the log unchan
   ]);
 });
 
-it("throws if nobody listens", () => {
+it("throws if the host has no listener", () => {
   const stage = new Stage(routes(), { onViolation: undefined });
   expect(() => stage.ask((node) => node.map.size)).toThrow(OwnershipError);
 });
@@ -200,7 +200,7 @@ it("exempts only the listed handlers and fields, and still checks the keys of a 
     run(stage);
     return stage.violations.length > 0;
   };
-  expect(violates((stage) => stage.tick((node) => [[...node.map], node.map.clear()]))).toBe(false);
+  expect(violates((stage) => stage.tick((node) => node.map.forEach(() => node.map.clear())))).toBe(false);
   expect(violates((stage) => stage.ask((node) => node.set.add(THEIRS).size))).toBe(false);
   expect(violates((stage) => stage.tick((node) => node.map.get(THEIRS)))).toBe(true);
   expect(violates((stage) => stage.tick((node) => node.set.size))).toBe(true);

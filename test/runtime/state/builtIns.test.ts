@@ -81,12 +81,18 @@ describe.each([0, 20])("__proto__ in a durable record with %i other entries", (o
   });
 });
 
+it("lets a library that loads later assign an existing member, or shadow an inherited one", () => {
+  new Stage().ask(() => undefined);
+  expect(Reflect.set(Object, "hasOwn", Object.hasOwn)).toBe(true);
+  expect(Reflect.set(new Error(), "toString", String)).toBe(true);
+});
+
 it("accepts a member that code outside handlers replaces", () => {
   const stage = new Stage();
   const original = Object.getOwnPropertyDescriptor(Object.prototype, "toLocaleString") ?? {};
   Reflect.set(Object.prototype, "toLocaleString", () => "replaced");
   try {
-    expect(stage.ask(() => ({}).toLocaleString())).toBe("replaced");
+    expect(stage.ask(() => (Reflect.get({}, "toLocaleString") as () => string)())).toBe("replaced");
   } finally {
     Object.defineProperty(Object.prototype, "toLocaleString", original);
   }

@@ -22,20 +22,34 @@ export interface Options {
   readonly distort?: (role: Role) => Role;
 }
 
+export interface Batch {
+  readonly examine: (program: FuzzedProgram, options: Options, count?: Count) => Fault | undefined;
+  /** Removes the programs from the shared project, where they would slow down every later batch. */
+  readonly close: () => void;
+}
+
 /** Programs that are opened together share one checker, whose creation costs as much as several programs. */
-export function openPrograms(
-  programs: readonly FuzzedProgram[],
-): (program: FuzzedProgram, options: Options, count: Count) => Fault | undefined {
+export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
   const open = openInMemory(Object.fromEntries(programs.map((program) => [fileOf(program), program.source])));
-  return (program, { checks, intercept, distort = (role) => role }, count) => {
+  const examine: Batch["examine"] = (
+    program,
+    { checks, intercept, distort = (role) => role },
+    count = () => undefined,
+  ) => {
     try {
       const file = open.project.getSourceFileOrThrow(`${open.root}/${fileOf(program)}`);
+      const compiled = open.project.getProgram().compilerObject;
+      if (compiled.getSyntacticDiagnostics(file.compilerNode).length > 0) {
+        // TypeScript takes the operator in `a << (new Set<T>()).size` for the start of type arguments.
+        count("programs that TypeScript misparses");
+        return undefined;
+      }
       const engine = inV8(program);
       const run = observe(engine, program);
       count("programs");
       count("activations", run.length);
       if (checks.includes("desugaring")) {
-        const ir = desugarProgram(open.project.getProgram().compilerObject, [file.compilerNode], open.root);
+        const ir = desugarProgram(compiled, [file.compilerNode], open.root);
         const fault = checkDesugaring(program, inInterpreter(program, ir, intercept && { intercept }), run);
         if (fault !== undefined || checks.length === 1) return fault;
       }
@@ -90,7 +104,9 @@ export function shrink(
     const program = printProgram(sketch);
     const text = JSON.stringify(program);
     if (passed.has(text)) return true;
-    const fault = openPrograms([program])(program, options, () => undefined);
+    const { examine, close } = openPrograms([program]);
+    const fault = examine(program, options);
+    close();
     if (fault?.kind === kind) smallest = { program, fault };
     else passed.add(text);
     return fault?.kind !== kind;

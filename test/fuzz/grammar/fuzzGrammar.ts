@@ -29,7 +29,7 @@ const FLAGS = {
   help: { type: "boolean", default: false },
 } as const;
 
-const BATCH = 50;
+const BATCH = 100;
 
 function main(): number {
   const { values } = parseArgs({ options: FLAGS });
@@ -51,13 +51,14 @@ function main(): number {
   for (let done = 0; done < count; done += BATCH) {
     const seeds = Array.from({ length: Math.min(BATCH, count - done) }, (_, i) => firstSeed + done + i);
     const programs = seeds.map((seed) => printProgram(sketchOf(seed), String(seed)));
-    const examine = openPrograms(programs);
+    const { examine, close } = openPrograms(programs);
     for (const program of programs) {
       const fault = examine(program, { checks }, add);
       if (fault === undefined) continue;
       failures.push({ seed: Number(program.name), size: program.source.length, fault });
       console.log(`FAILED seed ${program.name}: ${fault.kind}`);
     }
+    close();
     if ((done + BATCH) % 1000 === 0)
       console.error(`${done + BATCH} programs in ${process.uptime().toFixed(0)} s, ${failures.length} failed`);
   }

@@ -11,7 +11,7 @@ const FIRST_SEED = Number(process.env["RIVEN_SEED"] ?? 1);
 const programs = Array.from({ length: byTier({ standard: 100, long: 1000 }) }, (_, i) =>
   printProgram(sketchOf(FIRST_SEED + i), String(FIRST_SEED + i)),
 );
-const examine = openPrograms(programs);
+const { examine } = openPrograms(programs);
 
 function inBodies(change: (body: HandlerBody) => Partial<HandlerBody>): (role: Role) => Role {
   return (role) => ({
@@ -107,13 +107,11 @@ describe("the grammar fuzzer", () => {
   });
 
   it.each(FAULTS)("catches %s", (_, kind, options) => {
-    expect(programs.some((program) => examine(program, options, () => undefined)?.kind === kind)).toBe(true);
+    expect(programs.some((program) => examine(program, options)?.kind === kind)).toBe(true);
   });
 
   it("shrinks a failing program", () => {
-    const failing = programs.find(
-      (program) => examine(program, DROPPED_READS, () => undefined)?.kind === "missing read",
-    );
+    const failing = programs.find((program) => examine(program, DROPPED_READS)?.kind === "missing read");
     const shrunk = shrink(Number(failing?.name), "missing read", DROPPED_READS, 60_000);
     expect(shrunk?.program.messages.length).toBeLessThanOrEqual(2);
     expect(shrunk?.program.source.match(/void \{ ; \}/g)?.length).toBeGreaterThanOrEqual(1);

@@ -1,6 +1,7 @@
 /** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
 import { transformSync } from "@swc/core";
 import { randomUUID } from "node:crypto";
+import { types } from "node:util";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
 import type { Program } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
@@ -203,7 +204,7 @@ export class Instance {
       );
     } catch (error) {
       if (error instanceof Halt) throw error;
-      if (/call stack|Invalid string length|allocation failed/.test(String((error as Error).message)))
+      if (/call stack|Invalid string length|allocation failed/.test(types.isNativeError(error) ? error.message : ""))
         throw new Exhausted();
       thrown = printGraph(error);
     }

@@ -112,7 +112,7 @@ describe("the grammar", () => {
   });
 
   it("has only productions whose IR behaves as V8 does", () => {
-    const examine = openPrograms(programs);
+    const { examine } = openPrograms(programs);
     let activations = 0;
     const count = (name: string, amount = 1): void => void (activations += name === "activations" ? amount : 0);
     expect(programs.flatMap((program) => examine(program, { checks: ["desugaring"] }, count) ?? [])).toEqual([]);

@@ -71,6 +71,7 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       };
     }
   };
+  return { examine, close: () => open.sources.forEach((file) => file.forget()) };
 }
 
 function checkDesugaring(program: FuzzedProgram, engine: Engine, run: readonly Observed[]): Fault | undefined {

@@ -15,7 +15,8 @@ const campaigns = {
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
   grammar: {
     about: "random role classes, to test the compiler's core against V8",
-    command: tsx("test/fuzz/grammar/fuzzGrammar.ts"),
+    command: ["--import", "./test/support/loader/register.mjs", "test/fuzz/grammar/fuzzGrammar.ts"],
+    env: { RIVEN_KEEP_NAMES: "0" },
   },
   crashes: {
     about: "the samples as real processes, killed at random",

@@ -117,7 +117,7 @@ export function parseProduction(template: string): Production {
     containers,
     texts,
     holes,
-    needsRole: containers.length > 0 || /\bthis\b|(?<![.\w])(m|from)\b/.test(own.replace(/function \(this:.*?\}/g, "")),
+    needsRole: containers.length > 0 || /\bthis\b|(?<!\w\.?)(m|from)\b/.test(own.replace(/function \(this:.*?\}/g, "")),
     isTight: /^[\w$"`[(]/.test(own) && !/^\d/.test(own) && !/ |\+\+|--|\?\.|>$/.test(withoutBrackets(own)),
   };
 }

@@ -14,7 +14,9 @@ const require = createRequire(import.meta.url);
 const { paths } = JSON.parse(readFileSync(new URL("tsconfig.json", root), "utf8")).compilerOptions;
 const aliases = new Map(Object.entries(paths).map(([name, [path]]) => [name, new URL(path, root).href]));
 
-const OPTIONS = { loader: "ts", format: "esm", target: "es2022", keepNames: true };
+// Keeping names costs a call for each closure that is created, which a long campaign can do without.
+const keepNames = process.env.RIVEN_KEEP_NAMES !== "0";
+const OPTIONS = { loader: "ts", format: "esm", target: "es2022", keepNames };
 const SETTINGS = JSON.stringify([OPTIONS, require("esbuild/package.json").version]);
 
 export function resolve(specifier, context, next) {

@@ -235,6 +235,7 @@ function translate(role: Role, handler: Handler, body: HandlerBody): HandlerBody
       : { ...mapped, fields: Object.fromEntries(fields) };
   });
 
+  if (termsIn(body).every((term) => convert(term) === term)) return body;
   const expanded = new Map<Condition, Map<number | undefined, readonly Condition[]>>();
   const guardOf = (guard: readonly Condition[], owner: object): readonly Condition[] =>
     guard.flatMap((condition) => {

@@ -30,11 +30,11 @@ export function isNeverNaN(term: Term): boolean {
 }
 
 /**
- * Accepts selections, strings, and sums with a finite constant. An infinite number plus a finite one is infinite, not
+ * Accepts selections, equality tests, strings, and sums with a finite constant. An infinite number plus a finite one is infinite, not
  * NaN.
  */
 function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
-  if (name === "array" || name === "?:" || name === "??" || name === "String" || name.startsWith("`")) return true;
+  if (["array", "?:", "??", "===", "String"].includes(name) || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;
   return (
     (name === "+" || name === "-") &&

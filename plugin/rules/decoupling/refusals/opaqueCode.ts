@@ -69,12 +69,17 @@ export function refuseOpaqueComponents(step: DecouplingStep, split: Split): read
   return senders.flatMap((sender) => refuseOpaque(step, footprints(receiver), footprints(sender), sender.component));
 }
 
-/** Refuses to slice a handler whose guards and regions are unreliable. */
+/** Refuses to slice a handler that is opaque, or whose guards and regions are unreliable. */
 export function refuseInexactSlice(
   step: DecouplingStep,
   fragment: MovedFragment,
   { handler, why, span }: Inexact,
 ): Diagnostic {
+  const declared = findHandler(step.role, handler);
+  const footprints = declared === undefined ? [] : [inferFootprint(step.role, declared)];
+  const other = step.others.find(({ handlers }) => handlers.includes(handler)) ?? step.others[0];
+  const [opaque] = other === undefined ? [] : refuseOpaque(step, footprints, footprints, other.name);
+  if (opaque !== undefined) return opaque;
   return createDiagnostic("RVN212", cannotSlice(handler, step.component, "it contains opaque code"), span, {
     label: `this code hides which statements of \`${handler}\` depend on each other`,
     related: requestedAt(fragment.request, "the move"),

@@ -80,7 +80,7 @@ describe("columns that can be sealed", () => {
     ["a record", "this.counts", "container [0]"],
     ["a set", "this.tags", "container []"],
     ["the entries of a map", "[...this.rows]", "list [0] [1.slot]"],
-    ["its keys", "[...this.rows.keys()]", "list"],
+    ["its keys", "[...this.rows.keys()]", "list []"],
     ["values that contain their keys", "[...this.rows.values()]", "list [slot]"],
     ["the same, in another spelling", "Array.from(this.rows.values())", "list [slot]"],
     ["values that do not contain their keys", "[...this.named.values()]", "list"],

@@ -12,10 +12,10 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 3, partitioned: true },
-        broadcaster: { partitions: 3, partitioned: true },
-        collector: { partitions: 3, partitioned: true },
-        detector: { partitions: 3, partitioned: true },
+        main: { partitions: 3, partitioned: true, state: {} },
+        broadcaster: { partitions: 3, partitioned: true, state: {} },
+        collector: { partitions: 3, partitioned: true, state: { puts: { at: [0] } } },
+        detector: { partitions: 3, partitioned: true, state: { numbers: { at: [0] }, reported: { at: [0] } } },
       },
       handlers: {
         put: { component: "main", key: (m: { value: string }) => m.value, by: "m.value" },
@@ -43,6 +43,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["table"],
           owners: { table: (keys: readonly [string]) => keys[0] },
+          state: { table: { at: [0] } },
         },
       },
       handlers: {

@@ -21,8 +21,16 @@ export const routing: RoutingTable = {
             queues: (keys: readonly [string]) => keys[0],
             requests: (keys: readonly [string]) => keys[0],
           },
+          state: {
+            tokens: { at: [0] },
+            grants: { at: [0] },
+            queues: { at: [0] },
+            requests: { at: [0] },
+          },
+          timers: { lease: { at: [0] } },
+          iterates: { resume: ["grants"] },
         },
-        announcer: { partitions: 3, partitioned: true },
+        announcer: { partitions: 3, partitioned: true, state: {} },
       },
       handlers: {
         acquire: { component: "main", key: (m: { lock: string }) => m.lock, by: "m.lock" },
@@ -57,6 +65,7 @@ export const routing: RoutingTable = {
             texts: (keys: readonly [string]) => keys[0],
             latest: (keys: readonly [string]) => keys[0],
           },
+          state: { texts: { at: [0] }, latest: { at: [0] } },
         },
       },
       handlers: {
@@ -67,7 +76,7 @@ export const routing: RoutingTable = {
     },
     Directory: {
       components: {
-        main: { partitions: 3, partitioned: true },
+        main: { partitions: 3, partitioned: true, state: { known: { at: [0] } } },
       },
       handlers: {
         changed: { component: "main", key: (m: { lock: string }) => m.lock, by: "m.lock" },

@@ -16,8 +16,11 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["orders"],
           owners: { orders: (keys: readonly [string]) => keys[0] },
+          state: { orders: { at: [0] } },
+          timers: { answer: { at: [0] } },
+          iterates: { resume: ["orders"] },
         },
-        bestsellers: { partitions: 2, partitioned: true },
+        bestsellers: { partitions: 2, partitioned: true, state: { sales: { at: [0] }, announced: { at: [0] } } },
       },
       handlers: {
         place: { component: "main", key: (m: { order: string }) => m.order, by: "m.order" },
@@ -49,6 +52,11 @@ export const routing: RoutingTable = {
             reservations: (keys: readonly [string]) => keys[0],
             deliveries: (keys: readonly [string]) => keys[0],
           },
+          state: {
+            stock: { at: [0] },
+            reservations: { at: [0] },
+            deliveries: { at: [0] },
+          },
         },
       },
       handlers: {
@@ -65,6 +73,9 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["charges"],
           owners: { charges: (keys: readonly [string]) => keys[0] },
+          state: { charges: { at: [0] } },
+          timers: { consent: { at: [0] } },
+          iterates: { resume: ["charges"] },
         },
       },
       handlers: {
@@ -83,6 +94,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["parcels"],
           owners: { parcels: (keys: readonly [string]) => keys[0] },
+          state: { parcels: { at: [0] } },
         },
       },
       handlers: {

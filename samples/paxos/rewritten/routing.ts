@@ -11,9 +11,45 @@ export const routing: RoutingTable = {
   roles: {
     Proposer: {
       components: {
-        main: { partitions: 1, partitioned: false, durable: ["used"] },
-        broadcaster: { partitions: 3, partitioned: true },
-        collector: { partitions: 3, partitioned: true },
+        main: {
+          partitions: 1,
+          partitioned: false,
+          durable: ["used"],
+          state: {
+            used: "whole",
+            ballot: "whole",
+            highest: "whole",
+            elected: "whole",
+            heard: "whole",
+            waiting: "whole",
+            draws: "whole",
+            campaigned: "whole",
+            promised: "whole",
+            recovered: "whole",
+            settled: "whole",
+            next: "whole",
+            proposals: "whole",
+            overdue: "whole",
+            saved: "whole",
+          },
+        },
+        broadcaster: { partitions: 3, partitioned: true, state: {} },
+        collector: {
+          partitions: 3,
+          partitioned: true,
+          state: {
+            votes: {
+              at: [0],
+              owner: (keys: readonly [string]) => Number(keys[0].slice(0, keys[0].lastIndexOf("/"))),
+            },
+          },
+          timers: {
+            votes: {
+              at: [0],
+              owner: (keys: readonly [string]) => Number(keys[0].slice(0, keys[0].lastIndexOf("/"))),
+            },
+          },
+        },
       },
       handlers: {
         request: { component: "main" },
@@ -60,6 +96,8 @@ export const routing: RoutingTable = {
           owners: { log: (keys: readonly [number]) => keys[0] },
           coordinator: "coordinator",
           replicates: ["promised", "settled"],
+          state: { log: { at: [0] } },
+          iterates: { p1a: ["log"], truncate: ["log"] },
         },
         coordinator: { partitions: 1, partitioned: false, coordinates: "main" },
       },

@@ -218,15 +218,18 @@ export const schema: ProtocolSchema = {
         },
         "preempted": {
           "payload": {"kind": "object", "properties": [{"name": "ballot", "schema": {"kind": "number"}}]},
-          "senders": ["Acceptor", "Replica"]
+          "senders": ["Acceptor", "Replica"],
+          "unproven": ["Replica"]
         },
         "heartbeat": {
           "payload": {"kind": "object", "properties": [{"name": "ballot", "schema": {"kind": "number"}}]},
-          "senders": ["Proposer", "Replica"]
+          "senders": ["Proposer", "Replica"],
+          "unproven": ["Replica"]
         },
         "savedBelow": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Replica"]
+          "senders": ["Replica"],
+          "unproven": ["Replica"]
         }
       }
     },
@@ -360,7 +363,8 @@ export const schema: ProtocolSchema = {
         },
         "truncate": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Proposer", "Replica"]
+          "senders": ["Proposer", "Replica"],
+          "unproven": ["Replica"]
         }
       }
     },
@@ -438,11 +442,13 @@ export const schema: ProtocolSchema = {
               }
             ]
           },
-          "senders": ["Proposer", "Replica"]
+          "senders": ["Proposer", "Replica"],
+          "unproven": ["Replica"]
         },
         "reportedBelow": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Replica"]
+          "senders": ["Replica"],
+          "unproven": ["Replica"]
         },
         "install": {
           "payload": {
@@ -469,7 +475,8 @@ export const schema: ProtocolSchema = {
               }
             ]
           },
-          "senders": ["Replica"]
+          "senders": ["Replica"],
+          "unproven": ["Replica"]
         }
       }
     }

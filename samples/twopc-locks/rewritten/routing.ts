@@ -16,9 +16,16 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["committed"],
           owners: { committed: (keys: readonly [string]) => keys[0] },
+          state: {
+            ballots: { at: [0] },
+            committed: { at: [0] },
+            acks: { at: [0] },
+          },
+          timers: { votes: { at: [0] }, acks: { at: [0] } },
+          iterates: { resume: ["committed"] },
         },
-        requester: { partitions: 3, partitioned: true },
-        committer: { partitions: 3, partitioned: true },
+        requester: { partitions: 3, partitioned: true, state: {} },
+        committer: { partitions: 3, partitioned: true, state: {} },
       },
       handlers: {
         begin: { component: "main", key: (m: { id: string }) => m.id, by: "m.id" },

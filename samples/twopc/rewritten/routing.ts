@@ -11,15 +11,22 @@ export const routing: RoutingTable = {
   roles: {
     Coordinator: {
       components: {
-        main: { partitions: 1, partitioned: false },
-        requester: { partitions: 3, partitioned: true },
+        main: { partitions: 1, partitioned: false, state: {} },
+        requester: { partitions: 3, partitioned: true, state: {} },
         committer: {
           partitions: 3,
           partitioned: true,
           durable: ["committed"],
           owners: { committed: (keys: readonly [string]) => keys[0] },
+          state: {
+            ballots: { at: [0] },
+            committed: { at: [0] },
+            patience: { at: [0] },
+          },
+          timers: { votes: { at: [0] }, acks: { at: [0] } },
+          iterates: { resume: ["committed", "patience"] },
         },
-        ender: { partitions: 3, partitioned: true },
+        ender: { partitions: 3, partitioned: true, state: { acks: { at: [0] } } },
       },
       handlers: {
         begin: { component: "main" },
@@ -36,8 +43,8 @@ export const routing: RoutingTable = {
     },
     Participant: {
       components: {
-        voter: { partitions: 3, partitioned: true },
-        acker: { partitions: 3, partitioned: true },
+        voter: { partitions: 3, partitioned: true, state: {} },
+        acker: { partitions: 3, partitioned: true, state: {} },
       },
       handlers: {
         prepare: { component: "voter", key: (m: { id: string }) => m.id, by: "m.id" },

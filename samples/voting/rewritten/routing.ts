@@ -11,9 +11,9 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 1, partitioned: false },
-        collector: { partitions: 3, partitioned: true },
-        broadcaster: { partitions: 3, partitioned: true },
+        main: { partitions: 1, partitioned: false, state: {} },
+        collector: { partitions: 3, partitioned: true, state: { votes: { at: [0] } } },
+        broadcaster: { partitions: 3, partitioned: true, state: {} },
       },
       handlers: {
         propose: { component: "main" },
@@ -24,7 +24,7 @@ export const routing: RoutingTable = {
     },
     Participant: {
       components: {
-        main: { partitions: 3, partitioned: true },
+        main: { partitions: 3, partitioned: true, state: {} },
       },
       handlers: {
         vote: { component: "main", key: (m: { id: string }) => m.id, by: "m.id" },

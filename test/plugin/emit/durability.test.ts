@@ -25,7 +25,7 @@ describe("the routing table", () => {
 
   it("lists the durable fields of a component", () => {
     expect(routing).toContain('durable: ["pending"]');
-    expect(routing).toContain("main: { partitions: 2, partitioned: true },");
+    expect(routing).toContain("main: { partitions: 2, partitioned: true, state: {} },");
   });
 
   it("maps the keys of a durable entry to its partition", () => {

@@ -11,7 +11,7 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 2, partitioned: true },
+        main: { partitions: 2, partitioned: true, state: { stored: { at: [0] } } },
       },
       handlers: {
         insert: { component: "main", key: (m: { id: string }) => m.id, by: "m.id" },

@@ -11,8 +11,8 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 1, partitioned: false, durable: ["ballot"] },
-        answerer: { partitions: 1, partitioned: false },
+        main: { partitions: 1, partitioned: false, durable: ["ballot"], state: { ballot: "whole" } },
+        answerer: { partitions: 1, partitioned: false, state: {} },
       },
       handlers: {
         insert: { component: "main" },

@@ -11,8 +11,8 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 1, partitioned: false, durable: ["ballot"] },
-        collector: { partitions: 1, partitioned: false },
+        main: { partitions: 1, partitioned: false, durable: ["ballot"], state: { ballot: "whole" } },
+        collector: { partitions: 1, partitioned: false, state: { stored: "whole", answered: "whole" } },
       },
       handlers: {
         insert: { component: "main" },

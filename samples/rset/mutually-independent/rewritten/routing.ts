@@ -11,8 +11,8 @@ export const routing: RoutingTable = {
   roles: {
     Leader: {
       components: {
-        main: { partitions: 1, partitioned: false },
-        collector: { partitions: 1, partitioned: false },
+        main: { partitions: 1, partitioned: false, state: {} },
+        collector: { partitions: 1, partitioned: false, state: { stored: "whole" } },
       },
       handlers: {
         insert: { component: "main" },

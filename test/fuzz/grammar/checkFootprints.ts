@@ -3,7 +3,7 @@ import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "..
 import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
 import type { Term } from "../../../plugin/model/term.ts";
 import { printGraph } from "../../support/printGraph.ts";
-import { evaluateGuard, evaluatePath, evaluateTerm, UNKNOWN, type Activation } from "./evaluateTerm.ts";
+import { evaluateGuard, evaluatePath, evaluateTerm, iterationsOf, UNKNOWN, type Activation } from "./evaluateTerm.ts";
 import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
 import { printMessage, type FuzzedProgram } from "./printProgram.ts";
 import { isRead, Recorder, type Path, type Recorded } from "./recorder.ts";
@@ -76,14 +76,20 @@ function printAccess({ kind, paths }: Recorded): string {
 /** These operations include the read of their cell. */
 const UPDATES: readonly string[] = ["increment", "max", "putIfAbsent"];
 
+/** An effect in one iteration of its loops, or in any of them if they cannot be listed. */
+interface Occurrence {
+  readonly effect: Effect;
+  readonly activation: Activation;
+  /** Undefined unless the body is exact and the guard can be evaluated. */
+  readonly happens: boolean | undefined;
+}
+
 class Oracle {
   readonly #role: Role;
   readonly #body: HandlerBody;
   readonly #activation: Activation;
   readonly #count: Count;
   readonly #isExact: boolean;
-  /** Whether each effect happens, if the body is exact and its guard can be evaluated. */
-  readonly #happens: ReadonlyMap<Effect, boolean | undefined>;
 
   constructor(role: Role, body: HandlerBody, activation: Activation, count: Count) {
     this.#role = role;
@@ -92,45 +98,49 @@ class Oracle {
     this.#isExact = body.inexact.length === 0;
     // In a summary, another path may have changed what a term reads.
     this.#activation = this.#isExact ? activation : { ...activation, isSteady: () => false };
-    this.#happens = new Map(
-      body.effects.map((effect) => [effect, this.#isExact ? evaluateGuard(effect.guard, activation) : undefined]),
-    );
   }
 
   check({ sends, thrown }: Step, accesses: readonly Recorded[]): Fault | undefined {
     const { effects, reads, throws } = this.#body;
+    // An exception undoes the effects before it, so their guards may exclude it.
+    const occurrences = effects.flatMap((effect) => this.#occurrences(effect, this.#isExact && thrown === undefined));
     this.#count("activations checked");
     this.#count("accesses checked", accesses.length);
     this.#count(
       "guards evaluated",
-      effects.filter((one) => one.guard.length > 0 && this.#happens.get(one) !== undefined).length,
+      occurrences.filter(({ effect, happens }) => effect.guard.length > 0 && happens !== undefined).length,
     );
-    const writes = effects.filter((effect) => effect.kind === "write");
-
-    const readPaths = [
-      ...reads,
-      ...writes.filter((write) => UPDATES.includes(write.operation) || this.#isLattice(write)),
-    ].map(({ cell }) => evaluatePath(cell, this.#activation));
-    // An exception undoes the effects before it, so their guards may exclude it.
-    const isPossible = (effect: Effect): boolean => thrown !== undefined || this.#happens.get(effect) !== false;
+    const updates = effects
+      .filter((effect) => effect.kind === "write")
+      .filter((write) => UPDATES.includes(write.operation) || this.#isLattice(write));
+    const readPaths = [...reads, ...updates].map(({ cell }) => evaluatePath(cell, this.#activation));
+    const explain = (kind: string, what: string, covering: readonly Occurrence[]): Fault | undefined => {
+      if (covering.length === 0) return { kind, details: `no effect covers the ${what}` };
+      return covering.every(({ happens }) => happens === false)
+        ? { kind: "wrong guard", details: `the ${what} has a false guard` }
+        : undefined;
+    };
 
     for (const access of accesses) {
-      if (isRead(access)) {
-        const matches = access.kind === "probe" ? overlaps : covers;
-        if (access.paths.some((path) => readPaths.some((listed) => matches(listed, path)))) continue;
-        return { kind: "missing read", details: `no read covers the ${printAccess(access)}` };
-      }
-      const covering = writes.filter((write) => this.#explains(write, access));
-      if (covering.length === 0)
-        return { kind: "missing write", details: `no effect covers the ${printAccess(access)}` };
-      if (!covering.some(isPossible))
-        return { kind: "wrong guard", details: `the ${printAccess(access)} has a false guard` };
+      const matches = access.kind === "probe" ? overlaps : covers;
+      if (isRead(access) && access.paths.some((path) => readPaths.some((listed) => matches(listed, path)))) continue;
+      const fault = isRead(access)
+        ? { kind: "missing read", details: `no read covers the ${printAccess(access)}` }
+        : explain(
+            "missing write",
+            printAccess(access),
+            occurrences.filter((one) => this.#explains(one, access)),
+          );
+      if (fault !== undefined) return fault;
     }
     for (const sent of sends) {
-      const covering = effects.filter((effect) => this.#describes(effect, sent));
       const what = `${sent.message} ${String(sent.site)} to ${sent.to} with ${sent.value}`;
-      if (covering.length === 0) return { kind: "missing send", details: `no effect covers the ${what}` };
-      if (!covering.some(isPossible)) return { kind: "wrong guard", details: `the ${what} has a false guard` };
+      const fault = explain(
+        "missing send",
+        what,
+        occurrences.filter((one) => this.#describes(one, sent)),
+      );
+      if (fault !== undefined) return fault;
     }
     if (thrown !== undefined) {
       this.#count("exceptions checked");
@@ -139,18 +149,26 @@ class Oracle {
       );
       return mayThrow ? undefined : { kind: "missing exception", details: `no throw site explains ${thrown}` };
     }
-    const isAbsent = (effect: Effect): boolean => {
-      if (effect.kind !== "write") return !sends.some((sent) => this.#describes(effect, sent));
-      // A conditional update may leave its cell alone, and so may `push(...[])` or an empty `Object.assign`.
-      if (effect.operation === "max" || effect.operation === "putIfAbsent" || this.#isLattice(effect)) return false;
-      const listed = evaluatePath(effect.cell, this.#activation);
-      if (effect.value?.kind === "opaque" || listed.includes(UNKNOWN)) return false;
-      return !accesses.some((access) => !isRead(access) && access.paths.some((path) => overlaps(listed, path)));
-    };
-    const absent = effects.find(
-      (effect) => this.#happens.get(effect) === true && (effect.iterations ?? []).length === 0 && isAbsent(effect),
-    );
-    return absent && { kind: "effect that does not happen", details: printEffect(absent) };
+    const absent = occurrences.find((one) => one.happens === true && this.#isAbsent(one, sends, accesses));
+    return absent && { kind: "effect that does not happen", details: printEffect(absent.effect) };
+  }
+
+  #occurrences(effect: Effect, hasGuard: boolean): readonly Occurrence[] {
+    const iterations = hasGuard ? iterationsOf(effect, this.#activation) : undefined;
+    if (iterations !== undefined)
+      return iterations.map((activation) => ({ effect, activation, happens: evaluateGuard(effect.guard, activation) }));
+    const isExcluded = hasGuard && evaluateGuard(effect.guard, this.#activation) === false;
+    return [{ effect, activation: this.#activation, happens: isExcluded ? false : undefined }];
+  }
+
+  #isAbsent(occurrence: Occurrence, sends: readonly Sent[], accesses: readonly Recorded[]): boolean {
+    const { effect, activation } = occurrence;
+    if (effect.kind !== "write") return !sends.some((sent) => this.#describes(occurrence, sent));
+    // A conditional update may leave its cell alone, and so may one that the analysis does not follow.
+    if (effect.operation === "max" || effect.operation === "putIfAbsent" || this.#isLattice(effect)) return false;
+    const listed = evaluatePath(effect.cell, activation);
+    if (effect.value?.kind === "opaque" || listed.includes(UNKNOWN)) return false;
+    return !accesses.some((access) => !isRead(access) && access.paths.some((path) => overlaps(listed, path)));
   }
 
   /** A lattice reads its content, and creates the containers on the way, in order to write. */
@@ -159,8 +177,9 @@ class Oracle {
     return is?.kind === "state" && "lattice" in is.shape;
   }
 
-  #explains(write: WriteEffect, { kind, paths, value }: Recorded): boolean {
-    const listed = evaluatePath(write.cell, this.#activation);
+  #explains({ effect: write, activation }: Occurrence, { kind, paths, value }: Recorded): boolean {
+    if (write.kind !== "write") return false;
+    const listed = evaluatePath(write.cell, activation);
     if (this.#isLattice(write)) return paths.some((path) => overlaps(listed, path));
     return paths.some((path) => {
       // The cell of an append may include the new index.
@@ -168,15 +187,15 @@ class Oracle {
         return false;
       const isSameStore = write.operation === "set" && kind === "set" && listed.length === path.length;
       if (!this.#isExact || !isSameStore || write.value === undefined || Object(value) === value) return true;
-      const expected = evaluateTerm(write.value, this.#activation);
+      const expected = evaluateTerm(write.value, activation);
       if (expected !== UNKNOWN) this.#count("values compared");
       return expected === UNKNOWN || Object.is(expected, value);
     });
   }
 
-  #describes(effect: Effect, sent: Sent): boolean {
+  #describes({ effect, activation }: Occurrence, sent: Sent): boolean {
     const agrees = (term: Term | undefined, test: (value: unknown) => boolean): boolean => {
-      const value = term === undefined ? UNKNOWN : evaluateTerm(term, this.#activation);
+      const value = term === undefined ? UNKNOWN : evaluateTerm(term, activation);
       return value === UNKNOWN || test(value);
     };
     const isReceiver = (id: unknown): boolean => id === sent.to;

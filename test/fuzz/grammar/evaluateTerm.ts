@@ -1,13 +1,15 @@
-/** Evaluates terms against one activation, as far as they need neither a loop variable nor a version of the state. */
+/** Evaluates terms against one activation, as far as they need no version of the state. */
 import { types } from "node:util";
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
+import { findRow } from "../../../plugin/core/library/table.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
-import type { Condition } from "../../../plugin/model/effect.ts";
+import { comprehensionOf, loopOf, sortOf, type LoopVariable } from "../../../plugin/model/comprehension.ts";
+import type { Condition, Effect } from "../../../plugin/model/effect.ts";
 import { printApplication, tight } from "../../../plugin/model/printApplication.ts";
 import { pureForm } from "../../../plugin/model/pureForm.ts";
-import type { Cell, Term } from "../../../plugin/model/term.ts";
+import { termsWithin, type Cell, type Term } from "../../../plugin/model/term.ts";
 import { compileFunction, payloadOf, refuel, SELF, type Fields, type Instance } from "./instance.ts";
-import type { Message } from "./printProgram.ts";
+import { CLIENTS, type Message } from "./printProgram.ts";
 
 /** The value of a term that cannot be evaluated. */
 export const UNKNOWN = Symbol("unknown");
@@ -17,6 +19,8 @@ export interface Activation {
   readonly message: Message;
   /** Holds if the field had the same contents throughout the activation. */
   readonly isSteady: (field: string) => boolean;
+  /** The values of loop variables, by number. */
+  readonly variables?: ReadonlyMap<number, unknown>;
 }
 
 export function evaluateTerm(term: Term, activation: Activation): unknown {
@@ -30,7 +34,8 @@ export function evaluateTerm(term: Term, activation: Activation): unknown {
 /** Returns false if a condition fails, true if all hold, and otherwise undefined. */
 export function evaluateGuard(guard: readonly Condition[], activation: Activation): boolean | undefined {
   const truths = guard.map(({ term, negated, ofLoop }) => {
-    const value = ofLoop === true ? UNKNOWN : evaluateTerm(term, activation);
+    if (ofLoop === true) return activation.variables === undefined || sortOf(term) !== undefined ? undefined : true;
+    const value = evaluateTerm(term, activation);
     return value === UNKNOWN ? undefined : Boolean(value) !== negated;
   });
   return truths.includes(false) ? false : truths.includes(undefined) ? undefined : true;
@@ -70,6 +75,7 @@ function compute(term: Term, activation: Activation, valueOf: (term: Term) => un
     case "self":
       return SELF;
     case "configuration":
+      if (term.path === "this.clients.ids") return CLIENTS;
       if (term.field === "clients" && term.path !== "this.clients.size") throw UNEVALUABLE;
       return compileFunction([], `return ${term.path};`).call(instance.role);
     case "read":
@@ -78,10 +84,16 @@ function compute(term: Term, activation: Activation, valueOf: (term: Term) => un
       const fields = Object.entries(term.fields).map(([name, field]) => [name, valueOf(field)]);
       return Object.assign({}, ...term.spreads.map(valueOf), Object.fromEntries(fields));
     }
-    case "pure":
-      return apply(term.name, term.args, instance, valueOf);
-    case "timerKey":
+    case "pure": {
+      const { name, args } = term;
+      if (comprehensionOf(term) !== undefined) return collect(name, args, activation);
+      const [source, condition] = name === ".some" ? args : [];
+      return source && condition ? some(source, condition, activation) : apply(name, args, instance, valueOf);
+    }
     case "element":
+      if (activation.variables?.has(term.loop) !== true) throw UNEVALUABLE;
+      return activation.variables.get(term.loop);
+    case "timerKey":
     case "opaque":
       throw UNEVALUABLE;
   }
@@ -99,29 +111,120 @@ function read(cell: Cell, { instance, isSteady }: Activation, valueOf: (term: Te
     if (types.isSet(object)) throw UNEVALUABLE;
     return types.isMap(object) ? object.get(key) : (object as Fields)[String(key)];
   }, instance.role[field]);
-  if (cell.aspect === "value") return value;
+  if (cell.aspect !== "has" && cell.aspect !== "size") return value;
   const object = content(value);
   const isCollection = types.isMap(object) || types.isSet(object);
   if (cell.aspect === "has") return isCollection ? object.has(last) : Object.hasOwn(object, String(last));
-  if (cell.aspect === "size" && (isCollection || Array.isArray(object)))
-    return isCollection ? object.size : object.length;
+  if (isCollection || Array.isArray(object)) return isCollection ? object.size : object.length;
   throw UNEVALUABLE;
+}
+
+/** Lists the values of a loop's variable; see comprehension.ts. */
+function iterate(source: Term, activation: Activation): readonly unknown[] {
+  const value = evaluate(source, activation, new Map());
+  if (typeof value !== "object" || value === null) throw UNEVALUABLE;
+  const object = isLattice(value) ? contentOf(value) : value;
+  // Whether a loop visits holes depends on its kind, which terms do not record.
+  if (Array.isArray(object) && Object.keys(object).length !== object.length) throw UNEVALUABLE;
+  const isKeyed = source.kind === "read" && source.cell.aspect !== "value";
+  if (Symbol.iterator in object)
+    return [...(isKeyed ? (object as Set<unknown>).keys() : (object as Iterable<unknown>))];
+  return isKeyed ? Object.keys(object) : Object.entries(object);
+}
+
+function bind(activation: Activation, { loop, of }: LoopVariable): readonly Activation[] {
+  return iterate(of, activation).map((value) => ({
+    ...activation,
+    variables: new Map(activation.variables).set(loop, value),
+  }));
+}
+
+/** Returns one activation for each iteration of the loops around an effect, or undefined if they cannot be listed. */
+export function iterationsOf(effect: Effect, activation: Activation): readonly Activation[] | undefined {
+  const inside = termsOf(effect).flatMap((term) => termsWithin(term));
+  // A loop's variable has the number before that of its iteration.
+  const variables = (effect.iterations ?? []).map((number) =>
+    inside.find((term): term is LoopVariable => term.kind === "element" && term.loop === number - 1),
+  );
+  try {
+    return variables.reduce<readonly Activation[]>(
+      (outer, variable) => {
+        if (variable === undefined) throw UNEVALUABLE;
+        return outer.flatMap((one) => bind(one, variable));
+      },
+      [activation],
+    );
+  } catch {
+    return undefined;
+  }
+}
+
+function termsOf(effect: Effect): readonly Term[] {
+  const operands =
+    effect.kind === "write" ? [...effect.cell.keys, effect.value] : effect.kind === "send" ? [effect.payload] : [];
+  return [...effect.guard.map(({ term }) => term), ...operands.filter((term) => term !== undefined)];
+}
+
+function collect(kind: string, args: readonly Term[], activation: Activation): unknown {
+  const expand = (element: Term, [condition, ...others]: readonly Term[], outer: Activation): readonly unknown[] => {
+    if (condition === undefined) return [evaluate(element, outer, new Map())];
+    if (sortOf(condition) !== undefined) throw UNEVALUABLE;
+    const variable = loopOf(condition);
+    const inner =
+      variable === undefined ? [outer].filter((one) => evaluate(condition, one, new Map())) : bind(outer, variable);
+    return inner.flatMap((one) => expand(element, others, one));
+  };
+  const items = args.flatMap((item) => {
+    const [element = item, ...conditions] = item.kind === "pure" && item.name === "when" ? item.args : [];
+    return expand(element, conditions, activation);
+  }) as [string, unknown][];
+  return kind === "set"
+    ? new Set(items)
+    : kind === "map"
+      ? new Map(items)
+      : kind === "record"
+        ? Object.fromEntries(items)
+        : items;
+}
+
+function some(source: Term, condition: Term, activation: Activation): boolean {
+  const [variable, other] = termsWithin(condition).filter(
+    (term): term is LoopVariable =>
+      term.kind === "element" && term.of === source && activation.variables?.has(term.loop) !== true,
+  );
+  if (other !== undefined) throw UNEVALUABLE;
+  return bind(activation, variable ?? { kind: "element", loop: -1, of: source }).some((one) =>
+    evaluate(condition, one, new Map()),
+  );
 }
 
 const applications = new Map<string, (...args: unknown[]) => unknown>();
 
 /** Applies a function by running the text that the emitter would print. Operands are thunks, so `?:` and `&&` stay lazy. */
-function apply(name: string, args: readonly Term[], instance: Instance, valueOf: (term: Term) => unknown): unknown {
-  const form = pureForm(name, args.length);
-  if (form === undefined) throw UNEVALUABLE;
+function apply(
+  name: string,
+  args: readonly Term[],
+  { declaration }: Instance,
+  valueOf: (term: Term) => unknown,
+): unknown {
   const operands = args.map((_, i) => tight(`operand(${i})`));
-  const { text } = printApplication(name, operands, (_, own) => `declaration(${JSON.stringify(own)})`);
+  const isMember = /^\.\w+$/.test(name) && name !== ".toSorted";
+  const isKnown = pureForm(name, args.length) !== undefined || isMember || findRow(name)?.class === "pure";
+  const text = isKnown
+    ? printApplication(name, operands, (_, own) => `declaration(${JSON.stringify(own)})`).text
+    : SYNTHETIC[name];
+  if (text === undefined) throw UNEVALUABLE;
   if (applications.size > 1000) applications.clear();
   const application = applications.get(text) ?? compileFunction(["operand", "declaration"], `return ${text};`);
   applications.set(text, application);
   refuel();
-  const value = application((i: number) => valueOf(args[i] as Term), instance.declaration);
+  const value = application((i: number) => valueOf(args[i] as Term), declaration);
   // A name such as `.size` or `.flat` does not say whether it is a call.
   if (typeof value === "function") throw UNEVALUABLE;
   return value;
 }
+
+const SYNTHETIC: Readonly<Record<string, string>> = {
+  entry: "[operand(0), operand(1)]",
+  in: "operand(0) in operand(1)",
+};

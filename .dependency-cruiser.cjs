@@ -41,7 +41,7 @@ const layers = {
   ],
   "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "slicing"],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
-  "plugin/emit": ["text", "component", "output", "routing"],
+  "plugin/emit": ["text", "source", "component", "output", "routing"],
   runtime: [
     "routing",
     "wire",

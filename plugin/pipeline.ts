@@ -9,7 +9,7 @@ import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
-import { checkEmitted } from "./emit/checkEmitted.ts";
+import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
@@ -68,7 +68,7 @@ export interface CompileOptions {
    */
   readonly emit?: boolean;
   /**
-   * Type-checks the generated components, which is the slowest pass.
+   * Type-checks the generated components and validates them against their proofs, which is the slowest pass.
    *
    * @defaultValue true
    */
@@ -248,7 +248,7 @@ function emit(
   const viaPackage = packageImports(open, folder);
   try {
     const files = timed("emitComponents", () =>
-      emitComponents(protocol, rewrite, {
+      emitComponents(open, protocol, rewrite, {
         folder,
         ending,
         viaPackage,
@@ -258,21 +258,26 @@ function emit(
       }),
     );
     const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
-    const errors = skipsCheck ? [] : timed("checkEmitted", () => checkEmitted(open, files));
-    if (errors.length === 0) return { files, diagnostics: [] };
-    const diagnostics = errors.map((error) =>
-      createDiagnostic(
-        "RVN430",
-        `the generated file \`${basename(error.emitted.file)}\` would not type-check`,
-        error.original ?? error.emitted,
-        { label: `${error.message} (TS${String(error.code)})` },
-      ),
-    );
-    return { files: [], diagnostics };
+    const errors = skipsCheck
+      ? []
+      : timed("checkEmitted", () => checkEmitted(open, files, { protocol, rewrite, folder }));
+    return { files: errors.length === 0 ? files : [], diagnostics: errors.map(describeEmittedError) };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
     return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
   }
+}
+
+function describeEmittedError({ code, message, original, emitted }: EmittedError): Diagnostic {
+  const subject = `the generated file \`${basename(emitted.file)}\``;
+  return code === undefined
+    ? createDiagnostic("RVN430", `internal error: ${subject} would not match its proof`, original ?? emitted, {
+        label: message,
+        help: "report this bug in Riven, and remove the step from the plan until it is fixed.",
+      })
+    : createDiagnostic("RVN430", `${subject} would not type-check`, original ?? emitted, {
+        label: `${message} (TS${String(code)})`,
+      });
 }
 
 function timer({ trace, beforePass }: CompileOptions): Timed {

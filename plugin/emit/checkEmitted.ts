@@ -1,6 +1,6 @@
 /**
- * Type-checks emitted files inside the author's project without writing them, and maps each error back to the author's
- * source. The check is independent of the analysis: a component that lacks a member or a value fails here.
+ * Validates emitted files inside the author's project without writing them, and maps each error back to the author's
+ * source. The files must type-check, their names must keep their meanings, and each component must fit its proof.
  */
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
@@ -8,53 +8,89 @@ import { ts } from "ts-morph";
 import { asDeclared } from "../frontend/config/compilerOptions.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
+import { placeIn } from "../frontend/syntax/source/spanOf.ts";
+import type { Rewrite } from "../model/component.ts";
+import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
+import { checkNames } from "./checkNames.ts";
+import { outputClasses } from "./outputClasses.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface EmittedError {
-  /** TypeScript's error number: 2339 for TS2339. */
-  readonly code: number;
+  /** TypeScript's error number, such as 2339 for TS2339. Undefined for a fault of the emitter that type-checks. */
+  readonly code: number | undefined;
   readonly message: string;
   readonly emitted: Span;
   /** The corresponding place in the author's source; undefined for generated text. */
   readonly original: Span | undefined;
 }
 
-/** Returns the type errors in `files`, and leaves the project unchanged. */
-export function checkEmitted(open: OpenProject, files: readonly EmittedFile[]): readonly EmittedError[] {
+/** The input from which the files were emitted. */
+export interface Translation {
+  readonly protocol: Protocol;
+  readonly rewrite: Rewrite;
+  /** The output folder, relative to the project root. */
+  readonly folder: string;
+}
+
+type Problem = Pick<EmittedError, "code" | "message"> & { readonly start: number; readonly end: number };
+
+/** Returns the errors in `files`, and leaves the project unchanged. */
+export function checkEmitted(
+  open: OpenProject,
+  files: readonly EmittedFile[],
+  translation: Translation,
+): readonly EmittedError[] {
   const maps = new Map(
     files.filter(({ path }) => path.endsWith(".map")).map(({ path, text }) => [path, new TraceMap(text)]),
   );
   const sources = files.filter(({ path }) => !path.endsWith(".map"));
   const texts = new Map(sources.map(({ path, text }) => [posix.join(open.root, path), text]));
-  return withTexts(open, texts, ({ project }) => {
-    const program = project.getProgram().compilerObject;
-    return sources.flatMap(({ path }) => {
-      const file = program.getSourceFile(posix.join(open.root, path));
-      if (file === undefined) throw new Error(`${path} is missing from the program.`);
-      // Diagnostics without a file concern the compiler options, which the project's own TypeScript checks.
-      const errorsIn = (one: ts.Program): readonly ts.Diagnostic[] =>
-        ts.getPreEmitDiagnostics(one, file).filter((error) => error.file === file);
-      const errors = errorsIn(program).length === 0 ? [] : errorsIn(asDeclared(program));
-      return errors.map((error) => describe(error, file, path, maps.get(`${path}.map`), program));
-    });
+  return withTexts(open, texts, (changed) => {
+    const program = changed.project.getProgram().compilerObject;
+    const check = (
+      find: (file: ts.SourceFile, path: string, map?: TraceMap) => readonly Problem[],
+    ): readonly EmittedError[] =>
+      sources.flatMap(({ path }) => {
+        const file = program.getSourceFile(posix.join(open.root, path));
+        if (file === undefined) throw new Error(`${path} is missing from the program.`);
+        const map = maps.get(`${path}.map`);
+        return find(file, path, map).map(({ code, message, start, end }) => {
+          const emitted = placeIn(file, start, end, path);
+          return { code, message, emitted, original: map && originalSpan(emitted, file, map, program) };
+        });
+      });
+    const errors = check((file) => typeErrorsIn(file, program));
+    if (errors.length > 0) return errors;
+    return check((file, path, map) => (map === undefined ? [] : faultsIn(file, path, map, changed, translation)));
   });
 }
 
-function describe(
-  { code, messageText, start = 0, length = 0 }: ts.Diagnostic,
+function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Problem[] {
+  // Diagnostics without a file concern the compiler options, which the project's own TypeScript checks.
+  const errorsIn = (one: ts.Program): readonly ts.Diagnostic[] =>
+    ts.getPreEmitDiagnostics(one, file).filter((error) => error.file === file);
+  const errors = errorsIn(program).length === 0 ? [] : errorsIn(asDeclared(program));
+  return errors.map(({ code, messageText, start = 0, length = 0 }) => {
+    return { code, message: ts.flattenDiagnosticMessageText(messageText, "\n"), start, end: start + length };
+  });
+}
+
+function faultsIn(
   file: ts.SourceFile,
   path: string,
-  map: TraceMap | undefined,
-  program: ts.Program,
-): EmittedError {
-  const emitted = spanIn(file, path, start, start + length);
-  return {
-    code,
-    message: ts.flattenDiagnosticMessageText(messageText, "\n"),
-    emitted,
-    original: map === undefined ? undefined : originalSpan(emitted, file, map, program),
-  };
+  map: TraceMap,
+  open: OpenProject,
+  { protocol, rewrite, folder }: Translation,
+): readonly Problem[] {
+  const output = outputClasses(protocol, rewrite, folder).find((one) => one.path === path);
+  const rewritten = rewrite.roles.find(({ role }) => role === output?.role);
+  const component = rewritten?.components.find(({ name }) => name === output?.component);
+  if (component === undefined) throw new Error(`${path} belongs to no component.`);
+  const program = open.project.getProgram().compilerObject;
+  return checkNames(file, map, component.forwards, program, open.root).map(({ identifier, message }) => {
+    return { code: undefined, message, start: identifier.getStart(), end: identifier.end };
+  });
 }
 
 /** Maps a span in a component to the author's source, provided that the span starts in copied text. */
@@ -66,19 +102,5 @@ function originalSpan(emitted: Span, file: ts.SourceFile, map: TraceMap, program
   const start = origin.getPositionOfLineAndCharacter(found.line - 1, found.column);
   const isSameText = origin.text.startsWith(file.text.slice(emitted.start, emitted.end), start);
   const end = isSameText ? start + emitted.end - emitted.start : start;
-  return spanIn(origin, posix.join(posix.dirname(emitted.file), found.source), start, end);
-}
-
-function spanIn(file: ts.SourceFile, path: string, start: number, end: number): Span {
-  const first = file.getLineAndCharacterOfPosition(start);
-  const last = file.getLineAndCharacterOfPosition(end);
-  return {
-    file: path,
-    start,
-    end,
-    line: first.line + 1,
-    column: first.character + 1,
-    endLine: last.line + 1,
-    endColumn: last.character + 1,
-  };
+  return placeIn(origin, start, end, posix.join(posix.dirname(emitted.file), found.source));
 }

@@ -1,7 +1,7 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
-import { readClassLayout } from "./component/classLayout.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { emitIndex } from "./emitIndex.ts";
@@ -10,13 +10,15 @@ import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
 import { selectCode } from "./component/selectCode.ts";
-import { gatherRoleText } from "./component/roleText.ts";
+import { ModuleGraph } from "./source/moduleGraph.ts";
+import { Sources } from "./source/sources.ts";
 import { importEnding, type ImportEnding } from "./text/specifiers.ts";
 
 /**
  * Emits a rewritten protocol as TypeScript: a class and a source map for every component of each rewritten role,
  * `routing.ts` and `index.ts`. The output is deterministic.
  *
+ * @param open The project from which `protocol` was read.
  * @param options.folder The output folder, relative to the project root, with forward slashes.
  * @param options.ending The extension of relative imports, if the protocol has none to imitate. The default is `.ts`.
  * @param options.viaPackage Redirects imports that would reach into another package by a relative path.
@@ -26,6 +28,7 @@ import { importEnding, type ImportEnding } from "./text/specifiers.ts";
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
 export function emitComponents(
+  open: OpenProject,
   protocol: Protocol,
   rewrite: Rewrite,
   options: {
@@ -41,30 +44,31 @@ export function emitComponents(
   const ending = importEnding(protocol, options.ending ?? ".ts");
   const { viaPackage = (name) => name } = options;
   const classes = outputClasses(protocol, rewrite, folder);
-  const texts = new Map(
-    rewrite.roles.flatMap((rewritten) => {
-      const role = findRole(protocol, rewritten.role);
-      if (role === undefined || !classes.some((output) => output.role === role.name)) return [];
-      const text = gatherRoleText(role, rewritten, protocol.modules);
-      return text === undefined ? [] : [[role.name, text] as const];
-    }),
+  const sources = new Sources(open);
+  const graph = new ModuleGraph(
+    sources,
+    protocol.roles.map((role) => sources.classOf(role)),
   );
-  const files = [...texts.values()].flatMap((text) =>
-    text.rewritten.components.flatMap((component) =>
-      emitComponent({ protocol, ...text, folder, ending, viaPackage, component, classes }),
-    ),
+  const selections = rewrite.roles.flatMap((rewritten) => {
+    const role = findRole(protocol, rewritten.role);
+    if (role === undefined || !classes.some((output) => output.role === role.name)) return [];
+    return rewritten.components.map((component) => ({
+      role,
+      component,
+      selected: selectCode(role, rewritten, component, sources),
+    }));
+  });
+  const files = selections.flatMap((one) =>
+    emitComponent({ ...one, sources, graph, folder, ending, viaPackage, classes }),
   );
-  const membersOf = (role: Role, component: Component): ReadonlySet<string> => {
-    const text = texts.get(role.name);
-    const shifted = text?.rewritten.components.find(({ name }) => name === component.name);
-    if (text === undefined || shifted === undefined) return new Set(role.fields.map(({ name }) => name)); // the role is not rewritten
-    const layout = readClassLayout(text.role, text.module, text.source);
-    return selectCode(text.role, text.rewritten, shifted, layout, text.source).needed;
-  };
+  // A role that is not rewritten has all of its fields.
+  const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
+    selections.find((one) => one.component === component)?.selected.used ??
+    new Set(role.fields.map(({ name }) => name));
   return [
     ...files,
-    emitRouting(protocol, rewrite, { ...options, folder, ending, viaPackage }, membersOf),
+    emitRouting(protocol, rewrite, { ...options, folder, ending, viaPackage, sources }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { folder, ending, hasSchema: options.schema !== undefined }),
+    emitIndex(protocol, rewrite, classes, { folder, ending, sources, hasSchema: options.schema !== undefined }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

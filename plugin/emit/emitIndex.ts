@@ -2,8 +2,9 @@ import type { Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
-import { printPropertyName } from "./text/names.ts";
+import { printTableKey } from "./text/names.ts";
 import { filesOf, originalRole, outputExtension, type OutputClass } from "./outputClasses.ts";
+import type { Sources } from "./source/sources.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
 /** Emits `index.ts`, which exports the component classes together with the routing table. */
@@ -15,7 +16,8 @@ export function emitIndex(
     folder,
     ending,
     hasSchema,
-  }: { readonly folder: string; readonly ending: ImportEnding; readonly hasSchema: boolean },
+    sources,
+  }: { readonly folder: string; readonly ending: ImportEnding; readonly hasSchema: boolean; readonly sources: Sources },
 ): EmittedFile {
   const siblings = hasSchema ? ["routing", "schema"] : ["routing"];
   const imports: ImportedName[] = [
@@ -34,7 +36,7 @@ export function emitIndex(
       const output = classes.find((candidate) => candidate.role === role.name && candidate.component === name);
       const imported =
         output === undefined
-          ? originalRole(protocol, role, folder, ending)
+          ? originalRole(sources, role, folder, ending)
           : {
               specifier: specifierOf(output.path, folder, ending),
               name: output.name,
@@ -42,7 +44,9 @@ export function emitIndex(
               typeOnly: false,
             };
       imports.push(imported);
-      return name === imported.local ? name : `${printPropertyName(name)}: ${imported.local}`;
+      return name === imported.local && printTableKey(name) === name
+        ? name
+        : `${printTableKey(name)}: ${imported.local}`;
     });
     return printRole(role.name, entries);
   });
@@ -64,7 +68,7 @@ export function emitIndex(
 }
 
 function printRole(role: string, entries: readonly string[]): readonly string[] {
-  const line = `    ${printPropertyName(role)}: { ${entries.join(", ")} },`;
+  const line = `    ${printTableKey(role)}: { ${entries.join(", ")} },`;
   if (line.length <= LINE_WIDTH) return [line];
-  return [`    ${printPropertyName(role)}: {`, ...entries.map((entry) => `      ${entry},`), "    },"];
+  return [`    ${printTableKey(role)}: {`, ...entries.map((entry) => `      ${entry},`), "    },"];
 }

@@ -4,11 +4,11 @@
  */
 import { columnsOf, type Component, type Forward, type RoutingKey } from "../model/component.ts";
 import { findColumn, findHandler, seesPayload, type Handler, type Role } from "../model/protocol.ts";
-import type { LocalUse, Region } from "../model/effect.ts";
-import { contains } from "../model/span.ts";
+import { regionsIn, type LocalUse, type Region } from "../model/effect.ts";
+import { lookUp } from "../model/lookUp.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printAccess, printPropertyName } from "./text/names.ts";
-import { propertiesOf } from "./text/typeLiteral.ts";
+import { parenthesise, propertiesOf, tidyType } from "./text/typeSyntax.ts";
 
 /** A local variable or parameter that a forward captures. */
 export interface CapturedValue {
@@ -54,16 +54,6 @@ export interface ForwardShape {
  * @throws EmissionError when a routing column is not in scope at the moved statement.
  */
 export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): ForwardShape {
-  for (const { name, type } of [
-    ...forward.live,
-    ...forward.hoisted.map(({ name, operand: { type } }) => ({ name, type })),
-  ]) {
-    if (!type.includes("import(")) continue;
-    throw new EmissionError(`cannot forward \`${name}\`, because its type is not imported`, forward.region, {
-      label: `this statement uses \`${name}\``,
-      help: `import the declarations that \`${type}\` refers to.`,
-    });
-  }
   const nodes = captureNodes(handler, forward);
   const uses = forward.live.filter(
     ({ binding, name }) => binding !== "sender" && !nodes.some((node) => node.name === name),
@@ -77,7 +67,7 @@ export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey
 
 function captureNodes(handler: Handler, forward: Forward): readonly CapturedNode[] {
   const taken = new Set([...forward.live, ...forward.hoisted].map(({ name }) => name));
-  for (const name of statementsOf(handler, forward).flatMap(namesWithin)) taken.add(name);
+  for (const name of handler.body === undefined ? [] : namesWithin(handler.body.root)) taken.add(name);
   return (forward.references ?? []).map(({ name, field }) => {
     let idName = `${name}Id`;
     while (taken.has(idName)) idName = `${idName}_`;
@@ -86,9 +76,9 @@ function captureNodes(handler: Handler, forward: Forward): readonly CapturedNode
   });
 }
 
-/** Lists the local names that a region declares or uses. */
-function namesWithin({ declares, uses, children }: Region): readonly string[] {
-  return [...declares, ...uses.map(({ name }) => name), ...children.flatMap(namesWithin)];
+/** Lists the names that the functions in a region declare or refer to. */
+function namesWithin({ names, children }: Region): readonly string[] {
+  return [...names, ...children.flatMap(namesWithin)];
 }
 
 function captureValue(use: LocalUse, handler: Handler): CapturedValue {
@@ -117,16 +107,10 @@ function isOptional(handler: Handler, path: readonly string[] | undefined, name:
 
 /** Returns the name and type under which the moved statement uses the sender. */
 function senderOf(handler: Handler, forward: Forward): ForwardShape["sender"] {
-  const uses = [...forward.live, ...statementsOf(handler, forward).flatMap((region) => region.uses)];
+  const statements = handler.body === undefined ? [] : regionsIn(handler.body.root, forward.region);
+  const uses = [...forward.live, ...statements.flatMap((region) => region.uses)];
   const use = uses.find(({ binding }) => binding === "sender");
   return use === undefined ? undefined : { name: use.name, type: use.type };
-}
-
-/** Returns the moved statements: the largest regions inside the forward's span. */
-function statementsOf(handler: Handler, forward: Forward): readonly Region[] {
-  const search = (candidate: Region): readonly Region[] =>
-    contains(forward.region, candidate.span) ? [candidate] : candidate.children.flatMap(search);
-  return handler.body === undefined ? [] : search(handler.body.root);
 }
 
 /** Extends `values` so that they include the payload column at `path`. */
@@ -188,7 +172,7 @@ export function printCapturedValues({ values, nodes }: ForwardShape): readonly s
 function printCapturedValue({ name, columns }: CapturedValue): string {
   if (columns === undefined) return name;
   const properties = columns.map((column) => `${printPropertyName(column.name)}: ${printAccess(name, column.name)}`);
-  return `${name}: { ${properties.join(", ")} }`;
+  return `${printPropertyName(name)}: { ${properties.join(", ")} }`;
 }
 
 /** Prints the properties of the forwarded object's type, such as `m: Pick<Ballot, "id">` and `total: number`. */
@@ -198,9 +182,7 @@ export function printForwardProperties({ values, nodes, forward }: ForwardShape)
     ...nodes.map(({ idName }) => [idName, "string"] as const),
     ...forward.hoisted.map(({ name, operand }) => [name, operand.type] as const),
   ]);
-  // TypeScript prints an inferred object type as `{ a: A; }`. A semicolon inside a string literal type must survive.
-  const tidy = (type: string): string => type.replace(/("(?:\\.|[^"\\])*"|`[^`]*`)|;(?= \})/g, "$1");
-  return [...properties].map(([name, type]) => `${name}: ${tidy(type)}`);
+  return [...properties].map(([name, type]) => `${name}: ${tidyType(type)}`);
 }
 
 function printCapturedType({ type, columns }: CapturedValue): string {
@@ -212,18 +194,14 @@ function printCapturedType({ type, columns }: CapturedValue): string {
   const others = columns
     .filter((column) => !isPicked(column))
     .map(
-      ({ name, type: own = `${parenthesise(type)}[${JSON.stringify(name)}]` }) => `${printPropertyName(name)}: ${own}`,
+      ({ name, type: exact = `${parenthesise(type)}[${JSON.stringify(name)}]` }) =>
+        `${printPropertyName(name)}: ${exact}`,
     );
   const written = propertiesOf(type);
-  const copied = certain.flatMap((name) => written?.get(name) ?? []);
+  const copied = certain.flatMap((name) => written?.get(name) ?? []).map((one) => one.label + one.type);
   if (copied.length === certain.length) return `{ ${[...copied, ...others].join("; ")} }`;
   const picked = `Pick<${type}, ${certain.map((name) => JSON.stringify(name)).join(" | ")}>`;
   return others.length === 0 ? picked : `${picked} & { ${others.join("; ")} }`;
-}
-
-/** Parenthesises a type unless it can be indexed as written. */
-function parenthesise(type: string): string {
-  return /^[\p{ID_Continue}$.]+$/u.test(type) ? type : `(${type})`;
 }
 
 /** Lists the forwards that a component receives, each with the handler that it comes from. */
@@ -239,7 +217,7 @@ export function shapesOf(
         forward.region,
       );
     }
-    const route = component.partitioning?.keys[forward.name] ?? [];
+    const route = lookUp(component.partitioning?.keys, forward.name) ?? [];
     const awaited = forward.wakes?.flatMap(({ key }) => key) ?? [];
     return { shape: shapeForward(handler, forward, [...route, ...awaited]), handler };
   });

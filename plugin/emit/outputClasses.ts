@@ -2,6 +2,7 @@
 import type { Component, RewrittenRole, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
+import type { Sources } from "./source/sources.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { componentClass, componentFile, freshName } from "./text/names.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
@@ -22,12 +23,16 @@ export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: stri
   return rewrite.roles
     .filter((rewritten) => isRewritten(rewritten) && findRole(protocol, rewritten.role)?.external === false)
     .flatMap(({ role, components }) =>
-      components.map(({ name: component }) => ({
-        role,
-        component,
-        name: freshName(componentClass(role, component), taken),
-        path: `${folder}/${componentFile(role, component)}${outputExtension(protocol)}`,
-      })),
+      components.map(({ name: component }) => {
+        const name = freshName(componentClass(role, component), taken);
+        taken.add(name);
+        return {
+          role,
+          component,
+          name,
+          path: `${folder}/${componentFile(role, component)}${outputExtension(protocol)}`,
+        };
+      }),
     );
 }
 
@@ -50,21 +55,17 @@ function isOriginal({ forwards, partitioning, proofs }: Component): boolean {
  *
  * @throws EmissionError when the class is not exported.
  */
-export function originalRole(protocol: Protocol, role: Role, folder: string, ending: ImportEnding): ImportedName {
-  if (!role.exported) {
+export function originalRole(sources: Sources, role: Role, folder: string, ending: ImportEnding): ImportedName {
+  const node = sources.classOf(role);
+  const symbol = sources.checker.getTypeAtLocation(node).getSymbol();
+  const name = symbol && sources.exportName(symbol, node.getSourceFile());
+  if (name === undefined) {
     throw new EmissionError(`role \`${role.name}\` is not exported`, role.nameSpan, {
       label: "generated code must import this class",
       help: `export \`${role.name}\`.`,
     });
   }
-  const text = protocol.modules.find(({ file }) => file === role.file)?.text ?? "";
-  const isDefault = /\bexport\s+default\s[^;{]*$/.test(text.slice(role.span.start, role.nameSpan.start));
-  return {
-    specifier: specifierOf(role.file, folder, ending),
-    name: isDefault ? "default" : role.name,
-    local: role.name,
-    typeOnly: false,
-  };
+  return { specifier: specifierOf(role.file, folder, ending), name, local: role.name, typeOnly: false };
 }
 
 /** Lists the source files of a protocol, for headers. */

@@ -6,6 +6,7 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import { names } from "../analysis/quote.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import { lookUp } from "../model/lookUp.ts";
 import { findHandler, findRole, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -70,7 +71,7 @@ function keyOf({ by }: RequestedComponent, handler: string): RequestedKey | unde
     case "everywhere":
       return by.key;
     case "perHandler":
-      return by.keys[handler];
+      return lookUp(by.keys, handler);
     case undefined:
       return undefined;
   }
@@ -155,7 +156,7 @@ function declare(context: FixContext, { payload }: Handler, column: string): Edi
   if (used === undefined) return undefined;
   const uses = [...context.texts.values()].flatMap((text) => [...text.matchAll(new RegExp(`\\b${used}\\b`, "g"))]);
   const modules = context.protocol.modules.map(({ declarations }) => declarations);
-  const declaration = modules.flat().find(({ name, kind }) => name === used && kind === "type");
+  const declaration = modules.flat().find(({ name, isType }) => name === used && isType);
   if (declaration === undefined || uses.length !== 2) return undefined;
   return declareIn(context, declaration.span, `readonly ${column}`);
 }

@@ -138,7 +138,7 @@ export type ReplicatedSend =
  */
 export interface SealedColumn {
   readonly path: readonly string[];
-  /** The comparator by which the sender sorted the list, as an expression that is valid in the role's module. */
+  /** The comparator by which the sender sorted the list, as an expression without free names. */
   readonly order?: string;
   /** The sorted list was converted to a map, set or record, and `order` declares the types of its parameters. */
   readonly isKeyed?: true;

@@ -123,18 +123,11 @@ export interface Handler {
   readonly body: HandlerBody | undefined;
 }
 
-/** A member of a role's class, as source text that the emitter copies or omits. */
+/** A member of a role's class or of a base class. An overridden member shares its name with another. */
 export interface Member {
   readonly name: string;
-  readonly kind: "field" | "handler" | "helper" | "constructor";
-  /** From its first leading comment or decorator to the end of its line. */
-  readonly span: Span;
-  /** The spans that the emitter may remove: Riven's decorators except `@Forget`, and the `override` modifier. */
-  readonly decorators: readonly Span[];
-  /** The other members that it uses directly. */
+  /** The members that it uses directly. */
   readonly uses: readonly string[];
-  /** The top-level names of its module, including imports, that it uses directly. */
-  readonly names: readonly string[];
 }
 
 export interface Role {
@@ -161,13 +154,11 @@ export interface Role {
 /** A declaration at the top of a module. */
 export interface ModuleDeclaration {
   readonly name: string;
-  readonly kind: "import" | "type" | "function" | "constant" | "variable" | "class";
-  readonly exported: boolean;
-  /** The span of the whole statement, which may declare several names. */
+  readonly isType: boolean;
+  /** The whole statement, which may declare several names. */
   readonly span: Span;
-  readonly uses: readonly string[];
-  /** For an import, the module specifier and the name under which that module exports it. */
-  readonly imported: { readonly module: string; readonly name: string; readonly typeOnly: boolean } | undefined;
+  /** For an import, its module specifier. */
+  readonly imported: { readonly module: string } | undefined;
 }
 
 /** A source file that declares roles. */

@@ -2,6 +2,7 @@
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
  * equal terms in one activation denote equal values, which is all that the rules may rely on.
  */
+import { lookUp } from "./lookUp.ts";
 import { comprehensionOf, type Comprehension } from "./comprehension.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
 import { shortName } from "./pureForm.ts";
@@ -131,8 +132,8 @@ export function sameTerm(a: Term, b: Term): boolean {
         names.length === Object.keys(other.fields).length &&
         sameTerms(a.spreads, other.spreads) &&
         names.every((name) => {
-          const mine = a.fields[name];
-          const theirs = other.fields[name];
+          const mine = lookUp(a.fields, name);
+          const theirs = lookUp(other.fields, name);
           return mine !== undefined && theirs !== undefined && sameTerm(mine, theirs);
         })
       );

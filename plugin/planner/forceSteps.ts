@@ -2,6 +2,7 @@
  * Builds refused steps as a naive compiler would: code runs where the plan puts it, with a private replica of every
  * field that it uses. Only tests use this, to show that the verifier catches the rewrites that the rules refuse.
  */
+import { lookUp } from "../model/lookUp.ts";
 import type { Exact } from "../model/exact.ts";
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
@@ -116,7 +117,9 @@ function partitionAsRequested(step: PartitioningStep): Partitioning {
     const handler = findHandler(step.original, handlerName);
     if (handler === undefined || step.by === undefined) return [];
     const requested =
-      step.by.kind === "everywhere" ? step.by.key : (step.by.keys[name] ?? step.by.keys[handlerName] ?? []);
+      step.by.kind === "everywhere"
+        ? step.by.key
+        : (lookUp(step.by.keys, name) ?? lookUp(step.by.keys, handlerName) ?? []);
     return requested.every((term) => findRoutingProblem(handler, term)?.kind !== "missing")
       ? requested.map(toKeySegment)
       : [];

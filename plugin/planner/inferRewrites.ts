@@ -3,6 +3,7 @@
  * and key to the rules, and records the proof or the refusal.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { lookUp } from "../model/lookUp.ts";
 import type { Partitioning, Proof, Replication } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
@@ -322,7 +323,8 @@ function inferKeyOptions(
   const span = role.nameSpan;
   const decideKey = (by: RequestedComponent["by"]): readonly Verdict<Partitioning>[] =>
     partitioningRules.filter((rule) => rule.concerns(step(by))).map((rule) => rule.decide(step(by)));
-  const routesIn = ({ keys }: Partitioning): string => JSON.stringify(considered.map((name) => keys[name] ?? []));
+  const routesIn = ({ keys }: Partitioning): string =>
+    JSON.stringify(considered.map((name) => lookUp(keys, name) ?? []));
   const attempt = (by: string, requested: NonNullable<RequestedComponent["by"]>): void => {
     beforeTrial();
     const verdicts = decideKey(requested);

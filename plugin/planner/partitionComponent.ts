@@ -1,6 +1,7 @@
 /** Decides the partitioning of a component from the code that runs in it. */
 import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { lookUp } from "../model/lookUp.ts";
 import type { Forward, Partitioning, Proof } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
@@ -64,7 +65,7 @@ export function partitionComponent(
 function keysOf(by: RequestedComponent["by"], forwards: readonly Forward[]): RequestedComponent["by"] {
   if (by?.kind !== "perHandler") return by;
   const more = forwards.flatMap(({ name, handler }) => {
-    const key = by.keys[name] ?? by.keys[handler];
+    const key = lookUp(by.keys, name) ?? lookUp(by.keys, handler);
     return key === undefined ? [] : [[name, key] as const];
   });
   return { ...by, keys: { ...by.keys, ...Object.fromEntries(more) } };

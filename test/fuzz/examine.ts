@@ -94,12 +94,12 @@ function emit(
 ): { readonly files: readonly EmittedFile[]; readonly errors: readonly Diagnostic[] } {
   try {
     const schema = deriveSchema(open, protocol);
-    const files = emitComponents(protocol, rewrite, {
+    const files = emitComponents(open, protocol, rewrite, {
       folder: OUTPUT_FOLDER,
       schema,
       messages: digestMessageTypes(schema),
     });
-    const errors = checkEmitted(open, files).map(({ message, emitted }) =>
+    const errors = checkEmitted(open, files, { protocol, rewrite, folder: OUTPUT_FOLDER }).map(({ message, emitted }) =>
       createDiagnostic("RVN430", message, emitted),
     );
     return { files: errors.length > 0 ? [] : files, errors };

@@ -3,10 +3,8 @@
  * survivor needs an explanation.
  */
 import { isDeepStrictEqual } from "node:util";
-import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
-import type { Protocol } from "../../plugin/model/protocol.ts";
 
 /** The output of the rules. */
 export interface Output {
@@ -28,10 +26,10 @@ export const DIFFERENCES = ["nothing", "words", "diagnostics", "proofs", "code"]
  */
 export type Difference = (typeof DIFFERENCES)[number];
 
-export function differenceOf(protocol: Protocol, before: Output, after: Output): Difference {
+export function differenceOf(before: Output, after: Output): Difference {
   if (isDeepStrictEqual(before, after)) return "nothing";
   if (!isDeepStrictEqual(before.rewrite, after.rewrite)) {
-    return codeOf(protocol, before.rewrite) === codeOf(protocol, after.rewrite) ? "proofs" : "code";
+    return isDeepStrictEqual(withoutProofs(before.rewrite), withoutProofs(after.rewrite)) ? "proofs" : "code";
   }
   return placesOf(before.diagnostics) === placesOf(after.diagnostics) ? "words" : "diagnostics";
 }
@@ -40,17 +38,12 @@ function placesOf(diagnostics: readonly Diagnostic[]): string {
   return JSON.stringify(diagnostics.map(({ code, span }) => [code, span]));
 }
 
-/** Returns the emitted files without the comments that contain the proofs. */
-function codeOf(protocol: Protocol, { roles }: Rewrite): string {
-  const rewrite = {
+/** Removes the proofs, which appear only in the comments of the emitted files. */
+function withoutProofs({ roles }: Rewrite): Rewrite {
+  return {
     roles: roles.map((role) => ({
       ...role,
       components: role.components.map((component) => ({ ...component, proofs: [] })),
     })),
   };
-  try {
-    return JSON.stringify(emitComponents(protocol, rewrite, { folder: "rewritten" }));
-  } catch (error) {
-    return String(error);
-  }
 }

@@ -1,8 +1,6 @@
 /** Records the frontend's output for all inputs of the mutation tests. This takes a minute, so it runs once. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";
-import { digestMessageTypes } from "../../plugin/frontend/schema/digestMessageTypes.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
@@ -94,12 +92,8 @@ function isError({ severity }: Diagnostic): boolean {
 function recordSample(name: string): Sample {
   const opened = openProject(join(process.cwd(), "samples", name));
   if (opened.diagnostics !== undefined) throw new Error(`samples/${name} cannot be opened.`);
-  const { project } = opened;
-  const { protocol, plans, files } = compileProject(project);
-  const committed = files.map((file) => ({ ...file, text: readFileSync(file.path, "utf8") }));
-  const schema = deriveSchema(project, protocol);
-  const messages = digestMessageTypes(schema);
-  return { protocol, plans, folder: join("samples", name, "rewritten"), messages, schema, committed };
+  const { protocol, plans, rewrite } = compileProject(opened.project, { emit: false });
+  return { protocol, plans, rewrite };
 }
 
 /** Runs the unit tests to discover the protocols that they read. */

@@ -2,11 +2,10 @@
  * Caches the frontend's output for fixtures, samples and unit tests in a file. The analyses, planner and rules work on
  * plain data, so a mutant can be tested in milliseconds without the TypeScript compiler.
  */
-import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
+import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { SourceModel } from "../support/readSource.ts";
 import type { ExpectedDiagnostic } from "../support/expectedDiagnostics.ts";
@@ -29,11 +28,7 @@ export interface Example extends SourceModel {
 }
 
 export interface Sample extends SourceModel {
-  readonly folder: string;
-  /** The digest of all message types, which only the TypeScript compiler can compute. */
-  readonly messages: string;
-  readonly schema: ProtocolSchema;
-  readonly committed: readonly EmittedFile[];
+  readonly rewrite: Rewrite;
 }
 
 export interface Recordings {

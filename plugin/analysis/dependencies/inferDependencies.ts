@@ -10,6 +10,7 @@
  * External roles and opaque handlers justify nothing. A value read from state equals nothing, because other messages
  * wrote it. Functions are compared by their module-qualified names.
  */
+import { lookUp } from "../../model/lookUp.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
@@ -185,7 +186,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
     case "payload":
       return { kind: "payload", path: [...payload.path, ...path] };
     case "record": {
-      const field = Object.hasOwn(payload.fields, name) ? payload.fields[name] : undefined;
+      const field = Object.hasOwn(payload.fields, name) ? lookUp(payload.fields, name) : undefined;
       if (field !== undefined) return valueAt(field, rest);
       const [spread, ...others] = payload.spreads;
       return others.length === 0 ? valueAt(spread, path) : undefined;

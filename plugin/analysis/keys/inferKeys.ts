@@ -7,6 +7,7 @@
  * that position to the handler's routing key. The condition applies to each segment of a tuple separately, so the
  * search considers only single segments.
  */
+import { lookUp } from "../../model/lookUp.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -263,7 +264,7 @@ function sharingGroups(problem: KeyProblem, handlers: readonly Handler[]): reado
 export function printPolicy({ keys, positions, through }: KeyPolicy): string {
   const routes = Object.entries(keys).map(([handler, key]) => `${handler} by ${printKey(key)}`);
   const places = Object.entries(positions).map(([field, position]) => {
-    const ownership = through[field];
+    const ownership = lookUp(through, field);
     return `${field} at ${String(position)}${ownership === undefined ? "" : ` (${ownershipId(ownership)})`}`;
   });
   return [...routes.toSorted(), ...places.toSorted()].join(", ");

@@ -1,4 +1,5 @@
 /** Routing keys as terms: a column, the sender, or a function of these. */
+import { lookUp } from "../../model/lookUp.ts";
 import { type Field, findColumn, type Handler, mayBeMissing, type Role, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
 import type { Span } from "../../model/span.ts";
@@ -164,7 +165,7 @@ export function hasKeysAt(field: Field | undefined, keys: readonly Term[], posit
       case "record": {
         const key = keys[depth];
         if (depth === position || key?.kind !== "literal" || typeof key.value !== "string") return false;
-        const next: Shape | undefined = shape.fields[key.value];
+        const next: Shape | undefined = lookUp(shape.fields, key.value);
         if (next === undefined) return false;
         shape = next;
         break;

@@ -5,6 +5,7 @@
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
  * iterations: no local variable, no early exit, and no exception, which would roll back all of them.
  */
+import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
 import type { Effect, Region } from "../../model/effect.ts";
@@ -66,7 +67,7 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
   const [thrown] = body.throws;
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
   for (const access of inferFootprint(role, handler).accesses) {
-    const places = positions[access.cell.field];
+    const places = lookUp(positions, access.cell.field);
     if (places === undefined) return found(access.span, { kind: "not-partitioned", access });
     const fits =
       access.write === undefined && isWhole(access.cell)
@@ -102,7 +103,7 @@ function isWhole({ keys, aspect }: Cell): boolean {
 function isLoopable(role: Role, { field }: Cell, positions: KeyPositions): boolean {
   const declared = findStateField(role, field);
   const shape = declared?.is.kind === "state" ? declared.is.shape.kind : undefined;
-  return (shape === "map" || shape === "set") && positions[field]?.every((at) => at === 0) === true;
+  return (shape === "map" || shape === "set") && lookUp(positions, field)?.every((at) => at === 0) === true;
 }
 
 /** Tests whether a term is the key of the current entry in a loop over a whole field. */

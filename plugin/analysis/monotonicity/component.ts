@@ -1,4 +1,5 @@
 /** The handlers of a component, with their writes classified. */
+import { lookUp } from "../../model/lookUp.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
@@ -26,7 +27,11 @@ export function viewComponent(
 ): ComponentView {
   const meaning = meaningOf(role);
   const handlers = role.handlers.map((handler) =>
-    viewHandler(handler, { meaning, forwarded: forwarded.includes(handler.name), parking: parks[handler.name] }),
+    viewHandler(handler, {
+      meaning,
+      forwarded: forwarded.includes(handler.name),
+      parking: lookUp(parks, handler.name),
+    }),
   );
   const writes = handlers.flatMap(({ effects }) =>
     effects.filter(isWrite).map((view) => classifyWrite(role, view, meaning)),
@@ -77,7 +82,7 @@ function hasInside(value: Term, [name, ...rest]: readonly string[]): boolean {
   if (name === undefined) return isContainerTerm(value);
   if (value.kind === "literal") return false;
   if (value.kind !== "record") return (elementsOf(value) ?? [value]).length > 0;
-  const part = value.fields[name.slice(1)];
+  const part = lookUp(value.fields, name.slice(1));
   return part === undefined ? value.spreads.length > 0 || name === "*" : hasInside(part, rest);
 }
 

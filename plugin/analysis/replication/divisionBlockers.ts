@@ -1,4 +1,5 @@
 /** The reasons to refuse a division as a whole. replicatedHandler.ts checks individual handlers. */
+import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { findStateField, findTimer, startsEmpty, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -46,10 +47,12 @@ function deeperKeys(division: Division, { positions, owners }: Partitioning): re
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
   return concerned.flatMap((handler): readonly DivisionBlocker[] => {
     const accesses = inferFootprint(state.role, handler).accesses.filter(({ cell }) => state.fields.has(cell.field));
-    const deep = accesses.find(({ cell }) => positions[cell.field]?.every((position) => position === 0) !== true);
+    const deep = accesses.find(
+      ({ cell }) => lookUp(positions, cell.field)?.every((position) => position === 0) !== true,
+    );
     if (deep !== undefined) return [{ kind: "deeper-key", access: deep, span: deep.span }];
     const [first] = accesses;
-    const ownerOf = (field: string): string => JSON.stringify(owners?.[field] ?? positions[field]);
+    const ownerOf = (field: string): string => JSON.stringify(lookUp(owners, field) ?? lookUp(positions, field));
     const other = accesses.find(({ cell }) => first !== undefined && ownerOf(cell.field) !== ownerOf(first.cell.field));
     return first === undefined || other === undefined
       ? []

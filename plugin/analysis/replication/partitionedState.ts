@@ -1,3 +1,4 @@
+import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
 import type { Exact } from "../../model/exact.ts";
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
@@ -72,7 +73,7 @@ export function columnOf(value: Term, column: string): Term | undefined {
     case "payload":
       return { kind: "payload", path: [...value.path, column] };
     case "record": {
-      if (Object.hasOwn(value.fields, column)) return value.fields[column];
+      if (Object.hasOwn(value.fields, column)) return lookUp(value.fields, column);
       const [only, ...others] = value.spreads;
       return only === undefined || others.length > 0 ? undefined : columnOf(only, column);
     }

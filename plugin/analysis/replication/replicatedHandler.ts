@@ -2,6 +2,7 @@
  * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
  * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
  */
+import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import { exactly, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
@@ -234,7 +235,7 @@ function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolea
   if (key === undefined) return mayBeReceived(value);
   if (value.kind !== "record") return mayBeReceived(value) || subterms(value).some(mayBeReceived);
   const name = writtenKey(key);
-  const named = name === undefined ? undefined : value.fields[name];
+  const named = name === undefined ? undefined : lookUp(value.fields, name);
   return named === undefined
     ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper))
     : mayAliasPayload(named, deeper);

@@ -69,7 +69,7 @@ function operandNames(operand: Operand): readonly string[] {
 
 /** Collects every name that a handler or its helpers declare or refer to, and the top level of its module. */
 export function visibleNames(protocol: Protocol, role: Role, handler: Handler): ReadonlySet<string> {
-  const taken = new Set<string>(role.members.flatMap(({ names }) => names));
+  const taken = new Set<string>();
   const source = protocol.modules.find(({ file }) => file === role.file);
   for (const { name } of source?.declarations ?? []) taken.add(name);
   for (const parameter of [handler.payload, handler.from]) if (parameter !== undefined) taken.add(parameter.name);

@@ -184,7 +184,7 @@ function unaccountedBlocker(
 }
 
 /** Subtracts one multiset from another. A helper that is called twice may report the same event twice. */
-function without<T>(all: readonly T[], removed: readonly T[]): readonly T[] {
+export function without<T>(all: readonly T[], removed: readonly T[]): readonly T[] {
   const rest = [...all];
   for (const one of removed) if (rest.includes(one)) rest.splice(rest.indexOf(one), 1);
   return rest;

@@ -1,89 +1,107 @@
 /** Computes the edits to a member that a component retains. */
-import { callEdits } from "./forwardCall.ts";
-import type { OutputClass } from "../outputClasses.ts";
-import { parameterEdits, readParameterList, type ParameterList } from "./parameterEdits.ts";
-import type { Edit } from "../text/pieceWriter.ts";
-import { remainingRanges, type OutgoingSlice, type SelectedCode, type RetainedMember } from "./selectCode.ts";
-import { freeNames, readSourceText, subtract, type Range, type SourceText } from "../text/sourceText.ts";
+import { ts } from "ts-morph";
+import type { Component } from "../../model/component.ts";
+import type { Role } from "../../model/protocol.ts";
+import { isLocalType, localTypesOf } from "../source/fileScope.ts";
+import { usesIn } from "../source/moduleSlice.ts";
+import type { Sources } from "../source/sources.ts";
+import { withComments } from "../text/layout.ts";
+import { removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
+import { parameterEdits } from "./parameterEdits.ts";
+import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
+import { remainingRanges, slicesIn } from "./slices.ts";
 
-/** A component to which this one sends forwards. */
-export interface Neighbour {
-  readonly component: string;
-  /** The generated field that holds the `component()` reference. */
-  readonly field: string;
-  readonly output: OutputClass;
+export interface MemberContext {
+  readonly role: Role;
+  readonly component: Component;
+  readonly selected: SelectedCode;
+  readonly sources: Sources;
 }
 
-export interface EditedMember extends RetainedMember {
+export interface EditedMember {
+  readonly node: ts.ClassElement;
+  /** Excludes the calls of forwards. */
   readonly edits: readonly Edit[];
   /** The ranges of the member's text that survive the edits. */
   readonly remaining: readonly Range[];
 }
 
-/** @param keepsDecorators True when Riven's decorators on the member apply in this component. */
-export function editMember(
-  retained: RetainedMember,
-  keepsDecorators: boolean,
-  selected: SelectedCode,
-  neighbours: readonly Neighbour[],
-  source: SourceText,
-): EditedMember {
-  const { classMember, outgoing } = retained;
-  const modifiers = classMember.member.decorators
-    .filter(({ start }) => !(keepsDecorators && source.text.startsWith("@", start)))
-    .map((modifier) => removeWithSpace(modifier, source.text));
-  const calls = forwardCallEdits(outgoing, neighbours, source);
-  const code = remainingRanges(classMember, outgoing).flatMap((range) => subtract(range, modifiers));
-  const parameters = editsOfParameters(retained, selected, code, calls, source);
-  const removed = parameters.filter(({ text }) => text === "");
-  return {
-    ...retained,
-    edits: [...modifiers, ...calls, ...parameters],
-    remaining: code.flatMap((range) => subtract(range, removed)),
-  };
+export function editMember(node: ts.ClassElement, context: MemberContext): EditedMember {
+  const { outgoing } = context.selected;
+  const isSliced = slicesIn(rangeOf(node), outgoing).length > 0;
+  const without = (ranges: readonly Range[], edits: readonly Edit[]): readonly Range[] =>
+    ranges.flatMap((range) =>
+      subtract(
+        range,
+        edits.filter(({ text }) => text === ""),
+      ),
+    );
+  const whole = remainingRanges(rangeOf(node), outgoing);
+  const removals = [...decoratorEdits(node, context), ...(isSliced ? unusedTypes(whole, context.sources) : [])];
+  const code = without(whole, removals);
+  const hasParameters = ts.isConstructorDeclaration(node) ? node.body !== undefined : isSliced;
+  const parameters = ts.isFunctionLike(node) && hasParameters ? editParameters(node, code, context) : [];
+  const members: readonly Member[] = ts.isConstructorDeclaration(node)
+    ? node.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, node))
+    : [node];
+  const visibility = members.flatMap((member) => visibilityEdits(member, context.selected));
+  return { node, edits: [...removals, ...parameters, ...visibility], remaining: without(code, parameters) };
 }
 
-function editsOfParameters(
-  { classMember, outgoing }: RetainedMember,
-  { members, needed }: SelectedCode,
+/**
+ * Removes Riven's decorators where they are not true of the component: from a handler that it only calls as a helper, and
+ * from a field that it does not store. `@Forget` applies wherever its field is.
+ */
+function decoratorEdits(node: ts.ClassElement, { role, component, selected, sources }: MemberContext): readonly Edit[] {
+  const name = nameOf(node) ?? "";
+  const applies = isField(node)
+    ? selected.used.has(name) && role.fields.some((field) => field.name === name && field.is.kind === "state")
+    : component.handlers.includes(name);
+  const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
+  return decorators
+    .filter((one) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === one.end))
+    .filter(
+      ({ expression }) => !ts.isCallExpression(expression) || sources.libraryName(expression.expression) !== "Forget",
+    )
+    .map((decorator) => removeWithSpace(rangeOf(decorator)));
+}
+
+/** Makes a private member protected if only initialisation needs it, because TypeScript may report it as unused. */
+function visibilityEdits(member: Member, { members, used }: SelectedCode): readonly Edit[] {
+  if (!members.has(member) || ts.isConstructorDeclaration(member) || used.has(nameOf(member) ?? "")) return [];
+  const modifiers = ts.canHaveModifiers(member) ? (ts.getModifiers(member) ?? []) : [];
+  return modifiers
+    .filter(({ kind }) => kind === ts.SyntaxKind.PrivateKeyword)
+    .map((word) => ({ ...rangeOf(word), text: "protected" }));
+}
+
+/** Removes the local types that only moved statements use. */
+function unusedTypes(code: readonly Range[], sources: Sources): readonly Edit[] {
+  const declared = findNodes(code, isLocalType);
+  const rest = code.flatMap((range) => subtract(range, declared.map(rangeOf)));
+  const needed = localTypesOf(usesIn(rest, sources), sources);
+  return declared.filter((one) => !needed.includes(one)).map((one) => removeWithSpace(withComments(rangeOf(one), one)));
+}
+
+function editParameters(
+  method: ts.ClassElement & ts.SignatureDeclaration,
   code: readonly Range[],
-  calls: readonly Edit[],
-  source: SourceText,
+  { selected, sources, component }: MemberContext,
 ): readonly Edit[] {
-  const { name, kind } = classMember.member;
-  if (outgoing.length === 0 && kind !== "constructor") return []; // the method is unchanged
-  const list = readParameterList(classMember, source);
-  if (list === undefined) return [];
-  const used = new Set([
-    ...freeNames(source, [...code.flatMap((range) => subtract(range, [list])), ...defaultsIn(list)]).keys(),
-    ...calls.flatMap(({ text }) => [...freeNames(readSourceText(text), [{ start: 0, end: text.length }]).keys()]),
-  ]);
-  const isCalledHere = kind !== "handler" || members.some(({ classMember: { member } }) => member.uses.includes(name));
-  return parameterEdits(list, used, needed, isCalledHere);
-}
-
-/** Returns the ranges of the parameters' types and default values, which may refer to other parameters. */
-function defaultsIn({ parameters }: ParameterList): readonly Range[] {
-  return parameters.flatMap(({ names, end }) => {
-    const last = names.at(-1);
-    return last === undefined ? [] : [{ start: last.end, end }];
+  const { checker } = sources;
+  const uses = usesIn(code, sources);
+  const captured = slicesIn(rangeOf(method), selected.outgoing).flatMap(({ shape, first }) =>
+    [...shape.values, ...shape.nodes].map(({ name }) => checker.resolveName(name, first, ts.SymbolFlags.Value, false)),
+  );
+  const name = nameOf(method) ?? "";
+  const namesakes = [...selected.members].filter((member) => nameOf(member) === name);
+  return parameterEdits(method, {
+    isUsed: (declared) =>
+      [...uses.flatMap(({ symbol, identifier }) => (identifier === declared ? [] : symbol)), ...captured].some(
+        (symbol) => symbol?.valueDeclaration === declared.parent,
+      ),
+    isField: (parameter) => ts.isParameterPropertyDeclaration(parameter, method) && selected.members.has(parameter),
+    isCalled: !component.handlers.includes(name) || selected.mentioned.has(name) || namesakes.length > 1,
   });
-}
-
-/** Returns the edits that replace moved statements with calls to their forwards. */
-export function forwardCallEdits(
-  outgoing: readonly OutgoingSlice[],
-  neighbours: readonly Neighbour[],
-  source: SourceText,
-): readonly Edit[] {
-  return outgoing.flatMap((moved) => {
-    const neighbour = neighbours.find(({ component }) => component === moved.target);
-    return neighbour === undefined ? [] : callEdits(moved, neighbour.field, source);
-  });
-}
-
-/** Returns an edit that removes a range and the white space after it. */
-export function removeWithSpace({ start, end }: Range, text: string): Edit {
-  const space = /^\s*/.exec(text.slice(end))?.[0] ?? "";
-  return { start, end: end + space.length, text: "" };
 }

@@ -1,79 +1,119 @@
-/** Emits one component: a class assembled from the author's text, and its source map. */
+/**
+ * Emits one component: classes assembled from the author's text, and their source map. A role with base classes keeps its
+ * hierarchy, so constructors, `super` and the order of initialisation mean what they did.
+ */
 import { posix } from "node:path";
-import type { Component, RewrittenRole } from "../../model/component.ts";
-import type { Member, Role } from "../../model/protocol.ts";
-import { readClassLayout, type ClassMember, type ClassLayout } from "./classLayout.ts";
-import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
-import { editMember, forwardCallEdits, removeWithSpace, type EditedMember, type Neighbour } from "./editMember.ts";
-import { bodyEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
+import { ts } from "ts-morph";
+import type { Component } from "../../model/component.ts";
+import type { Role } from "../../model/protocol.ts";
 import { printForwardProperties } from "../forwardShape.ts";
-import { printImports, type ImportedName } from "../text/imports.ts";
-import { beginsLine, hasBlankLine, indentationAt } from "../text/layout.ts";
-import { resolveNames, type NamingContext } from "../moduleNames.ts";
-import { camelCase, freshName } from "../text/names.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
-import { PieceWriter, type Edit, type Origin } from "../text/pieceWriter.ts";
-import { incomingRanges, selectCode, type IncomingSlice, type SelectedCode } from "./selectCode.ts";
-import { freeNames, readSourceText, subtract, within, type SourceText } from "../text/sourceText.ts";
+import { FileScope, localTypesOf, usesInType, type ScopeContext } from "../source/fileScope.ts";
+import { usesIn, type Use } from "../source/moduleSlice.ts";
+import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
+import { printImports, type ImportedName } from "../text/imports.ts";
+import { beginsLine, hasBlankLine, indentationAt, indentEdits, withAllComments, withComments } from "../text/layout.ts";
+import { camelCase, freshName } from "../text/names.ts";
+import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
+import { rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
+import { editHead, type ClassHead } from "./classHead.ts";
+import { editMember, type EditedMember, type MemberContext } from "./editMember.ts";
+import { callEdits, hoistEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
+import { classOf, isField, selvesIn } from "./selectCode.ts";
+import { incomingRanges, slicesIn, type MovedText } from "./slices.ts";
 
-export interface ComponentToEmit extends NamingContext {
-  readonly role: Role;
-  readonly rewritten: RewrittenRole;
-  readonly component: Component;
+export interface ComponentToEmit extends MemberContext, Omit<ScopeContext, "files"> {
   readonly viaPackage: ViaPackage;
   readonly classes: readonly OutputClass[];
-  /** The source files that contribute text to the role. */
-  readonly origins: readonly Origin[];
+}
+
+/** A component to which this one sends forwards. */
+interface Neighbour {
+  readonly output: OutputClass;
+  /** The generated field that holds the `component()` reference, and the class that declares it. */
+  readonly field: string;
+  readonly owner: ts.Node | undefined;
+}
+
+/** An incoming slice, which becomes a method of the class that it comes from. */
+interface Method {
+  readonly slice: MovedText;
+  readonly code: readonly Range[];
+  readonly sender: MovedText["shape"]["sender"];
+  readonly typeParameters: readonly ts.TypeParameterDeclaration[];
+  readonly localTypes: readonly ts.Node[];
+  readonly uses: readonly Use[];
+}
+
+interface Emission {
+  readonly input: ComponentToEmit;
+  readonly writer: PieceWriter;
+  readonly scope: FileScope;
+  readonly members: readonly EditedMember[];
+  readonly methods: readonly Method[];
+  readonly neighbours: readonly Neighbour[];
+  /** The local name of Riven's `component` function. */
+  readonly connect: string;
+  /** Writes source text with the edits that apply to all of the component's code. */
+  readonly copy: (range: Range, edits: readonly Edit[]) => void;
 }
 
 export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
-  const { role, rewritten, component, module, source } = input;
-  const output = classOf(input, component.name);
-  const layout = readClassLayout(role, module, source);
-  const selected = selectCode(role, rewritten, component, layout, source);
-  const neighbours = findNeighbours(input, selected);
-  const members = selected.members.map((retained) =>
-    editMember(retained, decoratorsApply(input, retained.classMember.member), selected, neighbours, source),
+  const { role, component, selected, sources } = input;
+  const output = outputOf(input, component.name);
+  const members = selected.classes
+    .flatMap((owner) => owner.members.filter((member) => selected.members.has(member)))
+    .map((member) => editMember(member, input));
+  const methods = selected.incoming.map((slice) => describeMethod(slice, input));
+  const neighbours = findNeighbours(input);
+  const code = [...members.flatMap(({ remaining }) => remaining), ...methods.flatMap((method) => method.code)];
+  const bodyUses = [
+    ...members.flatMap(({ remaining }) => usesIn(remaining, sources)),
+    ...methods.flatMap(({ uses }) => uses),
+  ];
+  // Base classes from which the component needs nothing are omitted, unless a constructor calls `super`.
+  const first = members.some(({ node }) => ts.isConstructorDeclaration(node))
+    ? 0
+    : selected.classes.findIndex((owner) => code.some((range) => within(rangeOf(owner), range)));
+  const heads = selected.classes
+    .slice(first)
+    .map((node, i) => editHead(node, i > 0, bodyUses, input, neighbours.length > 0));
+  const escapes = escapingSelves(code, input);
+  const scope = new FileScope(
+    [...bodyUses, ...heads.flatMap(({ remaining }) => usesIn(remaining, sources)), ...escapes.map(({ use }) => use)],
+    methods.flatMap(({ localTypes }) => localTypes),
+    [output.name, ...neighbours.map((neighbour) => neighbour.output.name)],
+    { ...input, files: [...new Set(selected.classes.map((owner) => owner.getSourceFile()))] },
   );
-  const names = usedNames(input, layout, members, selected.incoming);
-  const { imports, copied } = resolveNames(names, input);
-
-  const origins = input.origins.map((origin) => ({
-    ...origin,
-    file: posix.relative(posix.dirname(output.path), origin.file),
-  }));
-  const writer = new PieceWriter(module.text, origins);
-  writer.generated(printComponentHeader(role, component));
-  writer.generated(printImports([...imports.map(input.viaPackage), ...importsOfNeighbours(input, neighbours)]));
-  if (copied.length > 0)
-    writer.generated(
-      `\n// Copied from the source, which does not export ${copied.length === 1 ? "this declaration" : "these declarations"}.\n`,
+  const casts = escapes.flatMap(({ self, use, typeArguments }) => [
+    { ...rangeOf(self), text: `(this as unknown as ${scope.nameOf(use.symbol) ?? ""}${typeArguments})` },
+  ]);
+  const writer = new PieceWriter((file) => posix.relative(posix.dirname(output.path), sources.pathOf(file)));
+  const copy = (range: Range, edits: readonly Edit[]): void => {
+    const calls = slicesIn(range, selected.outgoing).flatMap((moved) =>
+      callEdits(moved, neighbours.find((one) => one.output.component === moved.target)?.field ?? ""),
     );
-  for (const [i, range] of copied.entries()) {
-    const gap = source.text.slice(copied[i - 1]?.end ?? 0, range.start);
-    writer.generated(i > 0 && /^\r?\n$/.test(gap) ? "\n" : "\n\n".slice(i === 0 ? 1 : 0));
-    writer.original(range, range.edits);
+    writer.original(range, [...edits, ...calls, ...casts, ...scope.editsIn(range)]);
+  };
+  const emission = { input, writer, scope, members, methods, neighbours, connect: scope.fresh("component"), copy };
+
+  writer.generated(printComponentHeader(role, component));
+  writeTopLevel(emission);
+  let base: string | undefined;
+  for (const head of heads) {
+    const name = head === heads.at(-1) ? output.name : scope.fresh(output.name + (head.node.name?.text ?? "Base"));
+    if (base !== undefined) writer.generated("\n\n");
+    writeClass(head, name, base, emission);
+    base = name;
   }
-  writer.generated(copied.length > 0 ? "\n\n" : "\n");
-  writer.original(layout.head, headEdits(role, layout, output.name, source));
-  writeBody(writer, { input, layout, members, neighbours, incoming: selected.incoming });
   const file = posix.basename(output.path);
   writer.generated(`\n//# sourceMappingURL=${file}.map\n`);
   return [
     { path: output.path, text: writer.toString() },
     { path: `${output.path}.map`, text: printSourceMap(writer.map(file)) },
   ];
-}
-
-/**
- * Tests whether a member's decorators are true of the component. They are not for a handler that the component only
- * calls as a helper, or for a `@Durable()` field that no handler writes, which is configuration and is never stored.
- */
-function decoratorsApply({ role, component }: ComponentToEmit, { kind, name }: Member): boolean {
-  if (kind === "handler") return component.handlers.includes(name);
-  return role.fields.some((field) => field.name === name && field.is.kind === "state");
 }
 
 function printComponentHeader(role: Role, { name, proofs }: Component): string {
@@ -86,160 +126,173 @@ function printComponentHeader(role: Role, { name, proofs }: Component): string {
   return printHeader(role.file, [[`Component \`${name}\` of role \`${role.name}\`.`], ...sections]);
 }
 
-function findNeighbours(input: ComponentToEmit, { members, incoming }: SelectedCode): readonly Neighbour[] {
-  const { role } = input;
-  const taken = new Set([...role.members, ...role.fields].map(({ name }) => name));
-  const targets = [...members, ...incoming].flatMap(({ outgoing }) => outgoing.map(({ target }) => target));
-  return [...new Set(targets)].sort().map((component) => ({
-    component,
-    field: freshName(camelCase(component), taken),
-    output: classOf(input, component),
-  }));
-}
-
-function classOf({ classes, role }: ComponentToEmit, component: string): OutputClass {
+function outputOf({ classes, role }: ComponentToEmit, component: string): OutputClass {
   const found = classes.find((output) => output.role === role.name && output.component === component);
   if (found === undefined) throw new Error(`${role.name} has no component ${component}.`);
   return found;
 }
 
-function importsOfNeighbours(
-  { folder, ending, module }: ComponentToEmit,
-  neighbours: readonly Neighbour[],
-): readonly ImportedName[] {
-  if (neighbours.length === 0) return [];
-  return [
-    { specifier: "riven", name: "component", local: componentName(module.declarations), typeOnly: false },
-    ...neighbours.map(({ output: { name, path } }) => ({
-      specifier: specifierOf(path, folder, ending),
-      name,
-      local: name,
-      typeOnly: true,
-    })),
-  ];
-}
-
-/** Returns the local name for Riven's `component` function, which may collide with one of the author's names. */
-function componentName(declarations: readonly { readonly name: string }[]): string {
-  return freshName("component", new Set(declarations.map(({ name }) => name)));
-}
-
-/** Finds the top-level names that the component uses, and whether it uses each as a value. */
-function usedNames(
-  { module, role, source }: ComponentToEmit,
-  layout: ClassLayout,
-  members: readonly EditedMember[],
-  incoming: readonly IncomingSlice[],
-): ReadonlyMap<string, { readonly asValue: boolean }> {
-  const used = new Map<string, { readonly asValue: boolean }>();
-  const note = (names: ReadonlyMap<string, { readonly asValue: boolean }>, known: readonly string[]): void => {
-    for (const name of known) {
-      const found = names.get(name);
-      if (found !== undefined) used.set(name, { asValue: found.asValue || used.get(name)?.asValue === true });
-    }
-  };
-  const topLevel = module.declarations.map(({ name }) => name);
-  for (const { classMember, remaining } of members) note(freeNames(source, remaining), classMember.member.names);
-  for (const slice of incoming) {
-    const owner = layout.members.find((classMember) => within(classMember, slice));
-    note(freeNames(source, incomingRanges(slice)), owner?.member.names ?? []);
-    const types = `{ ${printForwardProperties(slice.shape).join("; ")} }; ${slice.sender?.type ?? ""}`;
-    const inTypes = freeNames(readSourceText(types), [{ start: 0, end: types.length }]);
-    note(new Map([...inTypes.keys()].map((name) => [name, { asValue: false }])), topLevel);
-  }
-  note(freeNames(source, subtract({ start: role.nameSpan.end, end: layout.head.end }, layout.heritage)), topLevel);
-  return used;
-}
-
-function headEdits(
-  role: Role,
-  { head, decorators, heritage }: ClassLayout,
-  name: string,
-  { text }: SourceText,
-): readonly Edit[] {
-  const start = decorators.at(-1)?.end ?? head.start;
-  const words = /(?<=\bexport\s+)default\s+/.exec(text.slice(head.start, role.nameSpan.start));
-  return [
-    ...decorators.map((decorator) => removeWithSpace(decorator, text)),
-    ...(words === null || start > role.nameSpan.start
-      ? []
-      : [{ start: head.start + words.index, end: head.start + words.index + words[0].length, text: "" }]),
-    { start: role.nameSpan.start, end: role.nameSpan.end, text: name },
-    ...heritage.map((range) => ({ ...range, text: "" })),
-  ];
-}
-
-interface Body {
-  readonly input: ComponentToEmit;
-  readonly layout: ClassLayout;
-  readonly members: readonly EditedMember[];
-  readonly neighbours: readonly Neighbour[];
-  readonly incoming: readonly IncomingSlice[];
-}
-
-/** Writes the class from after its opening brace through its closing brace. */
-function writeBody(writer: PieceWriter, body: Body): void {
-  const { input, layout, members, neighbours, incoming } = body;
-  const { source, module } = input;
-  const indentation = memberIndentation(layout, source);
-  const fields = members.findLastIndex(({ classMember }) => classMember.member.kind === "field");
-  const senders = neighbours.map(({ field, output, component }) => {
-    const call = `${componentName(module.declarations)}<${output.name}>(${JSON.stringify(component)})`;
-    return `\n${indentation}private readonly ${field} = ${call};`;
+function findNeighbours(input: ComponentToEmit): readonly Neighbour[] {
+  const { role, selected } = input;
+  const taken = new Set([...role.members, ...role.fields].map(({ name }) => name));
+  for (const { shape } of selected.incoming) taken.add(shape.forward.name);
+  return [...new Set(selected.outgoing.map(({ target }) => target))].sort().map((component) => {
+    const field = freshName(camelCase(component), taken);
+    taken.add(field);
+    const senders = selected.outgoing.filter(({ target }) => target === component).map(({ first }) => classOf(first));
+    return { output: outputOf(input, component), field, owner: selected.classes.find((one) => senders.includes(one)) };
   });
+}
 
+function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit): Method {
+  const { shape, first } = slice;
+  const code = incomingRanges(slice, selected.outgoing);
+  const inCode = usesIn(code, sources);
+  const isOutside = (node: ts.Node): boolean => !within(slice, rangeOf(node));
+  const usesSender = inCode.some(
+    ({ symbol }) => symbol.name === shape.sender?.name && symbol.declarations?.some(isOutside) === true,
+  );
+  const sender = usesSender ? shape.sender : undefined;
+  const types = [`{ ${printForwardProperties(shape).join("; ")} }`, ...(sender === undefined ? [] : [sender.type])];
+  const uses = new Set([...inCode, ...types.flatMap((type) => usesInType(type, first, sources))]);
+  const typeParameters = new Set<ts.TypeParameterDeclaration>();
+  for (const { symbol } of uses) {
+    for (const declaration of symbol.declarations?.filter(ts.isTypeParameterDeclaration) ?? []) {
+      if (!ts.isFunctionLike(declaration.parent) || !isOutside(declaration) || typeParameters.has(declaration))
+        continue;
+      typeParameters.add(declaration);
+      for (const use of usesIn([rangeOf(declaration)], sources)) uses.add(use);
+    }
+  }
+  const localTypes = localTypesOf([...uses], sources).filter(isOutside);
+  return {
+    slice,
+    code,
+    sender,
+    uses: [...uses],
+    localTypes,
+    typeParameters: [...typeParameters].sort((a, b) => a.pos - b.pos),
+  };
+}
+
+/**
+ * Finds the places where `this` is passed as a value of the role's type. The component then has all members of the role,
+ * but TypeScript distinguishes the two classes by their private members.
+ */
+function escapingSelves(
+  code: readonly Range[],
+  { selected, sources }: ComponentToEmit,
+): readonly { readonly self: ts.Node; readonly use: Use; readonly typeArguments: string }[] {
+  const { checker } = sources;
+  return selvesIn(code, selected.classes).flatMap((self) => {
+    const owner = classOf(self);
+    const symbol = owner?.name && checker.getSymbolAtLocation(owner.name);
+    if (symbol === undefined || !ts.isExpression(self) || self.kind !== ts.SyntaxKind.ThisKeyword) return [];
+    if (ts.isVariableDeclaration(self.parent) && self.parent.type === undefined) return [];
+    // Only a class with private or protected members is nominal. `bind` and `call` take `this` as it is.
+    const expected = checker.getContextualType(self);
+    if (expected === undefined || (expected.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) !== 0) return [];
+    if (ts.isCallExpression(self.parent) && sources.libraryName(self.parent.expression) !== undefined) return [];
+    return [{ self, use: { symbol, asValue: false }, typeArguments: typeArgumentsOf(owner) }];
+  });
+}
+
+function typeArgumentsOf(owner: ts.ClassLikeDeclaration | undefined): string {
+  return owner?.typeParameters === undefined ? "" : `<${owner.typeParameters.map(({ name }) => name.text).join(", ")}>`;
+}
+
+function writeTopLevel({ input, writer, scope, neighbours, connect }: Emission): void {
+  const { folder, ending, viaPackage } = input;
+  const generated: readonly ImportedName[] = neighbours.flatMap(({ output: { name, path } }) => [
+    { specifier: "riven", name: "component", local: connect, typeOnly: false },
+    { specifier: specifierOf(path, folder, ending), name, local: name, typeOnly: true },
+  ]);
+  for (const specifier of scope.effectImports()) writer.generated(`import ${JSON.stringify(specifier)};\n`);
+  writer.generated(printImports([...scope.imports.map(viaPackage), ...generated]));
+  const copied = scope.copiedStatements();
+  if (copied.length > 0) {
+    const what = copied.length === 1 ? "this declaration" : "these declarations";
+    writer.generated(`\n// Copied from the source, which does not export ${what}.\n`);
+  }
+  for (const [i, range] of copied.entries()) {
+    const previous = copied[i - 1];
+    const gap = previous?.file === range.file ? range.file.text.slice(previous.end, range.start) : "";
+    writer.generated(previous === undefined || ["\n", "\r\n"].includes(gap) ? "\n" : "\n\n");
+    writer.original(range, [...range.edits, ...scope.editsIn(range), ...indentEdits(range, "")]);
+  }
+  writer.generated(copied.length > 0 ? "\n\n" : "\n");
+}
+
+function writeClass(head: ClassHead, name: string, base: string | undefined, emission: Emission): void {
+  const { input, writer, connect, copy } = emission;
+  const { node } = head;
+  const range = rangeOf(node);
+  const { text } = range.file;
+  const isRole = node === input.selected.classes.at(-1);
+  const members = emission.members.filter((member) => member.node.parent === node);
+  const methods = emission.methods.filter(({ slice }) => classOf(slice.first) === node);
+  const indentation = memberIndentation(node);
+  const senders = emission.neighbours
+    .filter(({ owner }) => owner === node)
+    .map(({ field, output }) => {
+      const type = output.name + typeArgumentsFor(node, input);
+      const call = `${connect}<${type}>(${JSON.stringify(output.component)})`;
+      return `\n${indentation}${isRole ? "private" : "protected"} readonly ${field} = ${call};`;
+    });
+  const names = [
+    node.name === undefined ? insertAt(range, head.nameAt, ` ${name}`) : { ...rangeOf(node.name), text: name },
+    ...(head.base === undefined || base === undefined ? [] : [{ ...rangeOf(head.base), text: base }]),
+  ];
+  copy(withComments({ ...range, end: node.members.pos }, node, false), [...head.edits, ...names]);
+
+  const fields = members.findLastIndex((member) => isField(member.node));
   if (fields < 0) writer.generated(senders.join(""));
-  for (const [i, { classMember, edits }] of members.entries()) {
-    const previous = members[i - 1]?.classMember;
-    const isSeparate = previous === undefined ? false : hasBlankLineBetween(layout, previous, classMember, source);
-    const followsSenders = senders.length > 0 && i === fields + 1;
-    writer.generated(isSeparate || followsSenders ? "\n\n" : "\n");
-    writer.generated(
-      beginsLine(source.text, classMember.start) ? indentationAt(source.text, classMember.start) : indentation,
-    );
-    writer.original(classMember, edits);
+  for (const [i, member] of members.entries()) {
+    const previous = members[i - 1]?.node;
+    const isSeparate = previous !== undefined && hasBlankLineBetween(node, previous, member.node);
+    const whole = withAllComments(member.node);
+    writer.generated(isSeparate || (senders.length > 0 && i === fields + 1) ? "\n\n" : "\n");
+    writer.generated(beginsLine(text, whole.start) ? indentationAt(text, whole.start) : indentation);
+    copy(whole, member.edits);
     if (i === fields) writer.generated(senders.join(""));
   }
-  for (const [i, slice] of incoming.entries()) {
+  for (const [i, method] of methods.entries()) {
     writer.generated(members.length + senders.length + i > 0 ? "\n\n" : "\n");
-    writeForwardMethod(writer, slice, body, indentation);
+    writeMethod(method, emission, indentation);
   }
   writer.generated("\n");
-  writer.original(layout.close);
+  writer.original({ ...range, start: range.end - 1 });
 }
 
-function memberIndentation({ members }: ClassLayout, { text }: SourceText): string {
-  const onItsOwn = members.find(({ start }) => beginsLine(text, start));
-  const found = onItsOwn === undefined ? "" : indentationAt(text, onItsOwn.start);
-  return found === "" ? "  " : found;
+/** Instantiates a neighbour of a generic role. A base class does not know the role's type parameters. */
+function typeArgumentsFor(owner: ts.ClassLikeDeclaration, { selected }: ComponentToEmit): string {
+  const role = selected.classes.at(-1);
+  if (owner === role || role?.typeParameters === undefined) return typeArgumentsOf(role);
+  return `<${role.typeParameters.map(() => "never").join(", ")}>`;
 }
 
-/** Tests whether the source has a blank line anywhere between two members. */
-function hasBlankLineBetween(
-  { members }: ClassLayout,
-  from: ClassMember,
-  to: ClassMember,
-  { text }: SourceText,
-): boolean {
-  const between = members.slice(members.indexOf(from), members.indexOf(to) + 1);
-  return between.some((classMember, i) =>
-    hasBlankLine(text.slice(between[i - 1]?.end ?? classMember.start, classMember.start)),
-  );
+function memberIndentation(owner: ts.ClassLikeDeclaration): string {
+  const { text } = owner.getSourceFile();
+  const start = owner.members.map((member) => withAllComments(member).start).find((one) => beginsLine(text, one));
+  return (start === undefined ? "" : indentationAt(text, start)) || "  ";
 }
 
-function writeForwardMethod(
-  writer: PieceWriter,
-  slice: IncomingSlice,
-  { input, neighbours }: Body,
-  indentation: string,
-): void {
-  const { source } = input;
+/** Tests whether the source has a blank line anywhere between two members, outside the members between them. */
+function hasBlankLineBetween(owner: ts.ClassLikeDeclaration, from: ts.ClassElement, to: ts.ClassElement): boolean {
+  const between = owner.members.slice(owner.members.indexOf(from), owner.members.indexOf(to) + 1).map(withAllComments);
+  return between.some(({ file, start }, i) => hasBlankLine(file.text.slice(between[i - 1]?.end ?? start, start)));
+}
+
+function writeMethod(method: Method, { input, writer, scope, copy }: Emission, indentation: string): void {
+  const { slice, sender } = method;
   const inside = indentation + indentation;
-  writer.generated(printMethodHead(slice, classOf(input, slice.shape.forward.from).name, indentation));
+  const typeText = (text: string): string => scope.typeText(text, slice.first);
+  const typeParameters = method.typeParameters.map(({ name, constraint }) =>
+    constraint === undefined ? name.text : `${name.text} extends ${typeText(constraint.getText())}`,
+  );
+  const forwarder = outputOf(input, slice.shape.forward.from).name;
+  writer.generated(printMethodHead({ slice, sender, forwarder, typeParameters, typeText }, indentation));
   writer.generated(`\n${inside}${printMethodPrologue(slice.shape, inside)}`);
-  writer.original(slice, [
-    ...bodyEdits(slice, source, inside),
-    ...forwardCallEdits(slice.outgoing, neighbours, source),
-  ]);
-  writer.generated(`${needsSemicolon(slice, source) ? ";" : ""}\n${indentation}}`);
+  copy(slice, [...hoistEdits(slice), ...indentEdits(slice, inside)]);
+  writer.generated(`${needsSemicolon(slice) ? ";" : ""}\n${indentation}}`);
 }

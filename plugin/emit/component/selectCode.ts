@@ -1,180 +1,159 @@
 /**
- * Selects the code that runs in one component: the members that it retains, the statements that move in, the statements
- * that move out of either, and the members that this code needs transitively.
+ * Selects the members of a component: those that its handlers and incoming slices use, and the backward slice of the
+ * constructors and field initialisers that give these members their first values.
  */
-import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
+import { ts } from "ts-morph";
+import { lineage } from "../../frontend/regions/helpers.ts";
+import { thisBinder } from "../../frontend/regions/statements.ts";
+import { isAssigned } from "../../frontend/syntax/references.ts";
+import type { Component, RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import type { ClassMember, ClassLayout } from "./classLayout.ts";
 import { EmissionError } from "../emissionError.ts";
-import { type ForwardShape, shapesOf } from "../forwardShape.ts";
-import { endWithComment, startWithComments, trimRange } from "../text/layout.ts";
-import {
-  freeNames,
-  memberNames,
-  subtract,
-  tokensWithin,
-  within,
-  type Range,
-  type SourceText,
-} from "../text/sourceText.ts";
+import { exposes, isStatic, mayAct } from "../source/exposure.ts";
+import type { Sources } from "../source/sources.ts";
+import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
+import { workOf } from "../work.ts";
+import { findSlices, incomingRanges, remainingRanges, type MovedText } from "./slices.ts";
 
-/** A statement that moves out of the component. A forward to `target` replaces it. */
-export interface OutgoingSlice extends Range {
-  readonly shape: ForwardShape;
-  readonly target: string;
-}
-
-/** A statement that moves into the component and becomes the body of a new method. */
-export interface IncomingSlice extends Range {
-  readonly shape: ForwardShape;
-  /** The original sender, if the code that runs here uses it. */
-  readonly sender: ForwardShape["sender"];
-  /** Nested statements that move on to a third component. */
-  readonly outgoing: readonly OutgoingSlice[];
-}
-
-export interface RetainedMember {
-  readonly classMember: ClassMember;
-  readonly outgoing: readonly OutgoingSlice[];
-}
+/** A class element, or a parameter of a constructor that declares a field. */
+export type Member = ts.ClassElement | ts.ParameterPropertyDeclaration;
 
 export interface SelectedCode {
-  /** In source order. */
-  readonly members: readonly RetainedMember[];
-  readonly incoming: readonly IncomingSlice[];
-  /** The names of the members and constructor parameters that the selected code needs. */
-  readonly needed: ReadonlySet<string>;
+  /** The role's class and its base classes, the most basic first. */
+  readonly classes: readonly ts.ClassLikeDeclaration[];
+  readonly members: ReadonlySet<Member>;
+  /** The names of the members that activations use. The other members serve only initialisation and type checking. */
+  readonly used: ReadonlySet<string>;
+  /** The names of the members that some code of the component refers to. */
+  readonly mentioned: ReadonlySet<string>;
+  readonly outgoing: readonly MovedText[];
+  readonly incoming: readonly MovedText[];
 }
 
-export function selectCode(
-  role: Role,
-  rewritten: RewrittenRole,
-  component: Component,
-  layout: ClassLayout,
-  source: SourceText,
-): SelectedCode {
-  const shapes = rewritten.components.flatMap((target) =>
-    shapesOf(role, target).map(({ shape }) => ({ shape, target: target.name })),
-  );
-  const allOutgoing = shapes
-    .filter(({ shape }) => shape.forward.from === component.name)
-    .map(({ shape, target }) => ({ ...movedText(shape.forward, source), shape, target }));
-  const outgoingIn = (range: Range): readonly OutgoingSlice[] => {
-    const inside = allOutgoing.filter((moved) => within(range, moved));
-    return inside.filter((moved) => !inside.some((other) => other !== moved && within(other, moved)));
+/** A use of `this` or `super`. Without a name, the code may use any member. */
+interface Mention {
+  readonly name: string | undefined;
+  readonly node: ts.Node;
+  readonly isSuper: boolean;
+}
+
+export function selectCode(role: Role, rewritten: RewrittenRole, component: Component, sources: Sources): SelectedCode {
+  const classes = lineage(sources.classOf(role), sources.checker).toReversed();
+  const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
+  const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
+  const mentionsOf = (member: Member): readonly Mention[] =>
+    mentionsIn(remainingRanges(rangeOf(member), outgoing), classes);
+  const named = ({ name }: Pick<Mention, "name">): readonly Member[] =>
+    all.filter((member) => name === undefined || [name, undefined].includes(nameOf(member)));
+  const close = (start: Iterable<Member>, next: (mention: Mention) => readonly Member[]): Set<Member> => {
+    const found = new Set(start);
+    for (const member of found) for (const one of mentionsOf(member).flatMap(next)) found.add(one);
+    return found;
   };
-  const incoming = shapes
-    .filter(({ target }) => target === component.name)
-    .map(({ shape }) => {
-      const slice = { ...movedText(shape.forward, source), shape, sender: undefined };
-      const outgoing = outgoingIn(slice);
-      const names = freeNames(source, incomingRanges({ ...slice, outgoing }));
-      return { ...slice, outgoing, sender: names.has(shape.sender?.name ?? "") ? shape.sender : undefined };
+
+  const inSlices = mentionsIn(
+    incoming.flatMap((slice) => incomingRanges(slice, outgoing)),
+    classes,
+  );
+  const nodeFields = incoming.flatMap(({ shape }) => shape.nodes.map(({ field }) => field));
+  const roots = [...[...component.handlers, ...nodeFields].map((name) => ({ name, isSuper: false })), ...inSlices];
+  const work = workOf(role, rewritten, component);
+  // An overridden member runs only through `super`. Where `this` escapes, the analysis usually knows which fields are used.
+  const running = (mention: Omit<Mention, "node">): readonly Member[] =>
+    mention.name === undefined
+      ? all.filter(() => !work.every(({ isUnderstood }) => isUnderstood))
+      : named(mention).filter((one, _, found) => mention.isSuper || classOf(one) === classOf(found.at(-1) ?? one));
+  const used = new Set([
+    ...[...close(roots.flatMap(running), running)].flatMap((member) => nameOf(member) ?? []),
+    ...work.flatMap(({ fields }) => [...fields]),
+  ]);
+
+  const constructors = all.filter(ts.isConstructorDeclaration);
+  const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);
+  const isPassive = (name: string | undefined): boolean =>
+    role.fields.some((field) => field.name === name && ["peers", "peer", "self"].includes(field.is.kind));
+  let members = new Set<Member>(roots.flatMap(named));
+  for (let before = -1; before < members.size;) {
+    before = members.size;
+    const mayChangeMember = (mention: Mention): boolean =>
+      !isPassive(mention.name) &&
+      named(mention).some((one) => members.has(one) && isField(one)) &&
+      (mention.name === undefined || isAssigned(mention.node) || exposes(mention.node, sources));
+    const initialisers = all.filter(
+      (member) =>
+        ts.isPropertyDeclaration(member) &&
+        member.initializer !== undefined &&
+        mayAct(member.initializer, sources) &&
+        [...close([member], named)].flatMap(mentionsOf).some(mayChangeMember),
+    );
+    const needsConstructor = hasStatements || [...members].some(ts.isParameter);
+    members = close([...members, ...initialisers, ...(needsConstructor ? constructors : [])], named);
+  }
+
+  assertPlaced(outgoing, [...[...members].map(rangeOf), ...incoming]);
+  const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
+  const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
+  return { classes, members, used, mentioned, outgoing, incoming };
+}
+
+function membersOf({ members }: ts.ClassLikeDeclaration): readonly Member[] {
+  return members
+    .filter((member) => !ts.isSemicolonClassElement(member) && !ts.isClassStaticBlockDeclaration(member))
+    .flatMap((member): readonly Member[] =>
+      ts.isConstructorDeclaration(member)
+        ? [member, ...member.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, member))]
+        : [member],
+    );
+}
+
+export function classOf(node: ts.Node): ts.ClassLikeDeclaration | undefined {
+  return ts.findAncestor(node.parent, ts.isClassLike);
+}
+
+export function isField(member: Member): boolean {
+  return ts.isPropertyDeclaration(member) || ts.isParameter(member);
+}
+
+/** Returns undefined for a computed name or an index signature, either of which may match any name. */
+export function nameOf(member: Member): string | undefined {
+  if (ts.isConstructorDeclaration(member)) return "constructor";
+  return member.name === undefined || ts.isComputedPropertyName(member.name) ? undefined : member.name.text;
+}
+
+function isSelf(node: ts.Node): node is ts.Node {
+  const { ThisKeyword, ThisType, SuperKeyword } = ts.SyntaxKind;
+  // In `typeof this.field`, TypeScript parses `this` as an identifier.
+  const isInQuery = ts.isIdentifier(node) && node.text === "this" && !ts.isParameter(node.parent);
+  return isInQuery || [ThisKeyword, ThisType, SuperKeyword].includes(node.kind);
+}
+
+function mentionsIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly Mention[] {
+  return selvesIn(ranges, classes).flatMap((self): readonly Mention[] => {
+    const isSuper = self.kind === ts.SyntaxKind.SuperKeyword;
+    const { parent } = self;
+    if (isSuper && ts.isCallExpression(parent)) return [];
+    if (ts.isPropertyAccessExpression(parent)) return [{ name: parent.name.text, node: parent, isSuper }];
+    if (ts.isQualifiedName(parent)) return [{ name: parent.right.text, node: parent, isSuper }];
+    if (ts.isElementAccessExpression(parent) && ts.isStringLiteralLike(parent.argumentExpression))
+      return [{ name: parent.argumentExpression.text, node: parent, isSuper }];
+    if (!ts.isVariableDeclaration(parent) || !ts.isObjectBindingPattern(parent.name))
+      return [{ name: undefined, node: self, isSuper }];
+    return parent.name.elements.map(({ propertyName, name, dotDotDotToken }) => {
+      const key = propertyName ?? name;
+      return { name: ts.isIdentifier(key) && dotDotDotToken === undefined ? key.text : undefined, node: self, isSuper };
     });
-  const needed = neededMembers(role, component, incoming, layout, source, outgoingIn);
-  const members = layout.members
-    .filter((classMember) => needed.layout.has(classMember))
-    .map((classMember) => ({ classMember, outgoing: outgoingIn(classMember) }));
-  assertPlaced(allOutgoing, [...members, ...incoming]);
-  return { members, incoming, needed: needed.names };
+  });
+}
+
+/** Lists the occurrences of `this` and `super` that refer to the node, as opposed to those of nested functions. */
+export function selvesIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly ts.Node[] {
+  return findNodes(ranges, isSelf).filter((self) => classes.some((one) => one === thisBinder(self)?.parent));
 }
 
 /** Checks that every moved statement comes from code that runs in this component. */
-function assertPlaced(
-  allOutgoing: readonly OutgoingSlice[],
-  places: readonly Pick<RetainedMember, "outgoing">[],
-): void {
-  const placed = places.flatMap(({ outgoing }) => outgoing.map(({ shape }) => shape));
-  for (const { shape } of allOutgoing) {
-    if (placed.includes(shape)) continue;
-    const { name, from, region } = shape.forward;
-    throw new EmissionError(`forward \`${name}\` comes from \`${from}\`, which does not run that code`, region);
-  }
-}
-
-/** Returns the text that moves: a statement with its leading and trailing comments, or the contents of a block. */
-function movedText({ region }: Forward, source: SourceText): Range {
-  const { text } = source;
-  if (isBlock(region, source)) {
-    return trimRange(text, { start: region.start + 1, end: region.end - 1 });
-  }
-  return { start: startWithComments(source, region.start), end: endWithComment(source, region.end) };
-}
-
-/** Tests whether a range is a single block. `{ a } b; { c }` also starts and ends with braces, but is not one. */
-function isBlock(range: Range, { tokens }: SourceText): boolean {
-  const inside = tokensWithin(tokens, range).filter(({ kind }) => kind !== "comment");
-  let depth = 0;
-  const close = inside.findIndex(({ kind, text }) => {
-    if (kind === "punctuation" && text === "{") depth += 1;
-    if (kind === "punctuation" && text === "}") depth -= 1;
-    return depth === 0;
-  });
-  return inside[0]?.text === "{" && close === inside.length - 1;
-}
-
-/**
- * Returns the ranges that are still evaluated in place: the code outside moved statements, and their hoisted
- * expressions.
- */
-export function remainingRanges(range: Range, outgoing: readonly OutgoingSlice[]): readonly Range[] {
-  const hoisted = outgoing.flatMap(({ shape }) => shape.forward.hoisted.map(({ operand }) => operand.span));
-  return [...subtract(range, outgoing), ...hoisted];
-}
-
-/** Returns the ranges of an incoming statement that this component evaluates. */
-export function incomingRanges(slice: IncomingSlice): readonly Range[] {
-  const hoisted = slice.shape.forward.hoisted.map(({ operand }) => operand.span);
-  return remainingRanges(slice, slice.outgoing).flatMap((range) => subtract(range, hoisted));
-}
-
-function neededMembers(
-  role: Role,
-  component: Component,
-  incoming: readonly IncomingSlice[],
-  layout: ClassLayout,
-  source: SourceText,
-  outgoingIn: (range: Range) => readonly OutgoingSlice[],
-): { readonly layout: ReadonlySet<ClassMember>; readonly names: ReadonlySet<string> } {
-  const needed = new Set<ClassMember>();
-  const visited = new Set<string>();
-  const visit = (names: Iterable<string>): void => {
-    for (const name of names) {
-      visited.add(name);
-      for (const classMember of providersOf(name, role, layout)) {
-        if (needed.has(classMember)) continue;
-        needed.add(classMember);
-        const mentioned = memberNames(source, remainingRanges(classMember, outgoingIn(classMember)));
-        // A constructor is copied unchanged, so every field that it initialises is needed too.
-        const uses =
-          classMember.member.kind === "constructor"
-            ? classMember.member.uses
-            : classMember.member.uses.filter((use) => mentioned.has(use));
-        visit(uses);
-      }
-    }
-  };
-  visit(component.handlers);
-  for (const slice of incoming) {
-    const owner = layout.members.find((classMember) => within(classMember, slice));
-    if (owner === undefined) {
-      throw new EmissionError(
-        `forward \`${slice.shape.forward.name}\` comes from no member of \`${role.name}\``,
-        slice.shape.forward.region,
-      );
-    }
-    const mentioned = memberNames(source, incomingRanges(slice));
-    visit([...owner.member.uses.filter((use) => mentioned.has(use)), ...slice.shape.nodes.map(({ field }) => field)]);
-  }
-  return { layout: needed, names: visited };
-}
-
-/** Finds the members that provide a name: those with that name, and the constructor if it initialises the field. */
-function providersOf(name: string, role: Role, layout: ClassLayout): readonly ClassMember[] {
-  const fields = role.fields.filter((field) => field.name === name).map(({ span }) => span);
-  return layout.members.filter((classMember) => {
-    const { member } = classMember;
-    if (member.kind !== "constructor") return member.name === name;
-    return member.uses.includes(name) || fields.some((span) => within(classMember, span));
-  });
+function assertPlaced(outgoing: readonly MovedText[], places: readonly Range[]): void {
+  const lost = outgoing.find((moved) => !places.some((place) => within(place, moved)));
+  if (lost === undefined) return;
+  const { name, from, region } = lost.shape.forward;
+  throw new EmissionError(`forward \`${name}\` comes from \`${from}\`, which does not run that code`, region);
 }

@@ -1,5 +1,9 @@
+import { ts } from "ts-morph";
 import type { Component, Forward, Rewrite } from "../../model/component.ts";
-import { findColumn, findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findColumn, findHandler, findRole, type Protocol, type Role } from "../../model/protocol.ts";
+import { lookUp } from "../../model/lookUp.ts";
+import type { Sources } from "../source/sources.ts";
+import { parseType } from "../text/typeSyntax.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
 import { filesOf, outputExtension } from "../outputClasses.ts";
 import { type ForwardShape, shapesOf } from "../forwardShape.ts";
@@ -13,7 +17,7 @@ import {
   readerOfMessage,
   type KeyReader,
 } from "./keyFunctions.ts";
-import { printAccess, printPropertyName } from "../text/names.ts";
+import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { indented } from "../text/objects.ts";
 import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
@@ -35,17 +39,19 @@ export function emitRouting(
     ending,
     viaPackage,
     messages,
+    sources,
     checksOwnership = true,
   }: {
     readonly folder: string;
     readonly ending: ImportEnding;
     readonly viaPackage: ViaPackage;
+    readonly sources: Sources;
     readonly messages?: string | undefined;
     readonly checksOwnership?: boolean | undefined;
   },
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
 ): EmittedFile {
-  const names = new RoutingNames(protocol, folder, ending);
+  const names = new RoutingNames(protocol, sources, folder, ending);
   const roles = rewrite.roles.flatMap(({ role: name, components }) => {
     const role = findRole(protocol, name);
     return role === undefined || role.external ? [] : printRole(role, components, names, membersOf, checksOwnership);
@@ -58,9 +64,8 @@ export function emitRouting(
     "  },",
     "};",
   ].join("\n");
-  const types = ["RoutingTable", ...["KeyValue", "Bound"].filter((name) => new RegExp(`\\b${name}\\b`).test(body))];
   const imports = printImports([
-    ...types.map((name) => ({ specifier: "riven/runtime", name, local: name, typeOnly: true })),
+    { specifier: "riven/runtime", name: "RoutingTable", local: "RoutingTable", typeOnly: true },
     ...names.imports.map(viaPackage),
   ]);
   const header = printHeader(filesOf(protocol), [
@@ -81,7 +86,7 @@ function printRole(
   const sharesOf = (component: Component): readonly string[] =>
     checksOwnership ? printShares(role, component, components, names, membersIn) : [];
   return [
-    `    ${printPropertyName(role.name)}: {`,
+    `    ${printTableKey(role.name)}: {`,
     ...printProperty(
       "      ",
       "components",
@@ -149,13 +154,9 @@ function mustRecordStart(role: Role, { handlers }: Component): boolean {
 
 /** Prints an entry, on one line if it fits. */
 function printEntry(name: string, properties: readonly string[]): readonly string[] {
-  const line = `${printPropertyName(name)}: { ${properties.join(", ")} },`;
+  const line = `${printTableKey(name)}: { ${properties.join(", ")} },`;
   if (line.length + 8 <= LINE_WIDTH && !line.includes("\n")) return [line];
-  return [
-    `${printPropertyName(name)}: {`,
-    ...properties.flatMap((property) => indented(`${breakArrow(property)},`)),
-    "},",
-  ];
+  return [`${printTableKey(name)}: {`, ...properties.flatMap((property) => indented(`${breakArrow(property)},`)), "},"];
 }
 
 /** Breaks an overlong arrow function after the arrow. */
@@ -169,10 +170,7 @@ function printTimers(role: Role, component: Component, names: RoutingNames): rea
   return component.handlers
     .filter((name) => findHandler(role, name)?.trigger.kind !== "message")
     .flatMap((name) =>
-      printEntry(name, [
-        `component: ${JSON.stringify(component.name)}`,
-        ...printReplicated(role, component, name, names),
-      ]),
+      printEntry(name, [`component: ${JSON.stringify(component.name)}`, ...printReplicated(component, name, names)]),
     );
 }
 
@@ -181,15 +179,15 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     const handler = findHandler(role, name);
     if (handler?.trigger.kind !== "message") return [];
     const reader = readerOfMessage(handler, names);
-    const parks = component.parks?.[name];
+    const parks = lookUp(component.parks, name);
     return printRoute(name, component, reader, [
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
-      ...printReplicated(role, component, name, names),
+      ...printReplicated(component, name, names),
     ]);
   });
   const forwarded = shapesOf(role, component).flatMap(({ shape, handler }) => {
     const reader = readerOfForward(shape, handler, names);
-    return printRoute(shape.forward.name, component, reader, printInternal(shape, handler, reader));
+    return printRoute(shape.forward.name, component, reader, printInternal(shape, reader));
   });
   return [...direct, ...forwarded];
 }
@@ -197,33 +195,37 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
 /**
  * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
  */
-function printInternal(shape: ForwardShape, handler: Handler, reader: KeyReader): readonly string[] {
+function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[] {
   const { channel, above, wakes } = shape.forward;
   const waiting = wakes?.map((one) => printAwaitedEntry(one, reader)) ?? [];
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
-    ...(above === undefined ? [] : [`above: ${printBound(shape, handler, above)}`]),
+    ...(above === undefined ? [] : [`above: ${printBound(shape, above, reader)}`]),
     ...(waiting.length === 0 ? [] : [`wakes: [${waiting.join(", ")}]`]),
   ];
 }
 
 /** Prints a function such as `(f: { m: { ballot: number } }) => f.m.ballot`. */
-function printBound(shape: ForwardShape, handler: Handler, { name, path }: NonNullable<Forward["above"]>): string {
+function printBound(
+  shape: ForwardShape,
+  { name, path }: NonNullable<Forward["above"]>,
+  { handler, runtimeType }: KeyReader,
+): string {
   const value = shape.values.find((one) => one.name === name);
   const column = value?.path === undefined ? undefined : findColumn(handler, [...value.path, ...path]);
   const hoisted = shape.forward.hoisted.find((one) => one.name === name)?.operand.type;
   const known = column?.type ?? (path.length === 0 ? (hoisted ?? value?.type) : undefined);
   const type = [...path].reduceRight(
     (inner, segment) => `{ ${printPropertyName(segment)}: ${inner} }`,
-    printBoundType(known),
+    known !== undefined && isPlainBound(parseType(known)) ? known : runtimeType("Bound"),
   );
   const access = path.reduce((object, segment) => printAccess(object, segment), printAccess(FORWARD, name));
   return `(${FORWARD}: { ${printPropertyName(name)}: ${type} }) => ${access}`;
 }
 
 function printRoute(name: string, component: Component, reader: KeyReader, more: readonly string[]): readonly string[] {
-  const key = component.partitioning?.keys[name] ?? [];
+  const key = lookUp(component.partitioning?.keys, name) ?? [];
   return printEntry(name, [
     `component: ${JSON.stringify(component.name)}`,
     ...(key.length === 0
@@ -233,11 +235,11 @@ function printRoute(name: string, component: Component, reader: KeyReader, more:
   ]);
 }
 
-/** Returns the author's type if it needs no imports, and otherwise the general type `Bound`. */
-function printBoundType(type = "Bound"): string {
-  const isPlain = type
-    .replace(/^readonly\b|[[\](),]/g, "|")
-    .split("|")
-    .every((segment) => /^\s*(?:number|bigint|string|readonly)?\s*$/.test(segment));
-  return isPlain ? type : "Bound";
+/** Tests for numbers and strings, and for tuples and arrays of them, which need no imports. */
+function isPlainBound(node: ts.TypeNode): boolean {
+  if (ts.isUnionTypeNode(node)) return node.types.every(isPlainBound);
+  if (ts.isTupleTypeNode(node)) return node.elements.every(isPlainBound);
+  if (ts.isArrayTypeNode(node)) return isPlainBound(node.elementType);
+  if (ts.isTypeOperatorNode(node) || ts.isParenthesizedTypeNode(node)) return isPlainBound(node.type);
+  return [ts.SyntaxKind.NumberKeyword, ts.SyntaxKind.BigIntKeyword, ts.SyntaxKind.StringKeyword].includes(node.kind);
 }

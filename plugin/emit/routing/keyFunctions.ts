@@ -4,6 +4,7 @@ import { findColumn, type Handler } from "../../model/protocol.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { pathInForward, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
+import { isPrimitiveType, parseType } from "../text/typeSyntax.ts";
 
 /** Describes how a key function accesses the columns of its argument. */
 export interface KeyReader {
@@ -14,10 +15,11 @@ export interface KeyReader {
   /** Returns the routing table's local name for an exported function or constant. */
   readonly declared: (file: string, name: string) => string;
   readonly payloadType: (handler: Handler) => string;
+  readonly runtimeType: (name: "KeyValue" | "Bound") => string;
 }
 
 /** Resolves the author's declarations to names in the routing table. */
-export type NameResolver = Pick<KeyReader, "declared" | "payloadType">;
+export type NameResolver = Pick<KeyReader, "declared" | "payloadType" | "runtimeType">;
 
 /** The parameter name of a forward's key function. */
 export const FORWARD = "f";
@@ -75,7 +77,8 @@ function printColumn(column: readonly string[], { root, locate, handler }: KeyRe
 /** A property in the type of a key function's parameter. */
 interface TypeNode {
   readonly optional: boolean;
-  readonly type: string;
+  /** Called only for a leaf, because it may add an import. */
+  readonly type: () => string;
   readonly children: Map<string, TypeNode>;
 }
 
@@ -83,7 +86,7 @@ interface TypeNode {
 function printPayloadType(
   columns: readonly (readonly string[])[],
   computed: readonly (readonly string[])[],
-  { locate, handler, payloadType }: KeyReader,
+  { locate, handler, payloadType, runtimeType }: KeyReader,
 ): string {
   const top = new Map<string, TypeNode>();
   for (const column of columns) {
@@ -94,10 +97,10 @@ function printPayloadType(
       const found = i < before ? undefined : findColumn(handler, column.slice(0, i - before + 1));
       const node = level.get(name) ?? {
         optional: found?.optional === true,
-        type: printKeyType(
-          found?.type,
-          computed.includes(column) ? () => columnType(payloadType(handler), column) : anyKey,
-        ),
+        type: () =>
+          printKeyType(found?.type, () =>
+            computed.includes(column) ? columnType(payloadType(handler), column) : runtimeType("KeyValue"),
+          ),
         children: new Map(),
       };
       level.set(name, node);
@@ -109,23 +112,15 @@ function printPayloadType(
 
 function printLevel(level: ReadonlyMap<string, TypeNode>): string {
   const properties = [...level].map(([name, { optional, type, children }]) => {
-    const inside = children.size === 0 ? type : printLevel(children);
+    const inside = children.size === 0 ? type() : printLevel(children);
     return `${printPropertyName(name)}${optional ? "?" : ""}: ${inside}${optional ? " | undefined" : ""}`;
   });
   return `{ ${properties.join("; ")} }`;
 }
 
-const PRIMITIVE = /^(?:string|number|bigint|boolean|null|undefined|true|false|-?[\d.]+n?|"[^"]*"|'[^']*')$/;
-
 /** Returns the author's type of a key column if it needs no imports. */
 function printKeyType(type: string | undefined, otherwise: () => string): string {
-  if (type === undefined) return otherwise();
-  const isPlain = type.split("|").every((segment) => PRIMITIVE.test(segment.trim()));
-  return isPlain ? type : otherwise();
-}
-
-function anyKey(): string {
-  return "KeyValue";
+  return type !== undefined && isPrimitiveType(parseType(type)) ? type : otherwise();
 }
 
 /** Prints a type such as `Parameters<Storage["put"]>[0]["value"]`, applying `NonNullable` to the intermediate steps. */

@@ -1,9 +1,13 @@
 /** Prints the functions that map the keys of a durable entry to the routing key of the partition that owns it. */
+import { ts } from "ts-morph";
+import { lookUp } from "../../model/lookUp.ts";
+import { isPrimitiveType, parseType } from "../text/typeSyntax.ts";
 import { type Field, findColumn, findHandler, type Role } from "../../model/protocol.ts";
 import { columnsOf, type Component, type Partitioning, type RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
+import { largestNodes } from "../text/ranges.ts";
 import { printObject } from "../text/objects.ts";
-import { printPropertyName } from "../text/names.ts";
+import { printTableKey } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
 /** Prints `owners: { log: (keys: readonly [number]) => keys[0] }`, or nothing if no durable field is partitioned. */
@@ -17,14 +21,16 @@ export function printOwners(
   const owners = durable.flatMap((field) => {
     const owner = ownerOf(field, partitioning);
     if (owner === undefined || owner.length === 0) return [];
-    return [`${printPropertyName(field.name)}: ${printOwner(role, partitioning, field, owner, names)}`];
+    return [`${printTableKey(field.name)}: ${printOwner(role, partitioning, field, owner, names)}`];
   });
   return owners.length === 0 ? [] : [`owners: ${printObject(owners)}`];
 }
 
 function ownerOf({ name }: Field, { owners, positions, replication }: Partitioning): RoutingKey | undefined {
   if (replication?.fields.includes(name) === true) return undefined;
-  return owners?.[name] ?? positions[name]?.map((position) => ({ kind: "column", path: [String(position)] }));
+  return (
+    lookUp(owners, name) ?? lookUp(positions, name)?.map((position) => ({ kind: "column", path: [String(position)] }))
+  );
 }
 
 /** Prints a function such as `(keys: readonly [string]) => hash(keys[0])`. */
@@ -36,13 +42,23 @@ export function printOwner(
   names: RoutingNames,
 ): string {
   const used = owner.flatMap(columnsOf).map(([position]) => Number(position));
-  const types = keyTypes(field.type);
+  const { checker } = names.sources;
+  const [declaration] =
+    field.is.kind === "state" && role.fields.includes(field) ? largestNodes(names.sources.rangeAt(field.nameSpan)) : [];
+  // A timer has no declaration, and its key is not converted.
+  const levels =
+    declaration === undefined
+      ? [{ type: "string", isStringified: false }]
+      : keyLevels(checker.getTypeAtLocation(declaration), checker);
   const width = Math.max(-1, ...used) + 1;
-  const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? (types[i] ?? "never") : "unknown"));
+  const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? (levels[i]?.type ?? "never") : "unknown"));
   // A plain object converts its keys to strings, so a column that is routed as a number is converted back. Applied
   // functions already account for this.
   const numbers = owner.map(
-    ({ kind }, segment) => kind === "column" && !isMap(field.type) && isRoutedByNumbers(role, partitioning, segment),
+    (one, segment) =>
+      one.kind === "column" &&
+      levels[Number(one.path[0])]?.isStringified !== false &&
+      isRoutedByNumbers(role, partitioning, segment),
   );
   const segments = owner.map((segment, i) =>
     printKeySegment(segment, {
@@ -58,27 +74,38 @@ function isRoutedByNumbers(role: Role, { keys }: Partitioning, segment: number):
   const columns = Object.entries(keys).flatMap(([name, key]) => {
     const handler = findHandler(role, name);
     const column = key[segment];
-    return handler === undefined || column?.kind !== "column" ? [] : [findColumn(handler, column.path)?.type];
+    return handler === undefined || column?.kind !== "column" ? [] : [findColumn(handler, column.path)];
   });
-  return columns.length > 0 && columns.every((type) => type === "number");
+  return columns.length > 0 && columns.every((column) => column?.gives === "number" && !column.optional);
 }
 
-/** The collections that do not convert their keys to strings. */
-const KEY_PRESERVING = "Map|Set|GrowMap|GrowSet|Counter|Tally|Once";
-
-function isMap(type: string): boolean {
-  return new RegExp(`^(?:Readonly)?(?:${KEY_PRESERVING})<`).test(type);
+interface KeyLevel {
+  /** Undefined if the type would need an import. */
+  readonly type: string | undefined;
+  /** The container is a plain object, which converts its keys to strings. */
+  readonly isStringified: boolean;
 }
 
-/** Lists the key types of nested collections, outermost first. A type that would need an import is undefined. */
-function keyTypes(type: string): readonly (string | undefined)[] {
-  const [, kind, inside] = new RegExp(`^(?:Readonly)?(${KEY_PRESERVING}|Record)<(.*)>$`).exec(type) ?? [];
-  if (inside === undefined) return [];
-  const key = /^(?:string|number|bigint|boolean|"[^"]*"|[\s|])+/.exec(inside)?.[0] ?? "";
-  const rest = inside.slice(key.length);
-  if (rest === "") return [key.trim()]; // a set, or a lattice with a single key
-  if (kind === "Set" || kind === "GrowSet") return [undefined];
-  const isWhole = rest.startsWith(",");
-  const value = isWhole ? rest.slice(1).trim() : "";
-  return [isWhole ? key.trim() : undefined, ...keyTypes(value)];
+/** Describes the keys of nested containers, outermost first. The value of each container is its last type argument. */
+function keyLevels(type: ts.Type | undefined, checker: ts.TypeChecker): readonly KeyLevel[] {
+  const levels: KeyLevel[] = [];
+  const seen = new Set<ts.Type>();
+  for (let level = type?.getNonNullableType(); level !== undefined && !seen.has(level);) {
+    seen.add(level);
+    const [index] = checker.getIndexInfosOfType(level);
+    const isGeneric =
+      level.isClassOrInterface() || ((level as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference) !== 0;
+    const hasArguments = (level.flags & ts.TypeFlags.Object) !== 0 && isGeneric;
+    const [key, value]: readonly (ts.Type | undefined)[] =
+      index !== undefined
+        ? [index.keyType, index.type]
+        : hasArguments
+          ? checker.getTypeArguments(level as ts.TypeReference)
+          : [];
+    if (key === undefined) break;
+    const text = checker.typeToString(key, undefined, ts.TypeFormatFlags.NoTruncation);
+    levels.push({ type: isPrimitiveType(parseType(text)) ? text : undefined, isStringified: index !== undefined });
+    level = value?.getNonNullableType();
+  }
+  return levels;
 }

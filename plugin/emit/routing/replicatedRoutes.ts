@@ -1,8 +1,8 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
 import type { Component, Replication, SealedColumn } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import { printList, printObject } from "../text/objects.ts";
-import { printPropertyName } from "../text/names.ts";
+import { printTableKey } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
@@ -17,20 +17,15 @@ export function printCoordinator({ name, partitioning }: Component): readonly st
   const coordinator = partitioning?.replication?.coordinator;
   if (coordinator === undefined) return [];
   const properties = ["partitions: 1", "partitioned: false", `coordinates: ${JSON.stringify(name)}`];
-  return [`${printPropertyName(coordinator)}: { ${properties.join(", ")} },`];
+  return [`${printTableKey(coordinator)}: { ${properties.join(", ")} },`];
 }
 
 /**
  * Prints `replicated: { sends: { "Leader.promised": { sealed: [{ path: ["log"] }] } } }` for a handler that runs on
  * every partition.
  */
-export function printReplicated(
-  role: Role,
-  { partitioning }: Component,
-  handler: string,
-  names: RoutingNames,
-): readonly string[] {
-  const handled = partitioning?.replication?.handlers[handler];
+export function printReplicated({ partitioning }: Component, handler: string, names: RoutingNames): readonly string[] {
+  const handled = lookUp(partitioning?.replication?.handlers, handler);
   if (handled === undefined) return [];
   const sends = Object.entries(handled.sends).flatMap(([message, send]) => {
     switch (send.kind) {
@@ -39,7 +34,7 @@ export function printReplicated(
       case "each":
         return [`${JSON.stringify(message)}: "each"`];
       case "sealed": {
-        const columns = send.columns.map((column) => printColumn(role, message, column, names));
+        const columns = send.columns.map((column) => printColumn(message, column, names));
         return [`${JSON.stringify(message)}: ${printObject([`sealed: ${printList(columns)}`])}`];
       }
     }
@@ -47,16 +42,15 @@ export function printReplicated(
   return [sends.length === 0 ? "replicated: {}" : `replicated: ${printObject([`sends: ${printObject(sends)}`])}`];
 }
 
-function printColumn(role: Role, message: string, { path, order, isKeyed }: SealedColumn, names: RoutingNames): string {
+function printColumn(message: string, { path, order, isKeyed }: SealedColumn, names: RoutingNames): string {
   const steps = path.map((step) => JSON.stringify(step)).join(", ");
   if (order === undefined) return `{ path: [${steps}] }`;
-  const comparison = names.expression(order, role);
-  if (isKeyed === true) return printObject([`path: [${steps}]`, `order: ${comparison}`]);
+  if (isKeyed === true) return printObject([`path: [${steps}]`, `order: ${order}`]);
   const [receiver = "", handler = ""] = message.split(".");
   const list = path.reduce(
     (type, step) => `NonNullable<${type}[${JSON.stringify(step)}]>`,
     names.messageType(receiver, handler),
   );
   const entry = `${list}[number]`;
-  return printObject([`path: [${steps}]`, `order: (${comparison}) satisfies (...entries: ${entry}[]) => number`]);
+  return printObject([`path: [${steps}]`, `order: (${order}) satisfies (...entries: ${entry}[]) => number`]);
 }

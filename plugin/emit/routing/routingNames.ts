@@ -1,13 +1,12 @@
 /** Assigns local names to the author's declarations that the routing table uses, and collects their imports. */
 import { posix } from "node:path";
 import { pascalCase } from "../text/names.ts";
-import { findRole, type Handler, type ModuleDeclaration, type Protocol, type Role } from "../../model/protocol.ts";
-import { EmissionError } from "../emissionError.ts";
+import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { ImportedName } from "../text/imports.ts";
 import type { NameResolver } from "./keyFunctions.ts";
 import { originalRole } from "../outputClasses.ts";
-import { freeNames, readSourceText } from "../text/sourceText.ts";
-import { rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
+import type { Sources } from "../source/sources.ts";
+import { specifierOf, type ImportEnding } from "../text/specifiers.ts";
 
 /** The names that the routing table itself uses, including function parameters. */
 const RESERVED = [
@@ -30,6 +29,7 @@ export class RoutingNames implements NameResolver {
 
   constructor(
     private readonly protocol: Protocol,
+    readonly sources: Sources,
     private readonly folder: string,
     private readonly ending: ImportEnding,
   ) {}
@@ -47,24 +47,17 @@ export class RoutingNames implements NameResolver {
   messageType(roleName: string, message: string): string {
     const role = findRole(this.protocol, roleName);
     if (role === undefined) throw new Error(`There is no role ${roleName}.`);
-    const imported = originalRole(this.protocol, role, this.folder, this.ending);
-    return `Parameters<${this.import({ ...imported, typeOnly: true })}[${JSON.stringify(message)}]>[0]`;
+    const imported = originalRole(this.sources, role, this.folder, this.ending);
+    const parameters = this.sources.classOf(role).typeParameters?.map(() => "never");
+    const typeArguments = parameters === undefined ? "" : `<${parameters.join(", ")}>`;
+    return `Parameters<${this.import({ ...imported, typeOnly: true })}${typeArguments}[${JSON.stringify(message)}]>[0]`;
   }
 
-  /**
-   * Returns an expression from the role's module unchanged, and imports the names that it uses.
-   *
-   * @throws EmissionError when one of those names is not exported.
-   */
-  expression(text: string, role: Role): string {
-    const source = readSourceText(text);
-    const module = this.protocol.modules.find(({ file }) => file === role.file);
-    for (const name of freeNames(source, [{ start: 0, end: text.length }]).keys()) {
-      const declaration = module?.declarations.find((candidate) => candidate.name === name);
-      if (declaration !== undefined) this.importAs(importOf(declaration, this.folder, this.ending), declaration);
-    }
-    return text;
-  }
+  /** Records that the table uses one of the runtime's types. */
+  readonly runtimeType = (name: "KeyValue" | "Bound"): string => {
+    this.found.set(name, { specifier: "riven/runtime", name, local: name, typeOnly: true });
+    return name;
+  };
 
   private import(request: ImportedName): string {
     const key = JSON.stringify([request.specifier, request.name]);
@@ -83,29 +76,4 @@ export class RoutingNames implements NameResolver {
     for (let n = 2; this.taken.has(name); n += 1) name = `${qualified}${String(n)}`;
     return name;
   }
-
-  private importAs(request: ImportedName | undefined, { name, span }: ModuleDeclaration): void {
-    if (request === undefined) {
-      throw new EmissionError(`\`${name}\` is not exported`, span, {
-        label: "the routing table uses this to merge the sorted lists of all partitions",
-        help: `export \`${name}\`.`,
-      });
-    }
-    if (this.import(request) !== name) {
-      throw new EmissionError(`\`${name}\` collides with a name in the routing table`, span, {
-        label: "the routing table must import this declaration",
-        help: `rename \`${name}\`.`,
-      });
-    }
-  }
-}
-
-function importOf(declaration: ModuleDeclaration, folder: string, ending: ImportEnding): ImportedName | undefined {
-  const { name: local, span, exported, imported, kind } = declaration;
-  if (imported !== undefined) {
-    const specifier = rebaseSpecifier(imported.module, span.file, folder);
-    return { specifier, name: imported.name, local, typeOnly: imported.typeOnly };
-  }
-  const specifier = specifierOf(span.file, folder, ending);
-  return exported ? { specifier, name: local, local, typeOnly: kind === "type" } : undefined;
 }

@@ -2,8 +2,9 @@
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import type { Component, Partitioning } from "../../model/component.ts";
 import { timerCell } from "../../model/effect.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import { findHandler, findStateField, findTimer, type Handler, type Role } from "../../model/protocol.ts";
-import { printPropertyName } from "../text/names.ts";
+import { printTableKey } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
 import { printOwner } from "./owners.ts";
 import type { RoutingNames } from "./routingNames.ts";
@@ -26,12 +27,12 @@ export function printShares(
   const { partitioning } = component;
   if (components.length === 1 && partitioning === undefined) return [];
   const print = (name: string, field: string): string =>
-    `${printPropertyName(name)}: ${printShare(role, partitioning, field, names)}`;
+    `${printTableKey(name)}: ${printShare(role, partitioning, field, names)}`;
   const state = role.fields.flatMap(({ name, is }) => {
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
     const owner = findOwner(role, name, components);
     // No handler writes the field under this name, so it is a second name of state, whose own rule applies.
-    if (owner === undefined) return membersOf(component).has(name) ? [`${printPropertyName(name)}: "whole"`] : [];
+    if (owner === undefined) return membersOf(component).has(name) ? [`${printTableKey(name)}: "whole"`] : [];
     return owner === component ? [print(name, name)] : [];
   });
   const timers = component.handlers.flatMap((name) => {
@@ -52,12 +53,12 @@ export function printShares(
 
 function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {
   if (partitioning === undefined) return '"whole"';
-  const positions = partitioning.positions[name];
+  const positions = lookUp(partitioning.positions, name);
   const field = findStateField(role, name);
   if (positions === undefined || field === undefined) return '"first"';
   const at = `at: [${positions.join(", ")}]`;
   if (partitioning.unknownOwners?.includes(name) === true) return `{ ${at}, owner: "unknown" }`;
-  const owner = partitioning.owners?.[name];
+  const owner = lookUp(partitioning.owners, name);
   return printObject(
     owner === undefined ? [at] : [at, `owner: ${printOwner(role, partitioning, field, owner, names)}`],
   );
@@ -89,7 +90,7 @@ function findPerformer({ name }: Handler, effect: number, components: readonly C
 function findIterated(role: Role, component: Component): Exceptions {
   const { positions = {}, replication } = component.partitioning ?? {};
   return handlersOf(role, component)
-    .filter(({ name, trigger }) => trigger.kind === "recover" || replication?.handlers[name] !== undefined)
+    .filter(({ name, trigger }) => trigger.kind === "recover" || lookUp(replication?.handlers, name) !== undefined)
     .map((handler) => [
       handler.name,
       stateFields(inferFootprint(role, handler)).filter(
@@ -118,7 +119,7 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
 function printExceptions(property: string, exceptions: Exceptions): readonly string[] {
   const entries = exceptions.flatMap(([handler, fields]) => {
     const list = [...new Set(fields)].map((field) => JSON.stringify(field)).join(", ");
-    return fields.length === 0 ? [] : [`${printPropertyName(handler)}: [${list}]`];
+    return fields.length === 0 ? [] : [`${printTableKey(handler)}: [${list}]`];
   });
   return entries.length === 0 ? [] : [`${property}: ${printObject(entries)}`];
 }

@@ -1,6 +1,7 @@
 /** Helpers for lines, indentation and the comments attached to code. */
-import type { Range, SourceText } from "./sourceText.ts";
-import type { Token } from "./tokens.ts";
+import { ts } from "ts-morph";
+import type { Edit } from "./pieceWriter.ts";
+import { findNodes, rangeOf, type Range } from "./ranges.ts";
 
 export function lineStart(text: string, offset: number): number {
   return text.lastIndexOf("\n", offset - 1) + 1;
@@ -15,11 +16,11 @@ export function beginsLine(text: string, offset: number): boolean {
   return text.slice(lineStart(text, offset), offset).trim() === "";
 }
 
-export function trimRange(text: string, { start, end }: Range): Range {
-  const inside = text.slice(start, end);
+export function trimRange({ file, start, end }: Range): Range {
+  const inside = file.text.slice(start, end);
   const trimmed = inside.trim();
   const from = trimmed === "" ? start : start + inside.indexOf(trimmed);
-  return { start: from, end: from + trimmed.length };
+  return { file, start: from, end: from + trimmed.length };
 }
 
 export function hasBlankLine(gap: string): boolean {
@@ -27,35 +28,51 @@ export function hasBlankLine(gap: string): boolean {
 }
 
 /**
- * Extends `start` backwards over the comments directly above it. Each must begin its line, with no blank line in
- * between.
+ * Extends a range over the comments directly above it, and over a comment that finishes its last line. A comment above must
+ * begin its line, with no blank line in between.
+ *
+ * @param first The node with which the range starts.
  */
-export function startWithComments(source: SourceText, start: number): number {
+export function withComments({ file, start, end }: Range, first: ts.Node, includesTrailing = true): Range {
+  const { text } = file;
   let begin = start;
-  if (!beginsLine(source.text, start)) return begin;
-  for (const comment of commentsBefore(source, start)) {
-    if (hasBlankLine(source.text.slice(comment.end, begin)) || !beginsLine(source.text, comment.start)) break;
-    begin = comment.start;
+  for (const comment of beginsLine(text, start)
+    ? (ts.getLeadingCommentRanges(text, first.pos) ?? []).toReversed()
+    : []) {
+    if (hasBlankLine(text.slice(comment.end, begin)) || !beginsLine(text, comment.pos)) break;
+    begin = comment.pos;
   }
-  return begin;
+  const [trailing] = includesTrailing ? (ts.getTrailingCommentRanges(text, end) ?? []) : [];
+  const finishesLine = trailing !== undefined && /^[ \t]*(?:\r?\n|$)/.test(text.slice(trailing.end));
+  return { file, start: begin, end: finishesLine ? trailing.end : end };
 }
 
-/** Yields the comments between `offset` and the preceding code, nearest first. */
-function* commentsBefore(source: SourceText, offset: number): Iterable<Token> {
-  const index = source.tokens.findLastIndex((token) => token.end <= offset);
-  for (let i = index; i >= 0; i -= 1) {
-    const token = source.tokens[i] as Token;
-    if (token.kind !== "comment") return;
-    yield token;
-  }
+/** Returns the range of a class member with all comments above it, and those after it on its last line. */
+export function withAllComments(node: ts.Node): Range {
+  const { file, start, end } = rangeOf(node);
+  return {
+    file,
+    start: ts.getLeadingCommentRanges(file.text, node.pos)?.[0]?.pos ?? start,
+    end: ts.getTrailingCommentRanges(file.text, end)?.at(-1)?.end ?? end,
+  };
 }
 
-/** Extends `end` over a comment that finishes the same line. */
-export function endWithComment(source: SourceText, end: number): number {
-  const newline = source.text.indexOf("\n", end);
-  const rest = trimRange(source.text, { start: end, end: newline < 0 ? source.text.length : newline });
-  const comment = source.tokens.find((token) => token.kind === "comment" && token.start === rest.start);
-  return comment !== undefined && comment.end === rest.end ? comment.end : end;
+/** Reindents every line of a range after the first. */
+export function indentEdits(range: Range, indentation: string): readonly Edit[] {
+  const { file, start, end } = range;
+  const { text } = file;
+  const old = indentationAt(text, start);
+  const isText = (node: ts.Node): node is ts.Node => ts.isTemplateLiteralToken(node) || ts.isStringLiteral(node);
+  const literals = findNodes([range], isText).map(rangeOf);
+  const edits: Edit[] = [];
+  for (let line = text.indexOf("\n", start) + 1; line > 0 && line < end; line = text.indexOf("\n", line) + 1) {
+    const isContent = literals.some((literal) => literal.start < line && line < literal.end);
+    const present = indentationAt(text, line);
+    if (isContent || /^[ \t]*\r?\n/.test(text.slice(line))) continue;
+    const next = present.startsWith(old) ? indentation + present.slice(old.length) : indentation;
+    if (next !== present) edits.push({ file, start: line, end: line + present.length, text: next });
+  }
+  return edits;
 }
 
 /**

@@ -48,6 +48,7 @@ const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
 
 /** Prints a property name, quoted if necessary: `id`, `"max-size"`. */
 export function printPropertyName(name: string): string {
+  if (name === "__proto__") return '["__proto__"]'; // any other spelling would set the prototype
   return IDENTIFIER.test(name) ? name : JSON.stringify(name);
 }
 
@@ -55,4 +56,12 @@ export function printPropertyName(name: string): string {
 export function printAccess(object: string, name: string, optional = false): string {
   if (IDENTIFIER.test(name)) return `${object}${optional ? "?." : "."}${name}`;
   return `${object}${optional ? "?." : ""}[${JSON.stringify(name)}]`;
+}
+
+/**
+ * Prints the key of an entry in a table whose type has an index signature. For the name of a member of `Object`, TypeScript
+ * would take the expected type from that member, unless the key is a computed `string`.
+ */
+export function printTableKey(name: string): string {
+  return name in Object.prototype ? `[${JSON.stringify(name)} as string]` : printPropertyName(name);
 }

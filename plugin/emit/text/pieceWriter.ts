@@ -1,32 +1,19 @@
 /** Assembles a file and its source map from generated text and ranges of the author's source. */
 import MagicString, { Bundle } from "magic-string";
-import type { Range } from "./sourceText.ts";
+import type { ts } from "ts-morph";
+import type { Range } from "./ranges.ts";
 
 /** Replaces a range of the source with `text`. */
 export interface Edit extends Range {
   readonly text: string;
 }
 
-/** The range that one file occupies in the concatenated source. */
-export interface Origin extends Range {
-  readonly file: string;
-}
-
 export class PieceWriter {
   private readonly bundle = new Bundle({ separator: "" });
-  private readonly sources: readonly (Range & { readonly text: MagicString })[];
+  private readonly sources = new Map<ts.SourceFile, MagicString>();
 
-  /** @param origins The source files, with paths relative to the generated file. */
-  constructor(
-    private readonly text: string,
-    origins: readonly Origin[],
-  ) {
-    this.sources = origins.map(({ file, start, end }) => ({
-      start,
-      end,
-      text: new MagicString(text.slice(start, end), { filename: file }),
-    }));
-  }
+  /** @param pathOf Returns the path of a source file relative to the generated file. */
+  constructor(private readonly pathOf: (file: ts.SourceFile) => string) {}
 
   /** Appends text that has no counterpart in the source. */
   generated(text: string): void {
@@ -34,34 +21,27 @@ export class PieceWriter {
   }
 
   /**
-   * Appends a range of the source, with `edits` applied and CRLF converted to LF. Of two overlapping edits, the earlier
-   * one wins.
+   * Appends a range of the source, with the `edits` inside it applied and CRLF converted to LF. Of two overlapping edits,
+   * the one that starts first wins, and then the longer one.
    */
-  original({ start, end }: Range, edits: readonly Edit[] = []): void {
+  original({ file, start, end }: Range, edits: readonly Edit[] = []): void {
     if (start === end) return;
-    const source = this.sources.find((one) => one.start <= start && end <= one.end);
-    if (source === undefined) throw new Error(`There is no source from ${String(start)} to ${String(end)}.`);
-    const piece = source.text.snip(start - source.start, end - source.start);
+    const source = this.sources.get(file) ?? new MagicString(file.text, { filename: this.pathOf(file) });
+    this.sources.set(file, source);
+    const piece = source.snip(start, end);
+    const isInsertion = (edit: Edit): number => Number(edit.start === edit.end);
     let done = start;
-    for (const edit of [...edits, ...this.carriageReturns(start, end)].sort(
-      (a, b) => a.start - b.start || b.end - a.end,
+    for (const edit of [...edits, ...carriageReturns({ file, start, end })].sort(
+      (a, b) => a.start - b.start || isInsertion(b) - isInsertion(a) || b.end - a.end,
     )) {
-      if (edit.start < done || edit.end > end) continue;
-      const [from, to] = [edit.start - source.start, edit.end - source.start];
-      if (from === to) piece.appendLeft(from, edit.text);
-      else if (edit.text === "") piece.remove(from, to);
-      else piece.update(from, to, edit.text);
+      if (edit.file !== file || edit.start < done || edit.end > end) continue;
+      if (edit.start < edit.end && edit.text === "") piece.remove(edit.start, edit.end);
+      else if (edit.start < edit.end) piece.update(edit.start, edit.end, edit.text);
+      else if (edit.start === start) this.generated(edit.text);
+      else piece.appendLeft(edit.start, edit.text);
       done = edit.end;
     }
     this.bundle.addSource({ content: piece });
-  }
-
-  private carriageReturns(start: number, end: number): readonly Edit[] {
-    return [...this.text.slice(start, end).matchAll(/\r(?=\n)/g)].map(({ index }) => ({
-      start: start + index,
-      end: start + index + 1,
-      text: "",
-    }));
   }
 
   toString(): string {
@@ -73,4 +53,34 @@ export class PieceWriter {
     const { version, sources, names, mappings } = this.bundle.generateMap({ hires: "boundary", includeContent: false });
     return { version, file, sources, names, mappings };
   }
+}
+
+function carriageReturns({ file, start, end }: Range): readonly Edit[] {
+  return [...file.text.slice(start, end).matchAll(/\r(?=\n)/g)].map(({ index }) => ({
+    file,
+    start: start + index,
+    end: start + index + 1,
+    text: "",
+  }));
+}
+
+export function insertAt({ file }: Pick<Range, "file">, offset: number, text: string): Edit {
+  return { file, start: offset, end: offset, text };
+}
+
+/** Returns an edit that removes a range and the white space after it. */
+export function removeWithSpace({ file, start, end }: Range): Edit {
+  const rest = file.text.slice(end);
+  return { file, start, end: end + rest.length - rest.trimStart().length, text: "" };
+}
+
+/** Returns the edits that remove elements of a comma-separated list. */
+export function removeFromList(all: readonly Range[], isRemoved: (index: number) => boolean): readonly Edit[] {
+  const firstKept = all.findIndex((_, i) => !isRemoved(i));
+  return all.flatMap((each, i) => {
+    if (!isRemoved(i)) return [];
+    return firstKept < 0 || i < firstKept
+      ? [{ ...each, end: all[i + 1]?.start ?? each.end, text: "" }]
+      : [{ ...each, start: all[i - 1]?.end ?? each.start, text: "" }];
+  });
 }

@@ -1,68 +1,28 @@
-import { Node, VariableDeclarationKind, type SourceFile, type Statement, type ts } from "ts-morph";
-import type { ModuleDeclaration, ModuleSource } from "../../model/protocol.ts";
-import { moduleNamesUsed, wholeSpan } from "./readMembers.ts";
-import { namesOf } from "../lower/bindings.ts";
-import type { AskNames } from "../syntax/ask.ts";
+import { ts, type SourceFile } from "ts-morph";
+import type { ModuleSource } from "../../model/protocol.ts";
+import { boundNames } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
+import { placeIn } from "../syntax/source/spanOf.ts";
 
-/** Reads the text and the top-level declarations of a source file. */
-export function readModule(source: SourceFile, root: string, checker: ts.TypeChecker, ask: AskNames): ModuleSource {
-  return {
-    file: relativePath(root, source.getFilePath()),
-    text: source.getFullText(),
-    declarations: source.getStatements().flatMap((statement) => readStatement(statement, root, checker, ask)),
-  };
+/** Reads the text and the top-level names of a source file. */
+export function readModule({ compilerNode: source }: SourceFile, root: string): ModuleSource {
+  const file = relativePath(root, source.fileName);
+  const declarations = source.statements.flatMap((statement) => {
+    const span = placeIn(source, statement.getStart(source), statement.end, file);
+    const isType = ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement);
+    const specifier = ts.isImportDeclaration(statement) ? statement.moduleSpecifier : undefined;
+    const imported = specifier !== undefined && ts.isStringLiteral(specifier) ? { module: specifier.text } : undefined;
+    return declaredNames(statement).map(({ text: name }) => ({ name, isType, span, imported }));
+  });
+  return { file, text: source.text, declarations };
 }
 
-function readStatement(
-  statement: Statement,
-  root: string,
-  checker: ts.TypeChecker,
-  ask: AskNames,
-): readonly ModuleDeclaration[] {
-  const span = wholeSpan(statement, root);
-  if (Node.isImportDeclaration(statement)) {
-    const module = statement.getModuleSpecifierValue();
-    const typeOnly = statement.isTypeOnly();
-    const one = (name: string, imported: string, only: boolean): ModuleDeclaration => ({
-      name,
-      kind: "import",
-      exported: false,
-      span,
-      uses: [],
-      imported: { module, name: imported, typeOnly: only },
-    });
-    const main = statement.getDefaultImport();
-    const namespace = statement.getNamespaceImport();
-    return [
-      ...(main === undefined ? [] : [one(main.getText(), "default", typeOnly)]),
-      ...(namespace === undefined ? [] : [one(namespace.getText(), "*", typeOnly)]),
-      ...statement
-        .getNamedImports()
-        .map((i) => one(i.getAliasNode()?.getText() ?? i.getName(), i.getName(), typeOnly || i.isTypeOnly())),
-    ];
-  }
-  const uses = moduleNamesUsed(statement, checker, ask);
-  const declare = (name: string, kind: ModuleDeclaration["kind"], exported: boolean): ModuleDeclaration => ({
-    name,
-    kind,
-    exported,
-    span,
-    uses: uses.filter((use) => use !== name),
-    imported: undefined,
-  });
-  if (Node.isVariableStatement(statement)) {
-    const kind = statement.getDeclarationKind() === VariableDeclarationKind.Const ? "constant" : "variable";
-    return statement
-      .getDeclarations()
-      .flatMap((d) => namesOf(d.getNameNode()).map((name) => declare(name, kind, statement.isExported())));
-  }
-  if (Node.isFunctionDeclaration(statement))
-    return [declare(statement.getName() ?? "default", "function", statement.isExported())];
-  if (Node.isClassDeclaration(statement))
-    return [declare(statement.getName() ?? "default", "class", statement.isExported())];
-  if (Node.isInterfaceDeclaration(statement) || Node.isTypeAliasDeclaration(statement))
-    return [declare(statement.getName(), "type", statement.isExported())];
-  if (Node.isEnumDeclaration(statement)) return [declare(statement.getName(), "constant", statement.isExported())];
-  return [];
+function declaredNames(statement: ts.Statement): readonly { readonly text: string }[] {
+  if (ts.isVariableStatement(statement))
+    return statement.declarationList.declarations.flatMap(({ name }) => boundNames(name));
+  if (!ts.isImportDeclaration(statement))
+    return ts.isDeclarationStatement(statement) && statement.name !== undefined ? [statement.name] : [];
+  const { name, namedBindings: named } = statement.importClause ?? {};
+  const others = named === undefined ? [] : ts.isNamedImports(named) ? named.elements : [named];
+  return [...(name === undefined ? [] : [name]), ...others.map((one) => one.name)];
 }

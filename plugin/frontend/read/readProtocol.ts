@@ -19,7 +19,7 @@ import { withComprehensions } from "../lower/comprehensions.ts";
 import { lowerHandler, lowerWrites, type HandlerSource, type HandlerWrites } from "../lower/lowerHandler.ts";
 import { typeText } from "../lower/typeText.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
-import { constructorBlockers, inheritanceBlockers } from "./inheritance.ts";
+import { inheritanceBlockers } from "./inheritance.ts";
 import { sharedInitialValues } from "./initialValues.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -49,7 +49,7 @@ export function readProtocol(open: OpenProject): Protocol {
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   return {
     roles: declarations.map((declaration) => withComprehensions(readRole(declaration, open))),
-    modules: [...files].map((file) => readModule(file, open.root, program.getTypeChecker(), askNamesOf(open))),
+    modules: [...files].map((file) => readModule(file, open.root)),
   };
 }
 
@@ -58,8 +58,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
   const owner = declaration.node;
   const span = (node: Node): Span => spanOf(node, root);
   const methods = handlerMethods(declaration, root);
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
-  const members = readMembers(owner, new Set(methods.map((m) => m.method.getName())), root, checker, askNamesOf(open));
+  const members = readMembers(owner, askNamesOf(open));
   const guessed = readFieldFacts(owner, open.cache?.fields);
   const forgets = readForgetConditions(owner);
   const writesOf = (handler: HandlerMethod): HandlerWrites => {
@@ -101,7 +100,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     opaque: [
       ...(declaration.external ? [] : foreign.map((at) => ({ why: "a decorator that is not Riven's", span: at }))),
       ...inheritanceBlockers(owner, span),
-      ...constructorBlockers(owner, span),
       ...(declaration.external ? [] : sharedInitialValues(owner, facts, span, askOf(open))),
     ],
   };
@@ -232,7 +230,7 @@ function sourceOf(
 ): HandlerSource {
   const isMessage = trigger.kind === "message";
   const from = isMessage ? method.getParameters()[1] : undefined;
-  const own = members.find((member) => member.name === method.getName());
+  const own = members.filter((member) => member.name === method.getName());
   return {
     owner,
     method,
@@ -240,7 +238,10 @@ function sourceOf(
     forgets,
     senderRoles: from === undefined ? [] : rolesOf(from.getType()),
     first: isMessage ? "payload" : "timerKey",
-    members: closeOverMembers(members, own?.uses ?? []),
+    members: closeOverMembers(
+      members,
+      own.flatMap(({ uses }) => uses),
+    ),
     sources: open.sources,
     ask: askOf(open),
     root: open.root,

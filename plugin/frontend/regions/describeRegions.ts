@@ -105,7 +105,14 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   if (isOperand && !(hasEffects && ts.isReturnStatement(node.parent) && seen.types.isVoid(node)))
     return describeChildren(trace, around);
 
-  const isPinned = around.isPinned || !isNodeMember(thisBinder(node), owner, checker);
+  const member = thisBinder(node);
+  // The type of a forward cannot name the type parameters of a base class.
+  const isInGenericBase =
+    member !== undefined &&
+    member.parent !== owner &&
+    ts.isClassLike(member.parent) &&
+    member.parent.typeParameters !== undefined;
+  const isPinned = around.isPinned || isInGenericBase || !isNodeMember(member, owner, checker);
   const children = childrenOf(trace, {
     ...around,
     variables,

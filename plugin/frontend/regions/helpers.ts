@@ -24,7 +24,8 @@ export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.
   return { name, callSites: classes.flatMap((one) => accessesIn(one).get(name) ?? []).filter(refersToIt).length };
 }
 
-function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
+/** Lists a class and then its base classes. */
+export function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
   const classes = [node];
   for (const one of classes) {
     const base = one.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0];

@@ -58,7 +58,7 @@ export function operandsOf(node: ts.Expression, search: OperandSearch): readonly
       throws: throwSites[0],
       throwSites,
       uses: variablesIn(node, checker).map(({ local }) => local.symbol.name),
-      type: isTyped ? seen.types.print(checker.getBaseTypeOfLiteralType(seen.types.at(node)), node) : "unknown",
+      type: isTyped ? seen.types.ofOperand(node) : "unknown",
       value: isTyped ? seen.valueOf(node) : UNKNOWN,
       conditional,
       ...formOf(node),

@@ -1,7 +1,8 @@
 /** Type queries for the values that a forward may carry. They dominate the editor's time, so every result is cached. */
 import { ts } from "ts-morph";
 
-const FORMAT = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
+/** A type without a name in scope is printed as an import, or else by its structure. */
+const FORMAT = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType;
 
 const SCALAR =
   ts.TypeFlags.StringLike |
@@ -47,6 +48,19 @@ export class TypeQueries {
     const declared = this.at(written);
     const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
     return isSame ? written.getText() : this.print(type, identifier);
+  }
+
+  /** Prints the type of a hoisted value. Literal types are widened where TypeScript would widen them. */
+  ofOperand(node: ts.Expression): string {
+    const type = this.at(node);
+    const base = this.checker.getBaseTypeOfLiteralType(type);
+    const { parent } = node;
+    const isConstant = ts.isVariableDeclaration(parent) && (parent.parent.flags & ts.NodeFlags.Const) !== 0;
+    if (base === type || isConstant) return this.print(type, node);
+    const expected = this.checker.getContextualType(node);
+    const isDeclared = !ts.isConditionalExpression(node) && (base.flags & ts.TypeFlags.Boolean) === 0;
+    const widens = expected === undefined ? !isDeclared : this.checker.isTypeAssignableTo(base, expected);
+    return this.print(widens ? base : type, node);
   }
 
   /** Returns the access `identifier.property` if it reads a data property that a forward can carry by itself. */

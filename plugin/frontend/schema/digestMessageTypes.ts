@@ -1,4 +1,5 @@
 /** Lets two builds check that they exchange the same messages. */
+import { lookUp } from "../../model/lookUp.ts";
 import { createHash } from "node:crypto";
 import type { Definitions, ProtocolSchema, Schema } from "../../../decorators/schema.ts";
 
@@ -25,6 +26,6 @@ function canonicalText(schema: Schema | undefined, definitions: Definitions): st
       return reached.indexOf(value.name);
     });
   const texts = [print(schema)];
-  for (const name of reached) texts.push(print(definitions[name]));
+  for (const name of reached) texts.push(print(lookUp(definitions, name)));
   return texts.join(";");
 }

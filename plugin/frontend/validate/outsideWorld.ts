@@ -1,4 +1,5 @@
 /** Lists the JavaScript and Node APIs that a role must not use. */
+import { lookUp } from "../../model/lookUp.ts";
 import { isBuiltin } from "node:module";
 import type { Code } from "../../diagnostics/catalog.ts";
 import type { ExternalName } from "../syntax/externalName.ts";
@@ -81,7 +82,7 @@ export function restrictionOn(name: ExternalName): Restriction | undefined {
 function ofGlobal(path: readonly string[]): Restriction | undefined {
   for (let length = path.length; length > 0; length -= 1) {
     const key = path.slice(0, length).join(".");
-    if (Object.hasOwn(GLOBALS, key)) return GLOBALS[key];
+    if (Object.hasOwn(GLOBALS, key)) return lookUp(GLOBALS, key);
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import type { Component, Forward, RoutingKey } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
@@ -65,7 +66,10 @@ function refuseLogs(
     (effect) => forward.effects.includes(effect.id) && isDurable(role, effect),
   );
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];
-  const [one, other] = [sender.partitioning?.keys[forward.handler], receiver.partitioning.keys[forward.name]];
+  const [one, other] = [
+    lookUp(sender.partitioning?.keys, forward.handler),
+    lookUp(receiver.partitioning.keys, forward.name),
+  ];
   const upstream = isSameKey(one, other)
     ? undefined
     : findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
@@ -119,7 +123,7 @@ function preservesOrder(
   if (to === undefined) return from === undefined || isAcknowledged;
   const mayComeEarly = hasCausedInput(protocol, role, sender, receiver);
   if (from === undefined) return !mayComeEarly;
-  const keys = [from.keys[forward.handler], to.keys[forward.name]];
+  const keys = [lookUp(from.keys, forward.handler), lookUp(to.keys, forward.name)];
   return isSameKey(keys[0], keys[1]) && (isAcknowledged || !mayComeEarly);
 }
 
@@ -155,7 +159,7 @@ function helpForOrder(
     ...(preserves(from, undefined) ? [downstream] : []),
   ];
   const leave = `leave ${sufficient.join(" or ") || `both ${upstream} and ${downstream}`} unpartitioned`;
-  const key = from?.keys[forward.handler];
+  const key = lookUp(from?.keys, forward.handler);
   const commonKeyHelps =
     from !== undefined &&
     key !== undefined &&

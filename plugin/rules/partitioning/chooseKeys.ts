@@ -16,6 +16,7 @@ import { isSameOwnership } from "../../analysis/dependencies/ownership.ts";
 import { rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import type { Forward } from "../../model/component.ts";
 import {
   findHandler,
@@ -50,14 +51,16 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
   const groups = Object.fromEntries(
     analysis.groups.flatMap((group, i) =>
       group.handlers.map(
-        (name) => [name, (solved[i]?.policies ?? []).flatMap(({ keys }) => keys[name] ?? [])] as const,
+        (name) => [name, (solved[i]?.policies ?? []).flatMap(({ keys }) => lookUp(keys, name) ?? [])] as const,
       ),
     ),
   );
   const stateless = analysis.stateless.map((name) => ({ name, ...keyOfStateless(step, findHandler(step.role, name)) }));
   const forwards = step.forwards.map((forward) => ({ name: forward.name, ...keyOfForward(step, forward) }));
   const free = [...stateless, ...forwards];
-  const outOfScope = step.fragments.flatMap((forward) => findOutOfScope(step, forward, groups[forward.name] ?? []));
+  const outOfScope = step.fragments.flatMap((forward) =>
+    findOutOfScope(step, forward, lookUp(groups, forward.name) ?? []),
+  );
   const policies = Array.from({ length: width }, (_, i) => solved.flatMap(({ policies: columns }) => columns[i] ?? []));
   const blockers = [...solved.flatMap((one) => one.blockers), ...outOfScope, ...free.flatMap((one) => one.blockers)];
   return {
@@ -74,7 +77,7 @@ export function positionsOf(coordinates: readonly (readonly KeyPolicy[])[]): Key
   return Object.fromEntries(
     [...fields].map((field) => [
       field,
-      coordinates.flatMap((groups) => groups.flatMap(({ positions }) => positions[field] ?? [])),
+      coordinates.flatMap((groups) => groups.flatMap(({ positions }) => lookUp(positions, field) ?? [])),
     ]),
   );
 }
@@ -122,7 +125,7 @@ function findOwnershipMismatch(
   // For each segment of the routing key, at most one group of handlers owns the field.
   const haveSameOwners = (a: string, b: string): boolean =>
     policies.every((groups) => {
-      const [ofA, ofB] = [a, b].map((field) => groups.flatMap(({ through }) => through[field] ?? [])[0]);
+      const [ofA, ofB] = [a, b].map((field) => groups.flatMap(({ through }) => lookUp(through, field) ?? [])[0]);
       return ofA === undefined || ofB === undefined ? ofA === ofB : isSameOwnership(ofA, ofB);
     });
   const { accesses } = inferFootprint(role, handler);
@@ -238,5 +241,5 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
 /** Returns the routing key that the plan requests for a handler, if any. */
 function requestedFor({ by }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
-  return by.kind === "everywhere" ? by.key : by.keys[name];
+  return by.kind === "everywhere" ? by.key : lookUp(by.keys, name);
 }

@@ -7,6 +7,7 @@ import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
 import { findStateField } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
@@ -64,11 +65,11 @@ interface Owners {
 /** Computes the function from entry keys to routing keys, for each field where it is not the identity. */
 function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   const indirect = Object.keys(positionsOf(policies)).filter((field) =>
-    policies.flat().some(({ through }) => through[field] !== undefined),
+    policies.flat().some(({ through }) => lookUp(through, field) !== undefined),
   );
   const found = indirect.map((field) => {
     const segments = policies.map((groups) => {
-      const policy = groups.find(({ positions }) => positions[field] !== undefined);
+      const policy = groups.find(({ positions }) => lookUp(positions, field) !== undefined);
       return policy === undefined ? undefined : ownerOf(problem, policy, field);
     });
     const key = segments.flatMap((segment) => segment ?? []);
@@ -83,15 +84,15 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
         .flatMap(({ accesses }) => accesses)
         .find(({ cell }) => cell.field === field);
       const route =
-        access === undefined ? undefined : policies[0]?.flatMap(({ keys }) => keys[access.handler] ?? [])[0];
+        access === undefined ? undefined : policies[0]?.flatMap(({ keys }) => lookUp(keys, access.handler) ?? [])[0];
       return access === undefined || route === undefined ? [] : [{ kind: "owner-unknown", access, route }];
     }),
   };
 }
 
 function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: string): KeySegment | undefined {
-  const position = positions[field] ?? 0;
-  const ownership = through[field];
+  const position = lookUp(positions, field) ?? 0;
+  const ownership = lookUp(through, field);
   if (ownership === undefined) return { kind: "column", path: [String(position)] };
   const accesses = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
   for (const { cell, handler } of accesses.filter((access) => access.cell.field === field)) {

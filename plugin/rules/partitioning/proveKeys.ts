@@ -8,6 +8,7 @@ import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import type { Proof } from "../../model/component.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 import { positionsOf, type ChosenKeys } from "./chooseKeys.ts";
@@ -30,7 +31,7 @@ export function proveKeys(
   const routed = Object.entries(keys).filter(([, key]) => key.length > 0 && key.every(isRouteTerm));
   const stateful = new Set(policies.flat().flatMap((policy) => Object.keys(policy.keys)));
   const stateless = positions.length === 0 ? [] : routed.map(([name]) => name).filter((name) => !stateful.has(name));
-  const unrouted = Object.keys(keys).filter((name) => keys[name]?.length === 0);
+  const unrouted = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0);
   const routes = merge(
     routed.map(([subject, key]) => ({
       subject,
@@ -105,13 +106,13 @@ function relateKey(
   { keys, positions, through }: KeyPolicy,
   { handler, cell }: StateAccess,
 ): Fact["word"] | undefined {
-  const route = keys[handler];
-  const key = cell.keys[positions[cell.field] ?? -1];
+  const route = lookUp(keys, handler);
+  const key = cell.keys[lookUp(positions, cell.field) ?? -1];
   if (route === undefined || key === undefined || !isRouteTerm(route)) return undefined;
   if (sameTerm(key, route)) return undefined;
   const equations = equationsOf(problem, handler);
   const theKey = isQuotable(key) ? `The key ${quoteKey(key)}` : "The key";
-  if (through[cell.field] === undefined) {
+  if (lookUp(through, cell.field) === undefined) {
     // `equationFacts` states the equation, so do not repeat it here.
     return equations.some(({ of, is }) => sameTerm(of, route) && sameTerm(is, key))
       ? (fields) => `Entries of ${fields} are keyed by ${quoteKey(key)}.`

@@ -55,14 +55,14 @@ export class InProcessRunner implements TestRunner {
       if (read === undefined) throw new Error(`not recorded: ${source}`);
       return read;
     },
-    onChecked: ({ name, protocol, output, apply }) => {
+    onChecked: ({ name, output, apply }) => {
       const mutant = stryker.activeMutant;
       if (mutant === undefined) return;
       delete stryker.activeMutant;
       try {
         const before = this.output.get(name) ?? apply();
         this.output.set(name, before);
-        const changes = differenceOf(protocol, before, output);
+        const changes = differenceOf(before, output);
         const isMore = DIFFERENCES.indexOf(changes) > DIFFERENCES.indexOf(this.noted.changes);
         if (isMore) this.noted = { changes, fixture: name };
       } finally {

@@ -40,7 +40,7 @@ test("slices a handler inherited from another file, and maps the output to that 
   const { diagnostics, files: emitted } = compile(BASE, ROLE);
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const main = emitted.find(({ path }) => path.endsWith("server.main.ts"))?.text ?? "";
-  expect(main).toContain("export class ServerMain {");
+  expect(main).toContain("export class ServerMain extends ServerMainTelling {");
   expect(main).toContain('import { LIMIT } from "../limits.ts";');
   expect(main).toContain("this.fanOut.sendTold({ m: { id: m.id } });");
   const fanOut = emitted.find(({ path }) => path.endsWith("server.fan-out.ts"))?.text ?? "";
@@ -53,9 +53,12 @@ test("slices a handler inherited from another file, and maps the output to that 
   ]);
 });
 
-test("refuses a name that has different meanings in the base class's file and the role's file", () => {
-  const { diagnostics } = compile(BASE, `${ROLE}const words = 1;\nexport const twice = words * 2;\n`);
-  const errors = diagnostics.filter(({ severity }) => severity === "error");
-  expect(errors.map(({ code, span }) => [code, span.file])).toEqual([["RVN431", "base.ts"]]);
-  expect(errors[0]?.message).toContain("`words` has different meanings");
+test("renames a declaration whose name has another meaning in the role's file", () => {
+  const role = ROLE.replace("Telling {\n", "Telling {\n  @On() count(): void { this.tells += words; }\n");
+  const base = BASE.replace("+= LIMIT", "+= Object.keys({ words }).length + LIMIT");
+  const { diagnostics, files: emitted } = compile(base, `${role}const words = 1;\n`);
+  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  const main = emitted.find(({ path }) => path.endsWith("server.main.ts"))?.text;
+  expect(main).toContain("const words2 = 1;");
+  expect(main).toContain("this.tells += words2;");
 });

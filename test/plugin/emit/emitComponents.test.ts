@@ -267,7 +267,7 @@ const partitioned: Plans = {
                   "Proposer.promised": {
                     kind: "sealed",
                     columns: [
-                      { path: ["log"], order: "bySlot" },
+                      { path: ["log"], order: "(a, b) => a.slot - b.slot" },
                       { path: ["watchers"], order: "(a, b) => (a < b ? -1 : 1)" },
                     ],
                   },
@@ -307,8 +307,12 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
       compilerOptions: { noUnusedLocals: true, noUnusedParameters: true },
     });
     project.addSourceFilesAtPaths(join(fixtures, fixture, "*.ts"));
-    const folder = join(fixtures, fixture);
-    expect(checkEmitted({ root: folder, folder, project, sources: [], plan: undefined }, files)).toEqual([]);
+    const home = join(fixtures, fixture);
+    const protocol = readProtocol(openInMemory(sources));
+    const translation = { protocol, rewrite: rewriteByHand(protocol, plans[fixture] ?? {}), folder };
+    expect(
+      checkEmitted({ root: home, folder: home, project, sources: [], plan: undefined }, files, translation),
+    ).toEqual([]);
   });
 
   it("does not depend on the line endings of the source", () => {
@@ -414,15 +418,16 @@ export class Hub {
         { name: "answers", forwards: [{ name: "submitDone", handler: "submit", region: "from.done" }] },
       ],
     });
-    const files = emitComponents(protocol, rewrite, { folder });
+    const files = emitComponents(open, protocol, rewrite, { folder });
     expect(files.find(({ path }) => path.endsWith("hub.main.ts"))?.text).toContain(`.submitDone({ ${carried} });`);
-    expect(checkEmitted(open, files)).toEqual([]);
+    expect(checkEmitted(open, files, { protocol, rewrite, folder })).toEqual([]);
   });
 });
 
 function emit(fixture: string, sources: { readonly [path: string]: string }): readonly EmittedFile[] {
-  const protocol = readProtocol(openInMemory(sources));
-  return emitComponents(protocol, rewriteByHand(protocol, plans[fixture] ?? {}), { folder });
+  const open = openInMemory(sources);
+  const protocol = readProtocol(open);
+  return emitComponents(open, protocol, rewriteByHand(protocol, plans[fixture] ?? {}), { folder });
 }
 
 function withoutMaps(files: readonly EmittedFile[]): readonly EmittedFile[] {

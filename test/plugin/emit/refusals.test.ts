@@ -29,8 +29,9 @@ const submit = `  @On() submit(m: { id: string; size: number }, from: Ref<Client
   }`;
 
 function emit(text: string, components: readonly ComponentByHand[]): ReturnType<typeof emitComponents> {
-  const model = readProtocol(openInMemory({ "protocol.ts": text }));
-  return emitComponents(model, rewriteByHand(model, { Hub: components }), { folder: "rewritten" });
+  const open = openInMemory({ "protocol.ts": text });
+  const model = readProtocol(open);
+  return emitComponents(open, model, rewriteByHand(model, { Hub: components }), { folder: "rewritten" });
 }
 
 function refusal(text: string, components: readonly ComponentByHand[]): EmissionError {
@@ -61,7 +62,10 @@ describe("emitComponents refuses", () => {
   });
 
   it("a module-level variable, which components cannot share", () => {
-    const text = protocol(submit.replace("from.done(m)", "from.done({ id: m.id, size: count })"), "let count = 0;");
+    const text = protocol(
+      submit.replace("from.done(m)", "from.done({ id: m.id, size: count })"),
+      "let count = 0; export const bump = () => count++;",
+    );
     const { message, span } = refusal(text, answers({}));
     expect(message).toContain("cannot share the module-level variable `count`");
     expect(span.line).toBe(2);
@@ -154,8 +158,9 @@ describe("emitComponents", () => {
 
   it("imitates the author's import extensions", () => {
     const text = protocol(submit, 'import type { Other } from "./other.js";\nexport type Size = Other;');
-    const model = readProtocol(openInMemory({ "protocol.ts": text, "other.ts": "export type Other = number;\n" }));
-    const files = emitComponents(model, rewriteByHand(model, { Hub: answers({}) }), { folder: "deep/rewritten" });
+    const open = openInMemory({ "protocol.ts": text, "other.ts": "export type Other = number;\n" });
+    const model = readProtocol(open);
+    const files = emitComponents(open, model, rewriteByHand(model, { Hub: answers({}) }), { folder: "deep/rewritten" });
     const index = files.find(({ path }) => path === "deep/rewritten/index.ts")?.text;
     expect(index).toContain('from "./hub.main.js";');
     expect(files.find(({ path }) => path.endsWith("hub.answers.ts"))?.text).toContain('from "../../protocol.js";');
@@ -184,8 +189,10 @@ describe("checkEmitted", () => {
         })),
       })),
     };
-    const files = emitComponents(model, forgetful, { folder: "rewritten" });
-    const errors = checkEmitted(open, files).filter(({ emitted }) => emitted.file.endsWith("hub.answers.ts"));
+    const files = emitComponents(open, model, forgetful, { folder: "rewritten" });
+    const errors = checkEmitted(open, files, { protocol: model, rewrite: forgetful, folder: "rewritten" }).filter(
+      ({ emitted }) => emitted.file.endsWith("hub.answers.ts"),
+    );
     expect(errors.map(({ code }) => code)).toEqual([2304]);
     const [error] = errors;
     expect(error?.message).toBe("Cannot find name 'm'.");

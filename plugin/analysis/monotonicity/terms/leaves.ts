@@ -1,3 +1,4 @@
+import { lookUp } from "../../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../../model/comprehension.ts";
 import type { Role, Shape } from "../../../model/protocol.ts";
 import type { Cell, Term } from "../../../model/term.ts";
@@ -41,7 +42,7 @@ function propertyOf(value: Term, name: string): Term | undefined {
       return { kind: "payload", path: [...value.path, name] };
     case "record": {
       const [only, ...others] = value.spreads;
-      if (value.fields[name] !== undefined) return value.fields[name];
+      if (lookUp(value.fields, name) !== undefined) return lookUp(value.fields, name);
       return only === undefined || others.length > 0 ? undefined : propertyOf(only, name);
     }
     case "pure":

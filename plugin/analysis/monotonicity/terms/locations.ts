@@ -1,4 +1,5 @@
 /** A location is the path of a cell with its keys abstracted, such as `votes[*][*]` or `entries[*].done`. */
+import { lookUp } from "../../../model/lookUp.ts";
 import type { Exact } from "../../../model/exact.ts";
 import { findStateField, type Role, type Shape } from "../../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
@@ -20,7 +21,7 @@ export function shapeAt(role: Role, cell: Pick<Cell, "field" | "keys">): Shape |
         shape = { kind: "scalar" };
         break;
       case "record":
-        shape = shape.fields[writtenKey(key) ?? ""];
+        shape = lookUp(shape.fields, writtenKey(key) ?? "");
         break;
       default:
         return undefined;
@@ -141,7 +142,7 @@ export function valuesAt(value: Term | undefined, path: readonly string[]): read
     case "read":
       return [];
     case "record": {
-      const part = value.fields[name.slice(1)];
+      const part = lookUp(value.fields, name.slice(1));
       if (part !== undefined) return valuesAt(part, rest);
       if (value.spreads.length > 0) return [undefined];
       const parts = Object.values(value.fields);

@@ -1,4 +1,5 @@
 /** Resolves terms to paths in a message and to their declared types, ignoring casts. */
+import { lookUp } from "../../../model/lookUp.ts";
 import type { Column, Shape } from "../../../model/protocol.ts";
 import { sameTerm, type Term } from "../../../model/term.ts";
 
@@ -24,7 +25,7 @@ export function payloadShapeOf(columns: readonly Column[], term: Term): Shape {
   const around = payloadShapeOf(columns, part.whole);
   if (part.name === undefined) return around.kind === "array" ? around.value : UNKNOWN;
   if (part.name in Object.prototype) return UNKNOWN;
-  if (around.kind === "record") return around.fields[part.name] ?? UNKNOWN;
+  if (around.kind === "record") return lookUp(around.fields, part.name) ?? UNKNOWN;
   if (around.kind === "map" || (around.kind === "array" && Number.isInteger(Number(part.name))))
     return around.value.kind === "opaque" ? UNKNOWN : { ...around.value, optional: true };
   const hasLength = around.kind === "array" || (around.kind === "scalar" && around.gives === "string");

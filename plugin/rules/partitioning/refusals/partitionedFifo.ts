@@ -3,6 +3,7 @@ import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { lookUp } from "../../../model/lookUp.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -18,7 +19,7 @@ export function refusePartitionedFifo(step: PartitioningStep, keys: Keys): reado
 function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnostic[] {
   const ordered = step.handlers.flatMap((name) => {
     const handler = findHandler(step.role, name);
-    return handler !== undefined && isFifo(handler) ? [{ name, handler, key: keys[name] ?? [] }] : [];
+    return handler !== undefined && isFifo(handler) ? [{ name, handler, key: lookUp(keys, name) ?? [] }] : [];
   });
   // Without keys, the first partition receives every ordered message.
   if (ordered.every(({ key }) => key.length === 0)) return [];

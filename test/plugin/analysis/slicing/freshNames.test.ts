@@ -55,7 +55,7 @@ it("collects the names in the handler and in its own module", () => {
   const module = (file: string, name: string): ModuleSource => ({
     file,
     text: "",
-    declarations: [{ name, kind: "constant", exported: false, span: freshSpan(), uses: [], imported: undefined }],
+    declarations: [{ name, isType: false, span: freshSpan(), imported: undefined }],
   });
   const inner = region("call", [], { names: ["declared", "used", "set"] });
   const plain = handler("go", {});

@@ -47,7 +47,9 @@ test("fields, handlers and helpers of base classes are those of the role", () =>
   expect(role.opaque).toEqual([]);
   expect(role.fields.map(({ name, durable }) => [name, durable])).toEqual([["counts", true]]);
   expect(role.handlers.map(({ name }) => name)).toEqual(["count"]);
-  expect(role.members.map(({ name }) => name)).toEqual(["step", "answer", "counts", "first", "count"]);
+  expect(new Set(role.members.map(({ name }) => name))).toEqual(
+    new Set(["step", "answer", "counts", "first", "count"]),
+  );
   const [write, send, ...rest] = effectsOf(role, "count");
   expect(write).toMatch(/^set counts\[m\.id\]/);
   expect(send).toMatch(/^send Client\.done to .* when /);
@@ -88,36 +90,12 @@ test("a call by super says what to do instead", () => {
 
 test.each([
   [
-    "a generic base class",
-    "abstract class B<T extends string> { protected x?: T }",
-    "extends B<string> {",
-    "type parameters",
-  ],
-  [
     "a role as base class",
     "@Role() export class B { @On() b(m: { id: string }): void {} }",
     "extends B {",
     "a role itself",
   ],
   ["a base class of the language", "", "extends EventTarget {", "not part of this project"],
-  [
-    "a constructor that calls that of the base class",
-    "abstract class B { constructor(protected readonly x: number) {} }",
-    "extends B { constructor(y: number) { super(y); }",
-    "let the base class take all parameters",
-  ],
-  [
-    "a field with two first values",
-    "abstract class B { protected readonly x: number = 1; protected readonly y = this.x; }",
-    "extends B { protected override readonly x = 2;",
-    "gives another value first",
-  ],
-  [
-    "a field that is made of what a base class takes",
-    "abstract class B { constructor(protected readonly x: number) {} }",
-    'extends B { private readonly y = new Map([["x", this.x]]);',
-    "may depend on what the constructor of a base class takes",
-  ],
 ])("%s is not taken apart", (_, top, head, why) => {
   const role = roleOf(`${top}\n@Role() export class Server ${head}\n  @On() a(m: { id: string }): void {}\n}`);
   expect(role.opaque.map((one) => one.why).join()).toContain(why);

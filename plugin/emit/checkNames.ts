@@ -1,0 +1,103 @@
+/**
+ * Checks that every name in a component means what it meant in the source. The check shares no logic with the emitter: it
+ * asks TypeScript to resolve both programs, and relates them by the source map.
+ */
+import { traceSegment, type TraceMap } from "@jridgewell/trace-mapping";
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import { isReference, referencedSymbol } from "../frontend/syntax/references.ts";
+import type { Forward } from "../model/component.ts";
+import { findNodes, rangeOf } from "./text/ranges.ts";
+
+export interface Misbound {
+  readonly identifier: ts.Identifier;
+  readonly message: string;
+}
+
+interface Place {
+  readonly file: ts.SourceFile;
+  readonly start: number;
+}
+
+/**
+ * @param forwards The forwards that the component receives.
+ * @param root The absolute path to which their spans are relative.
+ */
+export function checkNames(
+  file: ts.SourceFile,
+  map: TraceMap,
+  forwards: readonly Forward[],
+  program: ts.Program,
+  root: string,
+): readonly Misbound[] {
+  const checker = program.getTypeChecker();
+  const origins = map.sources.map((path) =>
+    program.getSourceFile(posix.join(posix.dirname(file.fileName), path ?? "")),
+  );
+  const identifiers = new Map(
+    origins.map((origin) => {
+      const all = origin === undefined ? [] : findNodes([rangeOf(origin)], ts.isIdentifier);
+      return [origin, new Map(all.map((one) => [one.getStart(), one]))];
+    }),
+  );
+  /** Returns the place from which a node was copied, or undefined for generated text. */
+  const placeOf = (node: ts.Node): Place | undefined => {
+    const { line, character } = file.getLineAndCharacterOfPosition(node.getStart());
+    const segment = traceSegment(map, line, character);
+    if (segment === null || segment.length === 1 || segment[0] !== character) return undefined;
+    const origin = origins[segment[1]];
+    return origin && { file: origin, start: origin.getPositionOfLineAndCharacter(segment[2], segment[3]) };
+  };
+  const originalOf = (node: ts.Node): ts.Identifier | undefined => {
+    const place = placeOf(node);
+    return place && identifiers.get(place.file)?.get(place.start);
+  };
+  const declarationsOf = (identifier: ts.Identifier): readonly ts.Declaration[] => {
+    const symbol = referencedSymbol(identifier, checker);
+    const isAlias = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0;
+    return (isAlias ? checker.getAliasedSymbol(symbol) : symbol)?.declarations ?? [];
+  };
+  const isAt = ({ file: path, start }: Forward["region"], place: Place | undefined): boolean =>
+    place?.file.fileName === posix.join(root, path) && place.start === start;
+
+  const isBound = (identifier: ts.Identifier): boolean => {
+    const method = ts.findAncestor(
+      identifier,
+      (node) => ts.isClassElement(node) && ts.isSourceFile(node.parent.parent),
+    );
+    const name = method !== undefined && ts.isMethodDeclaration(method) ? method.name.getText() : undefined;
+    const forward = forwards.find((one) => one.name === name);
+    const found = declarationsOf(identifier);
+    const isForwarded = (one: ts.Declaration): boolean =>
+      ts.findAncestor(one, (node) => node === method) !== undefined &&
+      placeOf(ts.getNameOfDeclaration(one) ?? one) === undefined;
+    const hoisted = forward?.hoisted.find(({ operand }) => isAt(operand.span, placeOf(identifier)));
+    if (hoisted !== undefined) return identifier.text === hoisted.name && found.some(isForwarded);
+    const original = originalOf(identifier);
+    const wanted = original === undefined ? [] : declarationsOf(original);
+    if (original === undefined || wanted.length === 0) return true;
+    return found.some((declaration) => {
+      if (declaration.getSourceFile() !== file) return wanted.includes(declaration);
+      const source = originalOf(ts.getNameOfDeclaration(declaration) ?? declaration);
+      if (source !== undefined) return wanted.some((one) => ts.getNameOfDeclaration(one) === source);
+      // A forward declares the variables that its statements capture, and nothing else.
+      const isCaptured = (one: ts.Declaration): boolean =>
+        forward !== undefined &&
+        ts.findAncestor(one.parent, ts.isFunctionLike) !== undefined &&
+        (one.end <= forward.region.start || forward.region.end <= one.pos);
+      return isForwarded(declaration) && wanted.every(isCaptured);
+    });
+  };
+  return findNodes([rangeOf(file)], ts.isIdentifier)
+    .filter((identifier) => (isReference(identifier) || isMemberOfNode(identifier)) && !isBound(identifier))
+    .map((identifier) => ({
+      identifier,
+      message: `\`${identifier.text}\` refers to another declaration than in the source`,
+    }));
+}
+
+function isMemberOfNode(identifier: ts.Identifier): boolean {
+  const { parent } = identifier;
+  const { ThisKeyword, SuperKeyword } = ts.SyntaxKind;
+  return ts.isPropertyAccessExpression(parent) && [ThisKeyword, SuperKeyword].includes(parent.expression.kind);
+}

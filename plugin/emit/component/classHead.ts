@@ -1,0 +1,60 @@
+/** Edits the text of a class up to its opening brace. */
+import { ts } from "ts-morph";
+import { usesIn, type Use } from "../source/moduleSlice.ts";
+import { insertAt, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { rangeOf, subtract, type Range } from "../text/ranges.ts";
+import type { MemberContext } from "./editMember.ts";
+
+export interface ClassHead {
+  readonly node: ts.ClassLikeDeclaration;
+  /** Excludes the new names of the class and of its base. */
+  readonly edits: readonly Edit[];
+  /** The ranges whose names the component still uses. */
+  readonly remaining: readonly Range[];
+  /** The offset after the `class` keyword. */
+  readonly nameAt: number;
+  /** The reference to the base class, if the component has a copy of that class. */
+  readonly base: ts.Expression | undefined;
+}
+
+/**
+ * Removes Riven's decorators and the `implements` clause, which a part of the class may not satisfy, and exports exactly
+ * the role's own class.
+ *
+ * @param uses The names that the members of the component use.
+ * @param hasNeighbours The component passes the role's type parameters to `component()`.
+ */
+export function editHead(
+  node: ts.ClassLikeDeclaration,
+  keepsBase: boolean,
+  uses: readonly Use[],
+  { role, selected, sources }: MemberContext,
+  hasNeighbours: boolean,
+): ClassHead {
+  const isRole = node === selected.classes.at(-1);
+  const range = { ...rangeOf(node), end: node.members.pos };
+  const keyword = node.getChildren().find(({ kind }) => kind === ts.SyntaxKind.ClassKeyword) ?? node;
+  const modifiers = ts.getModifiers(node) ?? [];
+  const has = (wanted: ts.SyntaxKind): readonly ts.Node[] => modifiers.filter(({ kind }) => kind === wanted);
+  const exported = has(ts.SyntaxKind.ExportKeyword);
+  const [kept] = keepsBase ? (node.heritageClauses ?? []) : [];
+  const removed = [
+    ...(isRole ? role.decorators.map((span) => sources.rangeAt(span)) : exported.map(rangeOf)),
+    ...has(ts.SyntaxKind.DefaultKeyword).map(rangeOf),
+    ...(node.heritageClauses ?? []).filter((clause) => clause !== kept).map(rangeOf),
+  ].map(removeWithSpace);
+  const base = kept?.types[0]?.expression;
+  const remaining = subtract(range, [...removed, ...[node.name, base].flatMap((one) => (one ? rangeOf(one) : []))]);
+  const mentions = [...uses, ...usesIn(remaining, sources)];
+  const isUnused = (parameter: ts.TypeParameterDeclaration): boolean =>
+    !(isRole && hasNeighbours) &&
+    !mentions.some(
+      ({ symbol, identifier }) => identifier !== parameter.name && symbol.declarations?.includes(parameter),
+    );
+  const edits = [
+    ...removed,
+    ...(isRole && exported.length === 0 ? [insertAt(range, (modifiers[0] ?? keyword).getStart(), "export ")] : []),
+    ...(node.typeParameters ?? []).filter(isUnused).map(({ name }) => insertAt(range, name.getStart(), "_")),
+  ];
+  return { node, edits, remaining, nameAt: keyword.end, base };
+}

@@ -1,0 +1,71 @@
+/** Locates the statements that move into and out of a component. */
+import { ts } from "ts-morph";
+import type { Component, RewrittenRole } from "../../model/component.ts";
+import type { Role } from "../../model/protocol.ts";
+import { shapesOf, type ForwardShape } from "../forwardShape.ts";
+import type { Sources } from "../source/sources.ts";
+import { trimRange, withComments } from "../text/layout.ts";
+import { largestNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
+
+/** The text that moves: statements with their comments, the contents of a block, or the operand of a `return`. */
+export interface MovedText extends Range {
+  readonly shape: ForwardShape;
+  /** The component that runs it. */
+  readonly target: string;
+  readonly first: ts.Node;
+  readonly last: ts.Node;
+  /** In source order. */
+  readonly hoisted: readonly { readonly name: string; readonly node: ts.Node }[];
+}
+
+/** Returns the slices that leave a component, and those that enter it. */
+export function findSlices(
+  role: Role,
+  { components }: RewrittenRole,
+  { name }: Component,
+  sources: Sources,
+): { readonly outgoing: readonly MovedText[]; readonly incoming: readonly MovedText[] } {
+  const all = components.flatMap((target) =>
+    shapesOf(role, target).map(({ shape }) => locate(shape, target.name, sources)),
+  );
+  return {
+    outgoing: all.filter(({ shape }) => shape.forward.from === name),
+    incoming: all.filter(({ target }) => target === name),
+  };
+}
+
+function locate(shape: ForwardShape, target: string, sources: Sources): MovedText {
+  const region = sources.rangeAt(shape.forward.region);
+  const nodes = largestNodes(region);
+  const [first, last] = [nodes[0], nodes.at(-1)];
+  if (first === undefined || last === undefined) throw new Error(`Forward ${shape.forward.name} has no statement.`);
+  const text =
+    first === last && ts.isBlock(first)
+      ? trimRange({ ...region, start: region.start + 1, end: region.end - 1 })
+      : withComments(region, first);
+  const hoisted = shape.forward.hoisted
+    .flatMap(({ name, operand }) => largestNodes(sources.rangeAt(operand.span)).map((node) => ({ name, node })))
+    .sort((a, b) => a.node.pos - b.node.pos);
+  return { ...text, shape, target, first, last, hoisted };
+}
+
+/** Selects the outermost slices in a range. */
+export function slicesIn(range: Range, slices: readonly MovedText[]): readonly MovedText[] {
+  const inside = slices.filter((moved) => within(range, moved));
+  return inside.filter((moved) => !inside.some((other) => other !== moved && within(other, moved)));
+}
+
+function hoistedRanges({ hoisted }: MovedText): readonly Range[] {
+  return hoisted.map(({ node }) => rangeOf(node));
+}
+
+/** Returns the code of a range that is still evaluated in place: all but the slices, and their hoisted expressions. */
+export function remainingRanges(range: Range, outgoing: readonly MovedText[]): readonly Range[] {
+  const slices = slicesIn(range, outgoing);
+  return [...subtract(range, slices), ...slices.flatMap(hoistedRanges)];
+}
+
+/** Returns the code of an incoming slice that the receiving component evaluates. */
+export function incomingRanges(slice: MovedText, outgoing: readonly MovedText[]): readonly Range[] {
+  return remainingRanges(slice, outgoing).flatMap((range) => subtract(range, hoistedRanges(slice)));
+}

@@ -1,0 +1,292 @@
+/** The top level of a component's file: its imports, its copied declarations, and the names of both. */
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
+import { EmissionError } from "../emissionError.ts";
+import type { ImportedName } from "../text/imports.ts";
+import { withComments } from "../text/layout.ts";
+import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
+import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
+import { isRelative, rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
+import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
+import { isStatic } from "./exposure.ts";
+import type { Item } from "./moduleGraph.ts";
+import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type Use } from "./moduleSlice.ts";
+import type { Sources } from "./sources.ts";
+
+export interface ScopeContext extends SliceScope {
+  /** The output folder, relative to the project root. */
+  readonly folder: string;
+  readonly ending: ImportEnding;
+}
+
+export interface CopiedStatement extends Range {
+  readonly edits: readonly Edit[];
+}
+
+export class FileScope {
+  readonly imports: ImportedName[] = [];
+  private readonly slice: ModuleSlice;
+  /** The local name of each top-level symbol, by its first declaration. */
+  private readonly names = new Map<ts.Node | undefined, string>();
+  /** What each name at the top level stands for. Undefined marks a generated declaration. */
+  private readonly owners = new Map<string, ts.Symbol | undefined>();
+  private readonly written: ReadonlySet<string>;
+
+  /** @param generated The names of the generated classes. */
+  constructor(
+    uses: readonly Use[],
+    localTypes: readonly Item[],
+    generated: readonly string[],
+    private readonly context: ScopeContext,
+  ) {
+    this.slice = sliceModule(uses, localTypes, context);
+    this.written = new Set(
+      findNodes(context.files.map(rangeOf), ts.isIdentifier)
+        .filter(isReference)
+        .map(({ text }) => text),
+    );
+    for (const name of generated) this.owners.set(name, undefined);
+    for (const { symbol } of this.slice.uses) if (this.isGlobal(symbol)) this.owners.set(symbol.name, symbol);
+    for (const use of this.slice.uses) this.bind(use);
+  }
+
+  /** Claims a name that occurs nowhere in the role's files. */
+  fresh(preferred: string): string {
+    let name = preferred;
+    for (let n = 2; this.owners.has(name) || this.written.has(name); n += 1) name = `${preferred}${String(n)}`;
+    this.owners.set(name, undefined);
+    return name;
+  }
+
+  private isGlobal({ declarations = [] }: ts.Symbol): boolean {
+    return !declarations.some((one) => this.context.files.includes(one.getSourceFile()));
+  }
+
+  private isCopied(symbol: ts.Symbol): boolean {
+    const items = [...this.context.graph.itemsOf(symbol), ...(symbol.declarations ?? [])];
+    return items.some((item) => this.slice.copied.has(item));
+  }
+
+  private bind({ symbol, asValue }: Use): void {
+    const { sources, graph, folder, ending } = this.context;
+    const [declaration] = symbol.declarations ?? [];
+    if (declaration === undefined || this.isGlobal(symbol)) return;
+    const isCopied = this.isCopied(symbol);
+    if (!isCopied && !isImport(symbol) && graph.itemsOf(symbol).length === 0) return; // a local name
+    const local = this.names.get(declaration) ?? this.claim(symbol, declaration, isCopied);
+    this.names.set(declaration, local);
+    if (isCopied) return;
+    const file = declaration.getSourceFile();
+    const path = sources.pathOf(file);
+    const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
+    if (statement === undefined) {
+      const name = sources.exportName(symbol, file) ?? local;
+      this.imports.push({ specifier: specifierOf(path, folder, ending), name, local, typeOnly: !asValue });
+    } else {
+      const specifier = rebaseSpecifier(specifierText(statement), path, folder);
+      const typeOnly = !asValue || ts.isTypeOnlyImportDeclaration(declaration);
+      this.imports.push({ specifier, name: importedName(declaration), local, typeOnly });
+    }
+  }
+
+  /** Keeps the author's name, unless code from another file or function uses it for something else. */
+  private claim(symbol: ts.Symbol, declaration: ts.Declaration, isCopied: boolean): string {
+    const name = ts.getNameOfDeclaration(declaration)?.getText() ?? symbol.name;
+    const meaning = isCopied ? undefined : this.context.sources.target(symbol);
+    const isSame =
+      meaning !== undefined && this.owners.get(name) === meaning && this.isImportedAlike(name, declaration);
+    if (this.owners.has(name) && !isSame) return this.fresh(name);
+    this.owners.set(name, meaning);
+    return name;
+  }
+
+  /** Two imports of one declaration can share a name only if they print as one import. */
+  private isImportedAlike(local: string, declaration: ts.Declaration): boolean {
+    const { sources, folder, ending } = this.context;
+    const path = sources.pathOf(declaration.getSourceFile());
+    const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
+    const specifier =
+      statement === undefined
+        ? specifierOf(path, folder, ending)
+        : rebaseSpecifier(specifierText(statement), path, folder);
+    return this.imports.some((one) => one.local === local && one.specifier === specifier);
+  }
+
+  /** Returns the name of a symbol in the generated file, if it is declared or imported at the top level. */
+  nameOf(symbol: ts.Symbol | undefined): string | undefined {
+    return this.names.get(symbol?.declarations?.[0]);
+  }
+
+  /** Lists the modules that are loaded for their effects, in the original order. */
+  effectImports(): readonly string[] {
+    const { sources, files, folder, ending } = this.context;
+    const own = files.flatMap((file) =>
+      file.statements
+        .filter(ts.isImportDeclaration)
+        .filter(({ importClause }) => importClause === undefined)
+        .map((statement) => rebaseSpecifier(specifierText(statement), sources.pathOf(file), folder)),
+    );
+    const original = this.slice.loadsOriginal ? files.slice(-1) : [];
+    return [...new Set([...original.map((file) => specifierOf(sources.pathOf(file), folder, ending)), ...own])];
+  }
+
+  /** Lists the copied statements in the order of their evaluation. */
+  copiedStatements(): readonly CopiedStatement[] {
+    const { copied } = this.slice;
+    const order = (node: ts.Node): number => this.context.files.indexOf(node.getSourceFile());
+    const statements = new Set([...copied].map((item) => (ts.isVariableDeclaration(item) ? item.parent.parent : item)));
+    return [...statements]
+      .sort((a, b) => order(a) - order(b) || a.pos - b.pos)
+      .map((statement) => {
+        const range = rangeOf(statement);
+        const all = ts.isVariableStatement(statement) ? statement.declarationList.declarations : [];
+        const removed = removeFromList(all.map(rangeOf), (i) => !copied.has(all[i] ?? statement));
+        const exported = this.isUnused(statement) ? [insertAt(range, range.start, "export ")] : [];
+        return { ...withComments(range, statement), edits: [...exported, ...removed] };
+      });
+  }
+
+  /** Tests for a declaration that is copied only for its effects. Exporting it satisfies `noUnusedLocals`. */
+  private isUnused(statement: ts.Node): boolean {
+    const isExported = ts.canHaveModifiers(statement) && ts.getModifiers(statement)?.some(isExportKeyword) === true;
+    if (isExported || !(ts.isVariableStatement(statement) || ts.isClassDeclaration(statement))) return false;
+    const { uses } = this.slice;
+    return uses.some(
+      ({ symbol, identifier }) =>
+        identifier !== undefined &&
+        within(rangeOf(statement), rangeOf(identifier)) &&
+        this.isCopied(symbol) &&
+        uses.filter((use) => use.symbol === symbol).length === 1,
+    );
+  }
+
+  /** Returns the edits that keep the meaning of the names in copied code. */
+  editsIn(range: Range): readonly Edit[] {
+    const { sources, folder } = this.context;
+    const renamed = findNodes([range], ts.isIdentifier).flatMap((identifier) => {
+      const name = isReference(identifier) ? this.nameOf(referencedSymbol(identifier, sources.checker)) : undefined;
+      if (name === undefined || name === identifier.text) return [];
+      const at = rangeOf(identifier);
+      return [
+        ...(isShorthand(identifier) ? [insertAt(at, at.start, `${identifier.text}: `)] : []),
+        { ...at, text: name },
+      ];
+    });
+    const specifiers = findNodes([range], isImportTypeSpecifier).map((literal) => ({
+      ...rangeOf(literal),
+      text: JSON.stringify(rebaseSpecifier(literal.text, sources.pathOf(range.file), folder)),
+    }));
+    return [...renamed, ...specifiers, ...hiddenStatics(range, sources)];
+  }
+
+  /** Translates the text of a type that is valid at a node. */
+  typeText(text: string, at: ts.Node): string {
+    const { sources, folder, ending } = this.context;
+    return rewriteType(text, (node) => {
+      if (!isImportTypeSpecifier(node)) return this.nameOf(resolveInType(node, at, sources));
+      // TypeScript prints a type that has no name in scope as an import, possibly of an absolute path without an extension.
+      const path = posix.isAbsolute(node.text)
+        ? sources.pathOf({ fileName: node.text })
+        : posix.join(posix.dirname(sources.pathOf(at.getSourceFile())), node.text);
+      if (!posix.isAbsolute(node.text) && !isRelative(node.text)) return undefined;
+      const file = [...sources.modules].map((one) => sources.pathOf(one)).find((one) => stem(one) === stem(path));
+      return JSON.stringify(specifierOf(file ?? path, folder, ending));
+    });
+  }
+}
+
+function stem(path: string): string {
+  return path.replace(/\.[cm]?[jt]s$/, "");
+}
+
+function isExportKeyword({ kind }: ts.Node): boolean {
+  return kind === ts.SyntaxKind.ExportKeyword;
+}
+
+function isShorthand(identifier: ts.Identifier): boolean {
+  const { parent } = identifier;
+  if (ts.isShorthandPropertyAssignment(parent)) return parent.name === identifier;
+  if (!ts.isBindingElement(parent) || !ts.isObjectBindingPattern(parent.parent)) return false;
+  return parent.name === identifier && parent.propertyName === undefined && parent.dotDotDotToken === undefined;
+}
+
+function isImportTypeSpecifier(node: ts.Node): node is ts.StringLiteral {
+  return (
+    ts.isStringLiteral(node) &&
+    ts.isLiteralTypeNode(node.parent) &&
+    ts.isImportTypeNode(node.parent.parent) &&
+    node.parent.parent.argument === node.parent
+  );
+}
+
+function specifierText({ moduleSpecifier }: ts.ImportDeclaration): string {
+  return ts.isStringLiteral(moduleSpecifier) ? moduleSpecifier.text : "";
+}
+
+function importedName(declaration: ts.Declaration): string {
+  if (ts.isImportSpecifier(declaration)) return (declaration.propertyName ?? declaration.name).text;
+  return ts.isNamespaceImport(declaration) ? "*" : "default";
+}
+
+/**
+ * Rewrites `Role.limit` to `Role["limit"]` if the member is private or protected. TypeScript allows that access from
+ * outside the class, so the component shares the original member and needs no copy.
+ */
+function hiddenStatics(range: Range, { checker }: Sources): readonly Edit[] {
+  const isAccess = (node: ts.Node): node is ts.PropertyAccessExpression | ts.QualifiedName =>
+    ts.isPropertyAccessExpression(node) || (ts.isQualifiedName(node) && ts.isTypeQueryNode(node.parent));
+  return findNodes([range], isAccess).flatMap((access) => {
+    const [object, name] = ts.isQualifiedName(access) ? [access.left, access.right] : [access.expression, access.name];
+    const declaration = ts.isIdentifier(name) ? checker.getSymbolAtLocation(name)?.valueDeclaration : undefined;
+    if (declaration === undefined || !isStatic(declaration) || within(range, rangeOf(declaration))) return [];
+    if ((ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0) return [];
+    return [{ file: range.file, start: object.end, end: name.end, text: `[${JSON.stringify(name.text)}]` }];
+  });
+}
+
+function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Symbol | undefined {
+  const meaning = meaningOf(node);
+  return meaning === undefined ? undefined : checker.resolveName(node.getText(), at, meaning, false);
+}
+
+/**
+ * Resolves the names in the text of a type that is valid at a node.
+ *
+ * @throws EmissionError when the type has a name that is not in scope there.
+ */
+export function usesInType(text: string, at: ts.Node, sources: Sources): readonly Use[] {
+  const uses: Use[] = [];
+  rewriteType(text, (node) => {
+    const symbol = resolveInType(node, at, sources);
+    if (symbol !== undefined) uses.push({ symbol, asValue: false });
+    else if (meaningOf(node) !== undefined) {
+      const name = node.getText();
+      throw new EmissionError(`cannot forward a value of type \`${name}\`, which is not imported`, sources.spanOf(at), {
+        label: "this statement uses such a value",
+        help: `export \`${name}\`, and import it into this file.`,
+      });
+    }
+    return undefined;
+  });
+  return uses;
+}
+
+/** Finds the types that are declared inside functions and that some uses need, directly or through each other. */
+export function localTypesOf(uses: readonly Use[], sources: Sources): readonly Item[] {
+  const found = new Set<Item>();
+  const visit = ({ symbol }: Use): void => {
+    for (const declaration of symbol.declarations ?? []) {
+      if (!isLocalType(declaration) || found.has(declaration)) continue;
+      found.add(declaration);
+      usesIn([rangeOf(declaration)], sources).forEach(visit);
+    }
+  };
+  uses.forEach(visit);
+  return [...found];
+}
+
+export function isLocalType(node: ts.Node): node is ts.InterfaceDeclaration | ts.TypeAliasDeclaration {
+  const isType = ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);
+  return isType && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
+}

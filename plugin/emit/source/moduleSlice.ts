@@ -1,0 +1,168 @@
+/**
+ * Decides which top-level code a component imports and which it copies. It imports what the author exports, and copies the
+ * rest, together with the backward slice of module initialisation. The original module is loaded too, so no object that
+ * can be changed or compared may be reachable both as a copy and as the original.
+ */
+import { ts } from "ts-morph";
+import { isAssigned, isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
+import { EmissionError } from "../emissionError.ts";
+import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
+import { isConstant, isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
+import type { Sources } from "./sources.ts";
+
+/** A name that generated code uses. */
+export interface Use {
+  readonly symbol: ts.Symbol;
+  readonly asValue: boolean;
+  /** Undefined in the printed type of a forward. */
+  readonly identifier?: ts.Identifier;
+}
+
+export interface ModuleSlice {
+  /** Also the local types that moved statements use. */
+  readonly copied: ReadonlySet<Item>;
+  /** The uses in the component and in the copied items. */
+  readonly uses: readonly Use[];
+  /** Another module fills an object that the component imports, so the role's module must be loaded first. */
+  readonly loadsOriginal: boolean;
+}
+
+export interface SliceScope {
+  readonly sources: Sources;
+  readonly graph: ModuleGraph;
+  /** The files of the role and of its base classes, from which code can be copied. */
+  readonly files: readonly ts.SourceFile[];
+}
+
+/** Lists the names in ranges of code. */
+export function usesIn(ranges: readonly Range[], { checker }: Sources): readonly Use[] {
+  return findNodes(ranges, ts.isIdentifier).flatMap((identifier) => {
+    const symbol = isReference(identifier) ? referencedSymbol(identifier, checker) : undefined;
+    return symbol === undefined ? [] : [{ symbol, asValue: !isInType(identifier), identifier }];
+  });
+}
+
+/**
+ * @param localTypes Declarations from inside functions that the component needs at its top level.
+ * @throws EmissionError when neither a copy nor an import would behave like the original.
+ */
+export function sliceModule(own: readonly Use[], localTypes: readonly Item[], scope: SliceScope): ModuleSlice {
+  const { sources, graph } = scope;
+  const copied = new Set<Item>(localTypes);
+  for (;;) {
+    const uses = [...own, ...usesIn([...copied].map(rangeOf), sources)];
+    const before = copied.size;
+    const imported: Edge[] = [];
+    for (const { symbol, identifier } of uses) {
+      const items = isImport(symbol) ? [] : graph.itemsOf(symbol);
+      const [first] = items;
+      const isCopied =
+        first !== undefined &&
+        (items.some((item) => copied.has(item)) || sources.exportName(symbol, first.getSourceFile()) === undefined);
+      if (isCopied && graph.roleClasses.has(first)) throw notExported(first, sources);
+      if (isCopied) for (const item of items) copied.add(item);
+      else if (identifier !== undefined) imported.push(...graph.edgesAt(identifier));
+    }
+    if (copied.size === before) for (const item of missingItems(copied, imported, scope)) copied.add(item);
+    if (copied.size > before) continue;
+    for (const item of copied) assertConstant(item, scope);
+    return { copied, uses, loadsOriginal: isFilledElsewhere(imported, graph) };
+  }
+}
+
+export function isImport({ flags }: ts.Symbol): boolean {
+  return (flags & ts.SymbolFlags.Alias) !== 0;
+}
+
+/** Lists the items that must be copied because others are. */
+function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scope: SliceScope): readonly Item[] {
+  const { graph } = scope;
+  const exposed = (item: Item): readonly Item[] =>
+    graph.reach(item).flatMap((edge) => (edge.exposes ? edge.target : []));
+  const missing: Item[] = [];
+  const need = (item: Item, cause: Item | undefined): void => {
+    if (cause === undefined) return;
+    const isCopyable = scope.files.includes(item.getSourceFile()) && !ts.isClassElement(item);
+    if (!isCopyable || copied.has(item)) throw cannotCopy(cause, scope.sources);
+    missing.push(item);
+  };
+  const others = graph.items.filter((item) => !copied.has(item));
+  // Initialisation that may change a copied object.
+  for (const item of others.filter((one) => copied.size > 0 && graph.acts(one))) {
+    const isChanged = (one: Item): boolean => copied.has(one) && (graph.isMutable(one) || !isDeclarator(item));
+    need(item, exposed(item).find(isChanged));
+  }
+  // An import through which the component would meet the original of a copy.
+  for (const { target, exposes } of imported) {
+    const reached = [...(exposes ? [target] : []), ...exposed(target)];
+    need(
+      target,
+      reached.find((one) => copied.has(one)),
+    );
+  }
+  for (const item of [...copied].filter((one) => !ts.isFunctionLike(one))) {
+    for (const { target, exposes } of graph.reach(item)) {
+      if (copied.has(target) || !graph.isMutable(target)) continue;
+      const isChangedLater = (other: Item): boolean =>
+        other.getSourceFile() === item.getSourceFile() &&
+        other.pos > item.pos &&
+        graph.acts(other) &&
+        exposed(other).includes(target);
+      // A copy would apply its change to the imported object a second time, or read it in its final state.
+      if ((exposes && graph.acts(item)) || (graph.readsOnLoad(item) && others.some(isChangedLater))) need(target, item);
+    }
+  }
+  return missing;
+}
+
+function isDeclarator(item: Item): boolean {
+  return ts.isVariableDeclaration(item);
+}
+
+function notExported(node: Item, sources: Sources): EmissionError {
+  const name = (ts.isClassDeclaration(node) ? node.name : undefined) ?? node;
+  return new EmissionError(`role \`${name.getText()}\` is not exported`, sources.spanOf(name), {
+    label: "generated code must import this class",
+    help: `export \`${name.getText()}\`.`,
+  });
+}
+
+function cannotCopy(item: Item, sources: Sources): EmissionError {
+  const name = ts.isVariableDeclaration(item) || ts.isDeclarationStatement(item) ? item.name : undefined;
+  const subject = name === undefined ? "this statement" : `\`${name.getText()}\``;
+  return new EmissionError(`a component cannot have its own copy of ${subject}`, sources.spanOf(name ?? item), {
+    label: "code in another module, or a static member, shares an object with this",
+    help: `export ${name === undefined ? "the variables that it initialises" : subject}, or move it to a module that declares no role.`,
+  });
+}
+
+/** Refuses a variable that a function assigns, because that may happen after initialisation. */
+function assertConstant(item: Item, { sources }: SliceScope): void {
+  if (!ts.isVariableDeclaration(item) || isConstant(item)) return;
+  const assigned = usesIn([rangeOf(item.getSourceFile())], sources).find(
+    ({ symbol, identifier }) =>
+      identifier !== undefined &&
+      isAssigned(identifier) &&
+      ts.findAncestor(identifier, (node) => ts.isFunctionLike(node) || ts.isClassLike(node)) !== undefined &&
+      ts.findAncestor(symbol.valueDeclaration, ts.isVariableDeclaration) === item,
+  );
+  if (assigned === undefined) return;
+  const { name } = assigned.symbol;
+  throw new EmissionError(`components cannot share the module-level variable \`${name}\``, sources.spanOf(item), {
+    label: "each component would have its own variable",
+    help: `make \`${name}\` a \`const\`, or a field of the role.`,
+  });
+}
+
+function isFilledElsewhere(imported: readonly Edge[], graph: ModuleGraph): boolean {
+  const reached = new Set(
+    imported
+      .flatMap(({ target }) => [target, ...graph.reach(target).map((edge) => edge.target)])
+      .filter((item) => graph.isMutable(item)),
+  );
+  const fills = (item: Item): boolean =>
+    graph
+      .reach(item)
+      .some(({ target, exposes }) => exposes && reached.has(target) && target.getSourceFile() !== item.getSourceFile());
+  return reached.size > 0 && graph.items.some((item) => graph.acts(item) && fills(item));
+}

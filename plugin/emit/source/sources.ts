@@ -1,0 +1,72 @@
+/** Gives the emitter the syntax trees and symbols behind the spans of the model. */
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import { modulesReached } from "../../frontend/project/modulesReached.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
+import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
+import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
+import type { Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { largestNodes, type Range } from "../text/ranges.ts";
+import { isRelative } from "../text/specifiers.ts";
+
+export class Sources {
+  readonly checker: ts.TypeChecker;
+  /** The files of the project that the protocol imports by relative paths, directly or not. */
+  readonly modules: ReadonlySet<ts.SourceFile>;
+  private readonly program: ts.Program;
+  private readonly root: string;
+
+  constructor(open: OpenProject) {
+    this.program = open.project.getProgram().compilerObject;
+    this.checker = this.program.getTypeChecker();
+    this.root = open.root;
+    const reached = [...modulesReached(open, isRelative).keys()];
+    this.modules = new Set(reached.filter((file) => file !== open.plan?.compilerNode));
+  }
+
+  /** Returns the path of a file relative to the project root. */
+  pathOf(file: Pick<ts.SourceFile, "fileName">): string {
+    return relativePath(this.root, file.fileName);
+  }
+
+  rangeAt({ file: path, start, end }: Span): Range {
+    const file = this.program.getSourceFile(posix.join(this.root, path));
+    if (file === undefined) throw new Error(`${path} is missing from the program.`);
+    return { file, start, end };
+  }
+
+  spanOf(node: ts.Node): Span {
+    const file = node.getSourceFile();
+    return placeIn(file, node.getStart(), node.end, this.pathOf(file));
+  }
+
+  classOf(role: Role): ts.ClassDeclaration {
+    const [node] = largestNodes(this.rangeAt(role.span));
+    if (node === undefined || !ts.isClassDeclaration(node)) throw new Error(`Role ${role.name} has no class.`);
+    return node;
+  }
+
+  /** Follows imports and re-exports. */
+  target(symbol: ts.Symbol): ts.Symbol {
+    const isAlias = (symbol.flags & ts.SymbolFlags.Alias) !== 0;
+    return isAlias ? this.checker.getAliasedSymbol(symbol) : this.checker.getExportSymbolOfSymbol(symbol);
+  }
+
+  /** Returns the name under which a module exports one of its own declarations. */
+  exportName(symbol: ts.Symbol, file: ts.SourceFile): string | undefined {
+    const module = this.checker.getSymbolAtLocation(file);
+    const names = (module === undefined ? [] : this.checker.getExportsOfModule(module))
+      .filter((one) => this.target(one) === this.target(symbol))
+      .map(({ name }) => name);
+    return names.includes(symbol.name) ? symbol.name : names[0];
+  }
+
+  /** Returns the name of a callee that a package or the language declares, such as `pure`. */
+  libraryName(callee: ts.Expression): string | undefined {
+    const symbol = this.checker.getSymbolAtLocation(callee);
+    const target = symbol && this.target(symbol);
+    const isOwn = target?.declarations?.some((one) => this.modules.has(one.getSourceFile())) ?? true;
+    return isOwn ? undefined : target?.name;
+  }
+}

@@ -1,0 +1,59 @@
+/** Derives from a rewrite what each handler and forward of a component may do, according to its proof. */
+import { without } from "../analysis/slicing/sliceStatements.ts";
+import type { Component, Forward, RewrittenRole } from "../model/component.ts";
+import { regionsIn, timerCell, type Access, type Effect, type HandlerBody } from "../model/effect.ts";
+import { findHandler, type Role } from "../model/protocol.ts";
+import { contains } from "../model/span.ts";
+
+/** The part of one handler of the original role that runs in a method of a component. */
+export interface Work {
+  /** The name of the method. */
+  readonly name: string;
+  readonly effects: readonly Effect[];
+  /** The state fields and timers that it reads or writes. */
+  readonly fields: ReadonlySet<string>;
+  /** The forwards that it sends. */
+  readonly forwards: readonly Forward[];
+  /** False if the analysis does not know all that the handler does. */
+  readonly isUnderstood: boolean;
+}
+
+export function workOf(role: Role, { components }: RewrittenRole, component: Component): readonly Work[] {
+  const leaving = components.flatMap(({ forwards }) => forwards).filter(({ from }) => from === component.name);
+  const pieces = [
+    ...component.handlers.map((name) => ({ name, handler: name, slice: undefined })),
+    ...component.forwards.map((slice) => ({ name: slice.name, handler: slice.handler, slice })),
+  ];
+  return pieces.flatMap(({ name, handler, slice }) => {
+    const body = findHandler(role, handler)?.body;
+    if (body === undefined) return [];
+    const forwards = leaving.filter(
+      (one) => one.handler === handler && (slice === undefined || contains(slice.region, one.region)),
+    );
+    const effects = body.effects.filter(
+      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((one) => one.effects.includes(id)),
+    );
+    const reads = without(
+      slice === undefined ? body.root.reads : readsOf(body, slice),
+      forwards.flatMap((one) => readsOf(body, one)),
+    );
+    const written = effects.filter((effect) => effect.kind !== "write" || effect.forgets !== true);
+    return [{ name, effects, fields: fieldsOf(written, reads), forwards, isUnderstood: body.opaque.length === 0 }];
+  });
+}
+
+/** Lists the reads that the receiver of a forward performs. */
+function readsOf({ root }: HandlerBody, { region, hoisted }: Forward): readonly Access[] {
+  return without(
+    regionsIn(root, region).flatMap(({ reads }) => reads),
+    hoisted.flatMap(({ operand }) => operand.reads),
+  );
+}
+
+export function fieldsOf(effects: readonly Effect[], reads: readonly Access[]): ReadonlySet<string> {
+  const written = effects.flatMap((effect) => {
+    if (effect.kind === "timer") return [timerCell(effect.field, effect.timer, undefined)];
+    return effect.kind === "write" ? [effect.cell] : [];
+  });
+  return new Set([...written, ...reads.map(({ cell }) => cell)].map(({ field }) => field));
+}

@@ -1,7 +1,7 @@
 /** Assigns local names to the author's declarations that the routing table uses, and collects their imports. */
 import { posix } from "node:path";
 import { pascalCase } from "../text/names.ts";
-import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { ImportedName } from "../text/imports.ts";
 import type { NameResolver } from "./keyFunctions.ts";
 import { originalRole } from "../outputClasses.ts";

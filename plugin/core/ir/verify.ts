@@ -79,7 +79,7 @@ function slotsOf(instruction: Instruction): readonly Slot[] {
   return instruction.op === "opaque" ? instruction.mentions.filter(isLocal) : [];
 }
 
-function operandsOf(instruction: Instruction): readonly (Temp | undefined)[] {
+export function operandsOf(instruction: Instruction): readonly (Temp | undefined)[] {
   const list = (args: Arguments): readonly Temp[] => ("spread" in args ? [args.spread] : args);
   switch (instruction.op) {
     case "const":

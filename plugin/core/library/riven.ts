@@ -1,3 +1,57 @@
-import type { Row } from "./row.ts";
+/** The rows of Riven's own API. A lattice is a map, a set or a record with the lattice's methods. */
+import type { Primitive, Row } from "./row.ts";
 
-export const RIVEN_ROWS: ReadonlyMap<string, Row> = new Map();
+const PRIMITIVES: { readonly [name: string]: Primitive } = {
+  "riven#peers": "peers",
+  "riven#peer": "peer",
+  "riven#component": "component",
+  "riven#self": "self",
+  "riven#journal": "journal",
+  "riven#timers": "timers",
+  "riven#pure": "pure",
+  "riven#injective": "injective",
+  "riven#plan": "inert",
+  "Peers.prototype.at": "at",
+  "Journal.prototype.append": "append",
+  "Timer.prototype.set": "setTimer",
+  "Timer.prototype.clear": "clearTimer",
+  "GrowSet.prototype.add": "add",
+  "GrowSet.prototype.has": "has",
+  "GrowSet.prototype.size": "size",
+  "Once.prototype.has": "has",
+  $onceAdd: "add",
+  "GrowMap.prototype.at": "growMapAt",
+  "GrowMap.prototype.get": "get",
+  "GrowMap.prototype.has": "has",
+  "GrowMap.prototype.size": "size",
+  "GrowMap.prototype.keys": "keys",
+  "MaxReg.prototype.merge": "maxMerge",
+  "Counter.prototype.add": "counterAdd",
+  "Counter.prototype.of": "counterOf",
+  "Counter.prototype.value": "counterValue",
+  "Tally.prototype.add": "tallyAdd",
+  "Tally.prototype.has": "tallyHas",
+  "Tally.prototype.count": "tallyCount",
+};
+
+/** The kind of container that each lattice consists of. */
+export const LATTICES = {
+  GrowSet: "set",
+  Once: "set",
+  GrowMap: "map",
+  Counter: "map",
+  Tally: "map",
+  MaxReg: "record",
+} as const;
+
+export const RIVEN_ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
+  ["riven#", { class: "namespace" }],
+  ...Object.entries(PRIMITIVES).map(([name, primitive]) => [name, { class: "memory", primitive }] as const),
+  ...Object.keys(LATTICES).flatMap((name) => [
+    [`riven#${name}`, { class: "namespace" }] as const,
+    [`new riven#${name}`, { class: "memory", primitive: "lattice" }] as const,
+  ]),
+  ["GrowSet.prototype.merge", { class: "model" }],
+  ["Once.prototype.do", { class: "model" }],
+  ["Tally.prototype.reached", { class: "model" }],
+]);

@@ -146,9 +146,9 @@ export type Primitive =
   | RivenPrimitive;
 
 export type RivenPrimitive =
-  | ("peers" | "peer" | "self" | "journal" | "timers" | "pure" | "injective" | "inert")
+  | ("peers" | "peer" | "component" | "self" | "journal" | "timers" | "pure" | "injective" | "inert")
   | ("at" | "append" | "setTimer" | "clearTimer")
-  | ("lattice" | "growMapAt" | "maxValue" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
+  | ("lattice" | "growMapAt" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
   | ("tallyAdd" | "tallyHas" | "tallyCount");
 
 export type Row =

@@ -1,7 +1,7 @@
 import type { Node, Type } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
-import { typeText } from "../lower/typeText.ts";
-import { gives, isScalar, mayBeNull, shapeOf } from "../lower/shapes.ts";
+import { typeText } from "../types/typeText.ts";
+import { gives, isScalar, mayBeNull, shapeOf } from "../types/shapes.ts";
 
 /** The maximum nesting depth of a column. */
 const MAX_COLUMN_DEPTH = 4;

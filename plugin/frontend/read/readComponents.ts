@@ -4,7 +4,7 @@ import { nearestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 import type { OpenProject } from "../project/project.ts";
-import { readBy, type PlanPlace } from "./readKeys.ts";
+import { readBy } from "./readKeys.ts";
 import type { Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
@@ -22,7 +22,7 @@ const MOVE = /^\s*[\w$]+\s*(->\s*[\w$]+(\s*\|\s*[\w$]+)*\.[\w$]+\s*(#[1-9]\d*)?\
 export function readComponents(
   call: CallExpression,
   role: RoleDeclaration,
-  { root, sources }: Pick<OpenProject, "root" | "sources">,
+  open: OpenProject,
   report: Report,
 ): readonly RequestedComponent[] {
   const [, second] = call.getArguments();
@@ -33,14 +33,14 @@ export function readComponents(
   const properties = propertiesOf(second, "the components of a plan", report);
   if (properties === undefined) return [];
   if (properties.length === 0) report("RVN417", `the plan of \`${role.name}\` has no components`, second);
-  const components = properties.map((property) => readComponent(property, { owner: role.node, sources, root }, report));
+  const components = properties.map((property) => readComponent(property, open, report));
   checkNames(properties, role.name, report);
   checkRests(properties, components, role.name, report);
   return components;
 }
 
-function readComponent({ name, nameNode, value }: NamedValue, place: PlanPlace, report: Report): RequestedComponent {
-  const { root } = place;
+function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject, report: Report): RequestedComponent {
+  const { root } = open;
   let moves: RequestedComponent["moves"];
   let by: RequestedComponent["by"];
   let into: RequestedComponent["into"];
@@ -52,7 +52,7 @@ function readComponent({ name, nameNode, value }: NamedValue, place: PlanPlace, 
         moves = readMoves(property.value, name, root, report);
         break;
       case "by":
-        by = readBy(property.value, place, report);
+        by = readBy(property.value, open, report);
         break;
       case "into":
         into = readInto(property.value, root, report);

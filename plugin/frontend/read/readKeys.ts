@@ -1,5 +1,7 @@
 /** Reads the partition key `by` of a component. */
-import { Node, type ClassDeclaration, type Expression, type SourceFile } from "ts-morph";
+import { Node, type ArrowFunction, type Expression, type FunctionExpression } from "ts-morph";
+import type { OpenProject } from "../project/project.ts";
+import { analyseProject } from "./analyseRoles.ts";
 import { isPrintable, unexportedIn } from "../../analysis/dependencies/printableKey.ts";
 import {
   requestedColumn,
@@ -8,7 +10,6 @@ import {
   type RequestedKeySegment,
 } from "../../model/requestedPlan.ts";
 import { subterms, type Term } from "../../model/term.ts";
-import { lowerKey } from "../lower/lowerKey.ts";
 import { propertiesOf } from "./planProperties.ts";
 import type { Report } from "../reporter.ts";
 import { literalOf, withoutAssertions, type Literal } from "../syntax/literalOf.ts";
@@ -24,17 +25,10 @@ const KEY_DETAILS = {
 
 const SENDER_NOTE = "each sender computes the key to choose a partition, without the receiver's state or private code.";
 
-/** The context of a plan: its role, the protocol's files and the project root. */
-export interface PlanPlace {
-  readonly owner: ClassDeclaration;
-  readonly sources: readonly SourceFile[];
-  readonly root: string;
-}
-
 /** Reads one key for all messages, or one key per handler. */
-export function readBy(value: Expression, place: PlanPlace, report: Report): RequestedComponent["by"] {
+export function readBy(value: Expression, open: OpenProject, report: Report): RequestedComponent["by"] {
   const bare = withoutAssertions(value);
-  const span = spanOf(bare, place.root);
+  const span = spanOf(bare, open.root);
   if (Node.isObjectLiteralExpression(bare)) {
     const properties = propertiesOf(bare, "`by`", report) ?? [];
     if (properties.length === 0)
@@ -44,18 +38,18 @@ export function readBy(value: Expression, place: PlanPlace, report: Report): Req
       });
     const keys: { [handler: string]: RequestedKey } = {};
     for (const property of properties) {
-      const key = readKey(property.value, place, report);
+      const key = readKey(property.value, open, report);
       if (key !== undefined) keys[property.name] = key;
     }
     return { kind: "perHandler", keys, span };
   }
-  const key = readKey(bare, place, report);
+  const key = readKey(bare, open, report);
   return key === undefined ? undefined : { kind: "everywhere", key, span };
 }
 
-function readKey(value: Expression, place: PlanPlace, report: Report): RequestedKey | undefined {
+function readKey(value: Expression, open: OpenProject, report: Report): RequestedKey | undefined {
   const bare = withoutAssertions(value);
-  if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, place, report);
+  if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, open, report);
   const literal = literalOf(bare);
   if (literal.kind === "computed") {
     report("RVN411", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
@@ -80,11 +74,11 @@ function readKey(value: Expression, place: PlanPlace, report: Report): Requested
 
 /** `(m) => hash(m.value)`, `({ shop, sku }, from) => [shop, sku, from.id]` */
 function readFunction(
-  key: Parameters<typeof lowerKey>[0],
-  { owner, sources, root }: PlanPlace,
+  key: ArrowFunction | FunctionExpression,
+  open: OpenProject,
   report: Report,
 ): RequestedKey | undefined {
-  const { parts, problems } = lowerKey(key, owner, sources, (node) => spanOf(node, root));
+  const { parts, problems } = analyseProject(open).key(key.compilerNode);
   const [problem] = problems;
   if (problem !== undefined) {
     report("RVN420", "senders cannot evaluate this key", problem.span, { label: problem.why, scenario: [SENDER_NOTE] });

@@ -7,7 +7,7 @@ import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
-import { createTypeDescriber, named } from "./describeType.ts";
+import { createTypeDescriber, named } from "../types/describeType.ts";
 import { permittedSenders } from "./senders.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */

@@ -1,5 +1,5 @@
 import { Node, type ArrowFunction, type PropertyDeclaration, type Type } from "ts-morph";
-import { shapeOf } from "../../lower/shapes.ts";
+import { shapeOf } from "../../types/shapes.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { mutationsIn } from "../../syntax/mutations.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";

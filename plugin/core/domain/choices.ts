@@ -1,0 +1,140 @@
+/** Builds choices between values, and resolves them under a guard. */
+import type { Term } from "../../model/term.ts";
+import { decide, type Conjunct, type Guard } from "./guard.ts";
+import type { Terms } from "./terms.ts";
+import { ANY, bitsOfKind, union } from "./types.ts";
+import { bitsOf, isPrimitive, type Choice, type Data, type Place, type Reference, type Value } from "./values.ts";
+
+export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
+  return a.length === b.length && a.every((key, i) => key === b[i]);
+}
+
+function samePlace(a: Place | undefined, b: Place | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
+}
+
+/** Returns `test ? yes : no`. An alternative without any value is dropped. */
+export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value): Value {
+  const { term: on, negated } = terms.positive(test);
+  if (on.kind === "literal") return Boolean(on.value) !== negated ? ifTrue : ifFalse;
+  const yes = restrict(negated ? ifFalse : ifTrue, on, true);
+  const no = restrict(negated ? ifTrue : ifFalse, on, false);
+  if (bitsOf(no) === 0 || yes === no) return yes;
+  if (bitsOf(yes) === 0) return no;
+  if (yes.kind === "local" && no.kind === "local" && yes.object === no.object) return yes;
+  if (yes.kind === "data" && no.kind === "data" && yes.term === no.term) {
+    const place = isPrimitive(yes) ? no.place : isPrimitive(no) || samePlace(yes.place, no.place) ? yes.place : null;
+    const isPresent = yes.isPresent === true && no.isPresent === true;
+    if (place !== null)
+      return {
+        kind: "data",
+        term: yes.term,
+        ...union(yes, no),
+        ...(place && { place }),
+        ...(isPresent && { isPresent }),
+      };
+  }
+  const size = isPrimitive(yes) && isPrimitive(no) ? 0 : sizeOf(yes) + sizeOf(no);
+  return { kind: "choice", on, yes, no, bits: bitsOf(yes) | bitsOf(no), size, identity: {} };
+}
+
+/** Returns `value` if all conjuncts hold, and `otherwise` if one fails. */
+export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value, otherwise: Value): Value {
+  const rests = [otherwise];
+  for (const { term, negated } of conjuncts) rests.push(restrict(rests.at(-1) ?? otherwise, term, !negated));
+  return conjuncts.reduceRight((inner, { term, negated }, i) => {
+    const rest = rests[i] ?? otherwise;
+    return negated ? choose(terms, term, rest, inner) : choose(terms, term, inner, rest);
+  }, value);
+}
+
+function restrict(value: Value, on: Term, truth: boolean): Value {
+  return value.kind === "choice" && value.on === on ? (truth ? value.yes : value.no) : value;
+}
+
+function sizeOf(value: Value): number {
+  return value.kind === "choice" ? Math.max(1, value.size) : 1;
+}
+
+/** Describes a primitive value by one term. */
+export function flatten(terms: Terms, value: Data | Choice): Data {
+  if (value.kind === "data") return value;
+  const termOf = (one: Value): Term => (one.kind === "local" ? terms.literal(true) : flatten(terms, one).term);
+  value.identity.flat ??= {
+    kind: "data",
+    term: terms.select(value.on, termOf(value.yes), termOf(value.no)),
+    bits: value.bits,
+    objects: [],
+  };
+  return value.identity.flat;
+}
+
+/** Removes the alternatives that a guard excludes, and those outside `bits`. */
+export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY): Value {
+  switch (value.kind) {
+    case "data":
+      return narrow(value, bits & (guard.facts.get(value.term) ?? ANY));
+    case "local":
+      return (bits & bitsOf(value)) === 0
+        ? { kind: "data", term: terms.literal(undefined), bits: 0, objects: [] }
+        : value;
+    case "choice": {
+      const taken = decide(terms, guard, value.on);
+      if (taken !== undefined) return at(value, refine(terms, guard, taken ? value.yes : value.no, bits));
+      if (value.size === 0) {
+        const { flat } = value.identity;
+        const known = bits & ((flat && guard.facts.get(flat.term)) ?? ANY);
+        return (value.bits & ~known) === 0 ? value : narrow(flatten(terms, value), known);
+      }
+      const known = bits & (guard.facts.get(value.identity) ?? ANY);
+      const [yes, no] = [refine(terms, guard, value.yes, known), refine(terms, guard, value.no, known)];
+      if (yes === value.yes && no === value.no) return value;
+      const rest = choose(terms, value.on, yes, no);
+      const isSame = rest.kind === "choice" && rest.size > 0 && rest !== yes && rest !== no;
+      return at(value, isSame ? { ...rest, identity: value.identity } : rest);
+    }
+  }
+}
+
+/** Gives `value` the site of `original`. */
+export function at({ site }: Pick<Value, "site">, value: Value): Value {
+  return site === undefined || isPrimitive(value) ? value : { ...value, site };
+}
+
+function narrow(value: Data, bits: number): Data {
+  if ((bitsOf(value) & ~bits) === 0) return value;
+  return {
+    ...value,
+    bits: value.bits & bits,
+    objects: value.objects.filter(({ kind }) => (bitsOfKind(kind) & bits) !== 0),
+  };
+}
+
+/** Lists the alternatives of a value. Primitive alternatives are flattened. */
+export function leavesOf(terms: Terms, value: Value): readonly (Data | Reference)[] {
+  const leaves = new Set<Data | Reference>();
+  const all = new Set([value]);
+  for (const one of all) {
+    if (one.kind !== "choice") leaves.add(one);
+    else if (one.size === 0) leaves.add(flatten(terms, one));
+    else all.add(one.yes).add(one.no);
+  }
+  return [...leaves];
+}
+
+/** Replaces each alternative of a value. */
+export function mapLeaves(
+  terms: Terms,
+  value: Value,
+  map: (leaf: Data | Reference) => Value,
+  mapTest = (on: Term) => on,
+): Value {
+  if (value.kind !== "choice") return map(value);
+  if (value.size === 0) return map(flatten(terms, value));
+  return choose(
+    terms,
+    mapTest(value.on),
+    mapLeaves(terms, value.yes, map, mapTest),
+    mapLeaves(terms, value.no, map, mapTest),
+  );
+}

@@ -1,0 +1,90 @@
+/** Path conditions, and what they imply about values. */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { constantOf, type Iteration, type Terms } from "./terms.ts";
+import { ANY, FALSY, TRUTHY } from "./types.ts";
+
+/** One conjunct of a path condition. */
+export interface Conjunct {
+  /** Never a negation. */
+  readonly term: Term;
+  readonly negated: boolean;
+  readonly span: Span;
+  /** The condition of a `while` loop. */
+  readonly ofLoop?: true;
+  /** The conjunct holds in each iteration of this loop, and nowhere else. */
+  readonly iteration?: Iteration;
+}
+
+export interface Guard {
+  readonly conjuncts: readonly Conjunct[];
+  /** The bits that a term, or the identity of a choice, is narrowed to. */
+  readonly facts: ReadonlyMap<object, number>;
+}
+
+export const ALWAYS: Guard = { conjuncts: [], facts: new Map() };
+
+export function conjunct(terms: Terms, test: Term, negated: boolean, span: Span): Conjunct {
+  const positive = terms.positive(test);
+  return { term: positive.term, negated: negated !== positive.negated, span };
+}
+
+export function assume(terms: Terms, guard: Guard, ...added: readonly Conjunct[]): Guard {
+  const facts = new Map(guard.facts);
+  const narrow = (subject: object, bits: number): void => void facts.set(subject, (facts.get(subject) ?? ANY) & bits);
+  const learn = (test: Term, value: boolean): void => {
+    const { term, negated } = terms.positive(test);
+    const holds = value !== negated;
+    narrow(term, holds ? TRUTHY : FALSY);
+    for (const { subject, whenTrue, whenFalse, given = [] } of terms.implications(term)) {
+      const applies = given.every((one) => decide(terms, { conjuncts: [], facts }, one.term) === !one.negated);
+      if (applies) narrow(subject, holds ? whenTrue : whenFalse);
+    }
+    if (term.kind === "pure" && term.name === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
+    const [on, ...sides] = term.kind === "pure" && term.name === "?:" ? term.args : [];
+    const excluded = sides.findIndex((side) => side.kind === "literal" && Boolean(constantOf(side)) !== holds);
+    const taken = sides[1 - excluded];
+    if (on === undefined || taken === undefined) return;
+    learn(on, excluded === 1);
+    learn(taken, holds);
+  };
+  for (const { term, negated } of added) learn(term, !negated);
+  return { conjuncts: [...guard.conjuncts, ...added], facts };
+}
+
+/** Narrows a value without adding a conjunct, because every other value has already thrown. */
+export function narrowed(guard: Guard, subject: object, bits: number): Guard {
+  return {
+    conjuncts: guard.conjuncts,
+    facts: new Map(guard.facts).set(subject, (guard.facts.get(subject) ?? ANY) & bits),
+  };
+}
+
+/** Returns the truth value that a guard implies for a term, if it implies one. */
+export function decide(terms: Terms, guard: Guard, test: Term): boolean | undefined {
+  const { term, negated } = terms.positive(test);
+  if (term.kind === "literal") return Boolean(constantOf(term)) !== negated;
+  const bits = guard.facts.get(term) ?? ANY;
+  if ((bits & FALSY) === 0) return !negated;
+  if ((bits & TRUTHY) === 0) return negated;
+  if (term.kind !== "pure" || (term.name !== "&&" && term.name !== "||")) return undefined;
+  const decisive = term.name === "||";
+  const values = term.args.map((arg) => decide(terms, guard, arg));
+  if (values.includes(decisive)) return decisive !== negated;
+  return values.includes(undefined) ? undefined : decisive === negated;
+}
+
+export function holds(terms: Terms, guard: Guard, { term, negated }: Conjunct): boolean | undefined {
+  const value = decide(terms, guard, term);
+  return value === undefined ? undefined : value !== negated;
+}
+
+/** Lists the conjuncts of `guard` that `base` does not imply. */
+export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjunct[] {
+  if (guard.conjuncts === base.conjuncts) return [];
+  return guard.conjuncts.filter((one, i) => one !== base.conjuncts[i] && holds(terms, base, one) !== true);
+}
+
+export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term {
+  return negated ? terms.not(term) : term;
+}

@@ -1,0 +1,226 @@
+/**
+ * The abstract heap: everything that outlives an expression's precise treatment. It is flow-insensitive and only grows, and
+ * the interpreter repeats the handlers until it stops changing.
+ */
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { Row } from "../library/row.ts";
+import { ABSENT, BIGINT, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
+import type { Closure, Value } from "./values.ts";
+
+export type ObjectKind =
+  | ("record" | "array" | "map" | "set" | "bytes")
+  | ("function" | "accessor" | "iterator" | "regexp")
+  /** An immutable object of the library, such as a `URL`. */
+  | "instance"
+  /** A part of the runtime; see {@link Handle}. */
+  | "handle"
+  /** Any value at all, produced by code that is not analysed. */
+  | "foreign";
+
+/** The phase of the program that created an object. */
+export type Origin = "library" | "module" | "constructor" | "message" | "restored" | "handler";
+
+export type Handle =
+  /** `of` is set for the `others` of another set of peers. */
+  | { readonly kind: "peers"; readonly role: string; readonly of?: HeapObject }
+  /** `of` is the `peers` object that the node is a member of. */
+  | { readonly kind: "member"; readonly role: string; readonly of: HeapObject }
+  | { readonly kind: "only"; readonly role: string }
+  | { readonly kind: "sender"; readonly roles: readonly string[] }
+  | { readonly kind: "self" | "journal" | "timers" }
+  | { readonly kind: "timer"; readonly name: string; readonly of: HeapObject };
+
+/** What calling a function object does. */
+export type Callee =
+  | { readonly kind: "closure"; readonly closure: Closure }
+  | { readonly kind: "library"; readonly name: string; readonly row: Row }
+  /** The result of `pure(f)` or `injective(f)`. */
+  | { readonly kind: "trusted"; readonly inner: Value; readonly injective: boolean; readonly result: Type }
+  | { readonly kind: "send"; readonly message: string };
+
+/** Facts that hold once they have been observed. */
+export type Flag =
+  /** The object may be reachable by two paths, or two of the objects that it stands for may be the same. */
+  | "shared"
+  /** The interpreter has duplicated its precise description, which a later write would not update. */
+  | "copied"
+  /** A write may throw. */
+  | "frozen"
+  /** It may have properties that its declared type does not list. */
+  | "open"
+  /** It is a prototype or a class, whose properties are not enumerable. */
+  | "hidden"
+  /** The codec would not reproduce it, although its kind is one of plain data. */
+  | "exotic";
+
+/** Stands for all objects of one allocation site and call string, or of one position in a declared type. */
+export interface HeapObject {
+  readonly id: number;
+  readonly kind: ObjectKind;
+  readonly origin: Origin;
+  /** Objects of the program, or the name of a library class. Undefined for a null prototype. */
+  prototype: Type | string | undefined;
+  /** The values under constant keys, of a record or a tuple. */
+  readonly properties: Map<string, Type>;
+  /** The values under all other keys. For an array, {@link ABSENT} means that it may have holes. */
+  elements: Type;
+  /** The keys of a map, or the members of a set. */
+  keys: Type;
+  /** The properties that may change after the object's construction, or {@link EVERY_KEY}. */
+  readonly written: Set<string | typeof EVERY_KEY>;
+  readonly flags: Set<Flag>;
+  /** Set if unanalysed code may change the object, and for a foreign value. */
+  escape?: Escape;
+  /** The fields from which the object is reachable when the constructor returns. */
+  readonly homes: string[];
+  /** The values that each discriminant of a message's variant may have. */
+  tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
+  callee?: Callee;
+  /** The module-level name of a function, as in terms. */
+  name?: string;
+  handle?: Handle;
+  regexp?: { readonly pattern: string; readonly flags: string };
+}
+
+/** `reported` is set if a handler is already opaque for this reason. */
+export interface Escape extends OpaqueConstruct {
+  readonly reported: boolean;
+}
+
+export const EVERY_KEY = Symbol("every key");
+
+/** A constant property name, or undefined for a computed key. */
+export type Name = string | undefined;
+
+const PROTOTYPES: { readonly [kind in ObjectKind]?: string } = {
+  record: "Object",
+  array: "Array",
+  map: "Map",
+  set: "Set",
+  bytes: "Uint8Array",
+  function: "Function",
+  iterator: "Iterator",
+  regexp: "RegExp",
+};
+
+export function defaultPrototype(kind: ObjectKind): string | undefined {
+  return PROTOTYPES[kind];
+}
+
+export class Heap {
+  /** Increases whenever a fact changes on which an earlier activation may have relied. */
+  version = 0;
+  readonly #objects = new Map<string, HeapObject>();
+  readonly #ids = new WeakMap<object, number>();
+  #nextId = 0;
+
+  /** Returns the object with this key. `initialize` runs once, when the object is created. */
+  object(key: string, kind: ObjectKind, origin: Origin, initialize?: (object: HeapObject) => void): HeapObject {
+    const known = this.#objects.get(key);
+    if (known !== undefined) return known;
+    const object: HeapObject = {
+      id: this.#objects.size,
+      kind,
+      origin,
+      prototype: defaultPrototype(kind),
+      properties: new Map(),
+      elements: kind === "bytes" ? primitive(NUMBER) : NOTHING,
+      keys: NOTHING,
+      written: new Set(),
+      flags: new Set(),
+      homes: [],
+    };
+    this.#objects.set(key, object);
+    initialize?.(object);
+    return object;
+  }
+
+  all(): Iterable<HeapObject> {
+    return this.#objects.values();
+  }
+
+  /** Numbers an instruction or a declaration, for use in the key of an object. */
+  idOf(site: object): number {
+    const id = this.#ids.get(site) ?? this.#nextId++;
+    this.#ids.set(site, id);
+    return id;
+  }
+
+  /** Returns the type of all plain data. Objects of one `key` are distinct from all others. */
+  anyData(key: string, origin: Origin): Type {
+    const created: HeapObject[] = [];
+    const objects = (["record", "array", "map", "set", "bytes"] as const).map((kind) =>
+      this.object(`${key} any ${kind}`, kind, origin, (object) => created.push(object)),
+    );
+    const type = { bits: PRIMITIVE, objects };
+    for (const object of created) {
+      if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
+      if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);
+      if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
+    }
+    return type;
+  }
+
+  /** Adds values to a property, or to the elements. */
+  add(object: HeapObject, name: Name, type: Type): void {
+    const before = name === undefined ? object.elements : object.properties.get(name);
+    const after = union(before ?? primitive(ABSENT), type);
+    if (after === before) return;
+    if (name === undefined) object.elements = after;
+    else object.properties.set(name, after);
+    this.version += 1;
+  }
+
+  addKeys(object: HeapObject, type: Type): void {
+    const after = union(object.keys, type);
+    if (after !== object.keys) this.version += 1;
+    object.keys = after;
+  }
+
+  flag(object: HeapObject, flag: Flag): void {
+    if (!object.flags.has(flag)) this.version += 1;
+    object.flags.add(flag);
+  }
+
+  markWritten(object: HeapObject, name: Name): void {
+    if (!object.written.has(name ?? EVERY_KEY)) this.version += 1;
+    object.written.add(name ?? EVERY_KEY);
+  }
+
+  markEscaped(object: HeapObject, escape: Escape): void {
+    if (object.escape !== undefined) return;
+    object.escape = escape;
+    this.version += 1;
+  }
+
+  /** Returns the values that an own property may have. */
+  lookup(object: HeapObject, name: Name): Type {
+    const extra = object.flags.has("open") ? this.anyData("undeclared", "message") : NOTHING;
+    if (name === undefined)
+      return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
+    const isIndex = object.kind === "record" || object.kind === "function" || INDEX.test(name);
+    const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
+    // Removing an element of an array sets ABSENT in its properties, so the elements need not supply that bit.
+    return isIndex ? union(declared, present(object.elements)) : declared;
+  }
+}
+
+export const INDEX = /^(?:0|[1-9]\d*)$/;
+
+/** Tests whether a property, or any property if there is no name, may change after construction. */
+export function isWritten({ written }: HeapObject, name?: string): boolean {
+  return name === undefined ? written.size > 0 : written.has(name) || written.has(EVERY_KEY);
+}
+
+/** Lists the objects that are reachable through properties, elements and keys, beginning with `start`. */
+export function reachable(start: readonly HeapObject[]): ReadonlySet<HeapObject> {
+  const found = new Set(start);
+  for (const { properties, elements, keys } of found) {
+    for (const { objects } of [elements, keys, ...properties.values()]) for (const object of objects) found.add(object);
+  }
+  return found;
+}
+
+export function isNode({ handle }: HeapObject): boolean {
+  return handle?.kind === "member" || handle?.kind === "only" || handle?.kind === "sender";
+}

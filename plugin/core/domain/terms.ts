@@ -1,0 +1,317 @@
+/** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
+import type { Span } from "../../model/span.ts";
+import { subterms, termsWithin, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import type { Constant } from "../ir/ir.ts";
+
+/** One pass through the body of a loop, which stands for any of the loop's iterations. */
+export interface Iteration {
+  /** The number in `iterations` of effects and reads. */
+  readonly number: number;
+  readonly parent: Iteration | undefined;
+  /** The loop variable of a loop over a collection. */
+  readonly element: Element | undefined;
+  /** The collection is configuration, so the loop needs no guard. */
+  readonly fixed: boolean;
+  /** The collection is an immutable array, so a list of its elements equals it. */
+  readonly ofArray: boolean;
+  /** The condition that an earlier iteration has left the loop. Undefined if none can. */
+  stopped: Term | undefined;
+  closed: boolean;
+}
+
+export type Element = Extract<Term, { readonly kind: "element" }>;
+type Pure = Extract<Term, { readonly kind: "pure" }>;
+
+/** An opaque term for a value that a loop carries. Its inputs are known only after the loop's last pass. */
+export type Pending = Omit<Extract<Term, { readonly kind: "opaque" }>, "inputs"> & { inputs: readonly Term[] };
+
+/** A test narrows its subject to `whenTrue` if it holds, and to `whenFalse` otherwise. */
+export interface Implication {
+  readonly subject: object;
+  readonly whenTrue: number;
+  readonly whenFalse: number;
+  /** The conditions under which the test was derived. @defaultValue none */
+  readonly given?: readonly { readonly term: Term; readonly negated: boolean }[];
+}
+
+interface Facts {
+  readonly id: number;
+  /** The number of nodes in the term's tree. An opaque term counts as one. */
+  readonly size: number;
+  /** The iteration that created a read, an element or an opaque term. */
+  readonly scope: Iteration | undefined;
+}
+
+/** A larger term becomes opaque, so that no consumer has to walk an exponentially large tree. */
+const MAX_SIZE = 200;
+
+const OPPOSITES: ReadonlyMap<string, string> = new Map([
+  ["===", "!=="],
+  ["!==", "==="],
+  ["==", "!="],
+  ["!=", "=="],
+]);
+
+const TESTS: ReadonlySet<string> = new Set([
+  ...OPPOSITES.keys(),
+  "!",
+  "<",
+  ">",
+  "<=",
+  ">=",
+  ".some",
+  ".has",
+  ".includes",
+  "in",
+]);
+
+export class Terms {
+  /** The iteration in which new terms are created. */
+  scope: Iteration | undefined;
+  /** The code for which new terms are created. */
+  span: Span;
+  readonly #interned = new Map<string, Term>();
+  readonly #facts = new Map<Term, Facts>();
+  readonly #pending = new Set<Term>();
+  readonly #objectReads = new Set<Term>();
+  readonly #implications = new Map<Term, Implication[]>();
+
+  constructor(span: Span) {
+    this.span = span;
+  }
+
+  literal(value: Constant): Term {
+    const key = `${typeof value} ${Object.is(value, -0) ? "-0" : String(value)}`;
+    return this.#intern(key, { kind: "literal", value: typeof value === "bigint" ? { bigint: String(value) } : value });
+  }
+
+  payload(path: readonly string[]): Term {
+    return this.#intern(`payload ${JSON.stringify(path)}`, { kind: "payload", path });
+  }
+
+  named(kind: "sender" | "timerKey" | "self"): Term {
+    return this.#intern(kind, { kind });
+  }
+
+  configuration(field: string, suffix = ""): Term {
+    const path = `this.${field}${suffix}`;
+    return this.#intern(`configuration ${JSON.stringify([field, path])}`, { kind: "configuration", field, path });
+  }
+
+  /** Adds what is known about its value to a term of configuration. Any other term is returned as it is. */
+  typed(term: Term, gives: Primitive | undefined, isCount = false): Term {
+    if (term.kind !== "configuration" || gives === undefined) return term;
+    const key = `configuration ${JSON.stringify([term.field, term.path, gives, isCount])}`;
+    return this.#intern(key, { ...term, gives, ...(isCount && { isCount }) });
+  }
+
+  pure(name: string, args: readonly Term[], details: Partial<Pick<Pure, "injective" | "means" | "gives">> = {}): Term {
+    const key = `pure ${this.#ids(args)} ${name}`;
+    return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
+  }
+
+  record(spreads: readonly Term[], fields: readonly (readonly [string, Term])[]): Term {
+    const key = `record ${this.#ids(spreads)} ${JSON.stringify(fields.map(([name, term]) => [name, this.idOf(term)]))}`;
+    return this.#intern(key, {
+      kind: "record",
+      spreads,
+      fields: Object.setPrototypeOf(Object.fromEntries(fields), null) as { [name: string]: Term },
+    });
+  }
+
+  /** Returns a constant property of an immutable value. */
+  project(term: Term, name: string): Term {
+    if (term.kind === "payload") return this.payload([...term.path, name]);
+    if (term.kind === "configuration" && /^[\p{ID_Continue}$]+$/u.test(name)) {
+      return this.configuration(term.field, `${term.path.slice(`this.${term.field}`.length)}.${name}`);
+    }
+    if (term.kind === "record" && term.fields[name] !== undefined) return term.fields[name];
+    // The name of a term must not be mistaken for a method, which has the same notation.
+    const isPlain =
+      /^[\p{ID_Continue}$]+$/u.test(name) &&
+      (name === "length" || !(name in String.prototype || name in Array.prototype));
+    return isPlain ? this.pure(`.${name}`, [term]) : this.pure("[]", [term, this.literal(name)]);
+  }
+
+  /** @param isObject The value is an object, null or undefined, so it is truthy exactly if it is present. */
+  read(cell: Cell, gives: Primitive | undefined, isObject: boolean): Term {
+    const term = this.#register<Term>({ kind: "read", cell, ...(gives && { gives }) });
+    if (isObject) this.#objectReads.add(term);
+    return term;
+  }
+
+  isObjectRead(term: Term): boolean {
+    return this.#objectReads.has(term);
+  }
+
+  element(loop: number, of: Term): Element {
+    return this.#register({ kind: "element", loop, of });
+  }
+
+  /** Returns a new term for a deterministic function of `inputs` that terms cannot express. */
+  opaque(why: string, inputs: readonly Term[]): Term {
+    const leaves = this.leaves(inputs, (term) => !this.#pending.has(term));
+    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: leaves, why, span: this.span });
+  }
+
+  /** Returns a new term for a value that may depend on anything. */
+  unknown(why: string): Term {
+    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span });
+  }
+
+  pending(why: string): Pending {
+    const term = this.#register<Pending>({ kind: "opaque", id: this.#facts.size, inputs: [], why, span: this.span });
+    this.#pending.add(term);
+    return term;
+  }
+
+  resolve(term: Pending, inputs: readonly Term[]): void {
+    term.inputs = inputs;
+    this.#pending.delete(term);
+  }
+
+  /** Lists the non-constant leaves of terms. It looks through the opaque terms for which `enters` holds. */
+  leaves(terms: readonly Term[], enters: (opaque: Term) => boolean): readonly Term[] {
+    const all = new Set(terms);
+    const leaves: Term[] = [];
+    for (const term of all) {
+      const isInner =
+        term.kind === "pure" ||
+        term.kind === "record" ||
+        (term.kind === "opaque" && term.inputs !== undefined && enters(term));
+      if (isInner) for (const inner of subterms(term)) all.add(inner);
+      else if (term.kind !== "literal") leaves.push(term);
+    }
+    return leaves;
+  }
+
+  not(term: Term): Term {
+    if (term.kind === "literal") return this.literal(!constantOf(term));
+    const [first] = term.kind === "pure" ? term.args : [];
+    if (term.kind !== "pure" || first === undefined) return this.pure("!", [term]);
+    if (term.name === "!" && this.#isTest(first)) return first;
+    const opposite = OPPOSITES.get(term.name);
+    return opposite === undefined ? this.pure("!", [term]) : this.pure(opposite, term.args);
+  }
+
+  /** Returns a term that is truthy if all the terms are. */
+  all(terms: readonly Term[]): Term {
+    const [first = this.literal(true), ...others] = terms;
+    return others.reduce((left, right) => this.pure("&&", [left, right]), first);
+  }
+
+  /** Returns `on ? yes : no`, as one of the logical operators where that is equivalent. */
+  select(on: Term, yes: Term, no: Term): Term {
+    if (yes === no) return yes;
+    if (on.kind === "literal") return constantOf(on) ? yes : no;
+    const [TRUE, FALSE] = [this.literal(true), this.literal(false)];
+    const isTest = this.#isTest(on);
+    const opposite = this.not(on);
+    if (yes === on && this.isObjectRead(on)) return this.pure("??", [on, no]);
+    if (yes === on || (isTest && yes === TRUE)) return no === FALSE && isTest ? on : this.pure("||", [on, no]);
+    if (no === on || (isTest && no === FALSE)) return this.pure("&&", [on, yes]);
+    if (yes === FALSE || yes === opposite) return no === TRUE ? opposite : this.pure("&&", [opposite, no]);
+    if (no === TRUE || no === opposite) return this.pure("||", [opposite, yes]);
+    if (on === this.pure("==", [no, this.literal(undefined)])) return this.pure("??", [no, yes]);
+    const [inner, innerYes, innerNo] = yes.kind === "pure" && yes.name === "?:" ? yes.args : [];
+    if (inner !== undefined && innerYes !== undefined && innerNo === no)
+      return this.select(this.all([on, inner]), innerYes, no);
+    return this.pure("?:", [on, yes, no]);
+  }
+
+  imply(test: Term, implication: Implication): void {
+    const { term, negated } = this.positive(test);
+    const { subject, whenTrue, whenFalse, given } = implication;
+    const known = this.#implications.get(term) ?? [];
+    if (known.some((one) => one.subject === subject && one.given === given)) return;
+    known.push(negated ? { ...implication, whenTrue: whenFalse, whenFalse: whenTrue } : implication);
+    this.#implications.set(term, known);
+  }
+
+  implications(test: Term): readonly Implication[] {
+    return this.#implications.get(test) ?? [];
+  }
+
+  /** Removes the negations around a condition. */
+  positive(term: Term): { readonly term: Term; readonly negated: boolean } {
+    const [first] = term.kind === "pure" ? term.args : [];
+    if (term.kind !== "pure" || first === undefined) return { term, negated: false };
+    if (term.name === "!==" || term.name === "!=") return { term: this.not(term), negated: true };
+    if (term.name !== "!") return { term, negated: false };
+    const inner = this.positive(first);
+    return { term: inner.term, negated: !inner.negated };
+  }
+
+  idOf(term: Term): number {
+    return this.#factsOf(term).id;
+  }
+
+  isPending(term: Term): boolean {
+    return this.#pending.has(term);
+  }
+
+  /** Tests whether a term may have another value in each iteration of a loop. */
+  variesIn(term: Term, iteration: Iteration): boolean {
+    if (term.kind === "pure" || term.kind === "record")
+      return subterms(term).some((inner) => this.variesIn(inner, iteration));
+    return isWithin(this.#factsOf(term).scope, iteration);
+  }
+
+  scopeOf(term: Term): Iteration | undefined {
+    return this.#factsOf(term).scope;
+  }
+
+  #isTest(term: Term): boolean {
+    if (term.kind === "read") return term.cell.aspect === "has";
+    if (term.kind !== "pure") return false;
+    if (term.name.startsWith(".") && term.args.length < 2) return false;
+    return (
+      TESTS.has(term.name) ||
+      ((term.name === "&&" || term.name === "||") && term.args.every((arg) => this.#isTest(arg)))
+    );
+  }
+
+  #ids(terms: readonly Term[]): string {
+    return terms.map((term) => this.idOf(term)).join();
+  }
+
+  #intern(key: string, term: Term): Term {
+    const known = this.#interned.get(key);
+    if (known !== undefined) return known;
+    this.#register(term);
+    // An opaque term belongs to one activation, so it is not interned.
+    if (this.#factsOf(term).size > MAX_SIZE) return this.opaque("a long computation", subterms(term));
+    this.#interned.set(key, term);
+    return term;
+  }
+
+  #register<T extends Term>(term: T): T {
+    const inner = subterms(term).map((one) => this.#factsOf(one));
+    const isFresh = term.kind === "read" || term.kind === "element" || term.kind === "opaque";
+    this.#facts.set(term, {
+      id: this.#facts.size,
+      size: isFresh && term.kind !== "element" ? 1 : inner.reduce((sum, { size }) => sum + size, 1),
+      scope: isFresh ? this.scope : undefined,
+    });
+    return term;
+  }
+
+  #factsOf(term: Term): Facts {
+    const facts = this.#facts.get(term);
+    if (facts === undefined) throw new Error("A term was not built by this table.");
+    return facts;
+  }
+}
+
+/** Tests whether a term depends on the clock, on randomness or on anything else outside the program. */
+export function isUnstable(term: Term): boolean {
+  return termsWithin(term).some((one) => one.kind === "opaque" && one.inputs === undefined);
+}
+
+export function isWithin(scope: Iteration | undefined, iteration: Iteration): boolean {
+  return scope !== undefined && (scope === iteration || isWithin(scope.parent, iteration));
+}
+
+export function constantOf({ value }: Extract<Term, { readonly kind: "literal" }>): Constant {
+  return typeof value === "object" && value !== null ? BigInt(value.bigint) : value;
+}

@@ -1,0 +1,56 @@
+/** `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has assigned. */
+import { pointerTo, primitive, STRING } from "../domain/types.ts";
+import type { Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { branch, withGuard } from "../memory/branches.ts";
+import { markUnstable } from "../memory/state.ts";
+import { Carried, Widened, type Boundary } from "../memory/widening.ts";
+
+export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
+  const why = "a `try` statement, whose effects depend on where it throws";
+  run.inexact(why);
+  const { terms } = run;
+  const start = run.mark();
+  const boundary: Boundary = { born: start.born, varies: () => false, after: start.effects, scope: run.scope };
+  const [carried, thrown] = [new Carried(), new Widened()];
+  const completes = terms.pending(why);
+  let isUnknown = false;
+  const unknown = (): ReturnType<typeof terms.opaque> =>
+    isUnknown && run.phase !== "handler" ? terms.unknown(why) : terms.opaque(why, []);
+  branch(
+    run,
+    completes,
+    () => {
+      const { guard } = run;
+      body();
+      const exits = run.exits.splice(start.exits);
+      run.exits.push(...exits.filter(({ target }) => target !== undefined));
+      const events = run.since(start);
+      isUnknown = events.some(({ kind }) => kind === "opaque");
+      withGuard(run, guard, () => {
+        for (const { target, value } of exits) if (target === undefined) thrown.add(run, value, boundary);
+        carried.absorb(run, events, boundary);
+      });
+      if (isUnknown && run.phase !== "handler")
+        markUnstable(
+          run,
+          events.flatMap((event) => (event.kind === "touch" && event.writes ? event.objects : [])),
+        );
+      terms.resolve(completes, [unknown()]);
+      return run.undefined;
+    },
+    () => {
+      carried.widenVariables(run, unknown, run.scope);
+      carried.widenObjects(run, unknown, run.scope, () => true);
+      const error = run.site("record", "caught", (object) => {
+        object.prototype = "Error";
+        object.properties.set("message", primitive(STRING)).set("name", primitive(STRING));
+      });
+      const foreign = isUnknown ? [run.foreign({ why, span: run.span, reported: run.phase === "handler" })] : [];
+      handler(
+        run.anyOf([run.data(unknown(), pointerTo(error)), thrown.value(run, unknown, run.scope), ...foreign], []),
+      );
+      return run.undefined;
+    },
+  );
+}

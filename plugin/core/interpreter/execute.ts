@@ -1,0 +1,427 @@
+/** Executes instructions abstractly. */
+import { escapeTemplate } from "../../model/pureForm.ts";
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { at } from "../domain/choices.ts";
+import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
+import {
+  LIBRARY_FILE,
+  type Arguments,
+  type Code,
+  type Instruction,
+  type Label,
+  type Region,
+  type Slot,
+  type Temp,
+} from "../ir/ir.ts";
+import { operandsOf } from "../ir/verify.ts";
+import type { Activation, Snapshot } from "../memory/activation.ts";
+import { block, branch, isReachable } from "../memory/branches.ts";
+import { repeat } from "../memory/loops.ts";
+import { contentsOf, factsOf, peek } from "../memory/observe.ts";
+import { escape, globalBinding } from "../memory/publish.ts";
+import { useEscaped } from "../memory/state.ts";
+import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
+import { append, forEach, knownElements, spread } from "../operations/iteration.ts";
+import { allocate, idOf, libraryValue } from "../operations/objects.ts";
+import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
+import { define, has, load, remove, store } from "../operations/properties.ts";
+import { attempt } from "./attempt.ts";
+import { call, construct, type Inline } from "./calls.ts";
+
+/** One call of a function. */
+interface Frame {
+  readonly code: Code;
+  readonly temps: Value[];
+  readonly bindings: Map<Slot, Binding>;
+  readonly targets: Map<Label, object>;
+  /** Nothing uses the function's result. */
+  readonly discards: boolean;
+  /** The function is a model without a callback, so a loop over a list of known length can be unrolled. */
+  readonly unrolls: boolean;
+}
+
+/** The number of instructions after which an activation becomes opaque. */
+const MAX_STEPS = 400_000;
+const MAX_UNROLLED = 64;
+
+/** Runs the body of a function in place of its call. */
+export const inline: Inline = (run, closure, receiver, args, target) => {
+  const code = closure.code();
+  const isModel = code.span.file === LIBRARY_FILE;
+  const [frame, stack, context, span, instruction] = [run.frame, run.stack, run.context, run.span, run.instruction];
+  const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
+  const own: Frame = {
+    code,
+    temps: [],
+    bindings: new Map(closure.bindings),
+    targets: new Map(),
+    discards: run.discards,
+    unrolls,
+  };
+  const given = code.parameters.map((_, i) => argumentAt(run, args, i));
+  if (!isModel)
+    enterTrace(
+      run,
+      code.span,
+      { kind: "call", callSite: span, viaLibrary: frame.isModel },
+      closure.bindings.size === 0 ? [] : code.mentions,
+      own,
+    );
+  run.context = `${context} ${String(run.heap.idOf(instruction))}`;
+  run.frame = { born: ++run.world.clock, isModel };
+  if (!isModel) run.stack = [...stack, span];
+  code.parameters.forEach((slot, i) => own.bindings.set(slot, run.binding(given[i])));
+  if (code.rest !== undefined) own.bindings.set(code.rest, run.binding(restFrom(run, args, code.parameters.length)));
+  if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
+  if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
+  let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
+  if (target !== undefined && code.self !== undefined && run.reachable) {
+    const self = read(run, own, code.self);
+    result = isPrimitive(result)
+      ? self
+      : bitsOf(result) & PRIMITIVE
+        ? unanalysed(run, "a constructor that may return another object", [self, result])
+        : result;
+  }
+  [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
+  if (!isModel && run.traces) run.record({ kind: "leave" });
+  return result;
+};
+
+/** Runs a function that captures nothing, such as the top level of a module. */
+export function runCode(run: Activation, code: Code): Value {
+  run.instruction = code;
+  return inline(run, { code: () => code, bindings: new Map() }, run.undefined, []);
+}
+
+function targetOf({ targets }: Frame, label: Label): object {
+  const target = targets.get(label) ?? {};
+  targets.set(label, target);
+  return target;
+}
+
+function region(run: Activation, frame: Frame, { body, result }: Region): Value {
+  for (const instruction of body) if (run.reachable) step(run, frame, instruction);
+  return !run.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
+}
+
+function use(run: Activation, { temps }: Frame, temp: Temp): Value {
+  return run.refine(temps[temp] ?? run.never);
+}
+
+function step(run: Activation, frame: Frame, instruction: Instruction): void {
+  const isUser = instruction.span.file !== LIBRARY_FILE;
+  const locate = (): void => {
+    if (isUser) run.terms.span = instruction.span;
+    run.instruction = instruction;
+  };
+  locate();
+  run.steps += 1;
+  if (run.steps > MAX_STEPS) {
+    run.giveUp("more code than the analysis can follow");
+    return run.exit(undefined, run.never, run.span);
+  }
+  const value = evaluate(run, frame, instruction);
+  if (value === undefined || !("to" in instruction) || !run.reachable) return;
+  // Without any value, no execution gets here. A later pass may find one.
+  if (bitsOf(value) === 0) run.reachable = false;
+  const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
+  frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
+  if (run.traces && isExpression && instruction.op !== "const")
+    run.record({ kind: "value", facts: run.probe(() => factsOf(run, value)) }, instruction.span);
+}
+
+function evaluate(run: Activation, frame: Frame, instruction: Instruction): Value | void {
+  const value = (temp: Temp): Value => use(run, frame, temp);
+  const optional = (temp: Temp | undefined): Value | undefined => (temp === undefined ? undefined : value(temp));
+  switch (instruction.op) {
+    case "const":
+      return run.constant(instruction.value);
+    case "unary":
+      return unary(run, instruction.operator, value(instruction.operand));
+    case "binary":
+      return binary(run, instruction.operator, value(instruction.left), value(instruction.right));
+    case "template":
+      return template(
+        run,
+        instruction.texts,
+        instruction.holes.map((hole) => peek(run, value(hole))),
+      );
+    case "declare":
+      frame.bindings.set(instruction.slot, run.binding());
+      return;
+    case "get":
+      return read(run, frame, instruction.slot);
+    case "set":
+      return write(run, frame, instruction.slot, value(instruction.value), instruction.initializes === true);
+    case "library":
+      return libraryValue(run, instruction.name);
+    case "closure": {
+      const reference = run.local("function", run.site("function"));
+      reference.object.closure = { code: instruction.code, bindings: new Map(frame.bindings) };
+      return reference;
+    }
+    case "alloc":
+      return allocateWith(run, instruction.kind, optional(instruction.prototype));
+    case "regexp": {
+      const { pattern, flags } = instruction;
+      const object = run.site("regexp", "", (created) => (created.regexp = { pattern, flags }));
+      return run.data(run.terms.pure(`/${pattern}/${flags}`, []), pointerTo(object));
+    }
+    case "load":
+      return load(run, value(instruction.object), value(instruction.key), optional(instruction.receiver));
+    case "store":
+      return store(run, value(instruction.object), value(instruction.key), value(instruction.value), instruction.hint);
+    case "define":
+      return define(
+        run,
+        value(instruction.object),
+        value(instruction.key),
+        value(instruction.value),
+        instruction.hidden,
+      );
+    case "accessor": {
+      const accessor = run.local("accessor", run.site("accessor"));
+      define(run, accessor, run.constant("get"), optional(instruction.getter) ?? run.undefined);
+      define(run, accessor, run.constant("set"), optional(instruction.setter) ?? run.undefined);
+      return define(run, value(instruction.object), value(instruction.key), accessor, instruction.hidden);
+    }
+    case "append":
+      return append(run, value(instruction.array), value(instruction.value));
+    case "spread":
+      return spread(run, value(instruction.object), value(instruction.source), instruction.except.map(value));
+    case "delete":
+      return remove(run, value(instruction.object), value(instruction.key));
+    case "has":
+      return has(run, value(instruction.object), value(instruction.key), false);
+    case "class":
+      return defineClass(run, value(instruction.constructs), value(instruction.prototype), optional(instruction.base));
+    case "call": {
+      const args = given(run, frame, instruction.args);
+      const usage = usesOf(frame.code).get(instruction.to);
+      run.discards = usage === undefined || (usage === "returned" && frame.discards);
+      const result = call(
+        run,
+        inline,
+        value(instruction.callee),
+        optional(instruction.receiver) ?? run.undefined,
+        args,
+      );
+      run.discards = false;
+      return result;
+    }
+    case "construct":
+      return construct(
+        run,
+        inline,
+        value(instruction.callee),
+        given(run, frame, instruction.args),
+        optional(instruction.target),
+      );
+    case "opaque": {
+      const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
+      const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
+      escape(run, instruction.values.map(value), bindings, cause);
+      for (const slot of run.speculates ? [] : instruction.mentions) {
+        const binding = slot.mutable ? bindingOf(run, frame, slot) : undefined;
+        if (binding !== undefined) binding.escape ??= cause;
+      }
+      return run.giveUp(instruction.why);
+    }
+    case "block":
+      return block(run, targetOf(frame, instruction.label), () => region(run, frame, instruction.region));
+    case "if": {
+      const { then, otherwise, ofLoop } = instruction;
+      const options = { span: run.span, ...(ofLoop && { ofLoop }) };
+      return branch(
+        run,
+        truth(run, value(instruction.test)),
+        () => region(run, frame, then),
+        () => region(run, frame, otherwise),
+        options,
+      );
+    }
+    case "loop":
+      // Senders may evaluate a module's function to route a message, and must not hang.
+      if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
+      return repeat(
+        run,
+        { target: targetOf(frame, instruction.label), span: run.span },
+        () => void region(run, frame, instruction.region),
+      );
+    case "each":
+      return each(run, frame, instruction, value(instruction.iterable));
+    case "br":
+      return run.exit(targetOf(frame, instruction.label), optional(instruction.value) ?? run.undefined, run.span);
+    case "try":
+      return attempt(
+        run,
+        () => region(run, frame, instruction.region),
+        (caught) => {
+          frame.temps[instruction.caught] = caught;
+          region(run, frame, instruction.handler);
+        },
+      );
+    case "throw": {
+      const site = {
+        why: run.frame.isModel
+          ? "this method throws for some arguments"
+          : "this throws, which undoes the whole activation",
+        span: run.span,
+      };
+      run.record({ kind: "throw", site, guard: run.guard, explicit: !run.frame.isModel });
+      return run.exit(undefined, value(instruction.value), run.span);
+    }
+    case "statement":
+      enterTrace(run, instruction.span, { kind: "statement" }, instruction.uses, frame);
+      for (const inner of instruction.body) if (isReachable(run)) step(run, frame, inner);
+      if (run.traces) run.record({ kind: "leave" });
+  }
+}
+
+function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {
+  if (holes.length === 0) return run.constant(texts.join(""));
+  const bare = holes.map((hole) =>
+    hole.kind === "pure" && hole.name === "String" && hole.args.length === 1 ? (hole.args[0] ?? hole) : hole,
+  );
+  return run.data(run.terms.pure(`\`${texts.map(escapeTemplate).join("${}")}\``, bare), primitive(STRING));
+}
+
+function allocateWith(run: Activation, kind: "record" | "array", prototype: Value | undefined): Value {
+  if (prototype === undefined) return allocate(run, kind);
+  if (prototype.kind === "data" && prototype.term === run.terms.literal(null)) return allocate(run, kind, "", null);
+  return unanalysed(run, "an object literal with a prototype", [prototype]);
+}
+
+function defineClass(run: Activation, constructs: Value, prototype: Value, base: Value | undefined): void {
+  define(run, constructs, run.constant("prototype"), prototype, true);
+  define(run, prototype, run.constant("constructor"), constructs, true);
+  if (base === undefined || constructs.kind !== "local" || prototype.kind !== "local") return;
+  const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
+  constructs.object.prototype = library?.callee?.kind === "library" ? "Function" : base;
+  prototype.object.prototype =
+    library?.callee?.kind === "library" ? library.callee.name : load(run, base, run.constant("prototype"));
+}
+
+function given(run: Activation, frame: Frame, args: Arguments): Given {
+  if (!("spread" in args)) return args.map((temp) => use(run, frame, temp));
+  const array = use(run, frame, args.spread);
+  return knownElements(run, array) ?? { spread: array };
+}
+
+function each(
+  run: Activation,
+  frame: Frame,
+  instruction: Extract<Instruction, { readonly op: "each" }>,
+  iterable: Value,
+): void {
+  const target = targetOf(frame, instruction.label);
+  const body = (item: Value): Value => {
+    frame.temps[instruction.item] = item;
+    return region(run, frame, instruction.region);
+  };
+  const isSpread = instruction.region.body.length === 1 && instruction.region.body[0]?.op === "append";
+  const items = isSpread || frame.unrolls ? knownElements(run, iterable) : undefined;
+  if (items === undefined || items.length > MAX_UNROLLED) return forEach(run, iterable, target, body);
+  for (const item of items) if (run.reachable) block(run, target, () => body(item));
+}
+
+function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | undefined {
+  return slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
+}
+
+function read(run: Activation, frame: Frame, slot: Slot): Value {
+  const binding = bindingOf(run, frame, slot);
+  if (binding !== undefined) run.noteRead(binding);
+  if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
+    return run.giveUp(`the module variable ${slot.name}: every node in the process shares it`);
+  }
+  if (binding?.escape !== undefined && (slot.mutable || binding.value === undefined))
+    return useEscaped(run, { ...binding.escape, reported: false });
+  if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
+  return run.refine(binding.value);
+}
+
+function write(run: Activation, frame: Frame, slot: Slot, value: Value, initializes: boolean): void {
+  const binding = bindingOf(run, frame, slot);
+  if (binding === undefined || (binding.value === undefined && !initializes)) {
+    unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
+  } else if (binding.settled === true) {
+    const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;
+    if (binding.escape === undefined && !run.speculates) {
+      binding.escape = { why, span: run.span, reported: false };
+      run.heap.version += 1;
+    }
+    unanalysed(run, why, [value]);
+  } else if (initializes && binding.value === undefined) {
+    binding.guard = run.guard;
+    run.assign(binding, value, false);
+  } else run.assign(binding, value);
+  // Unanalysed code has mentioned the variable, and may use any value that it ever has.
+  if (binding?.escape !== undefined) escape(run, [value], [], binding.escape);
+}
+
+function enterTrace(
+  run: Activation,
+  span: Span,
+  trace: Extract<Activation["events"][number], { kind: "enter" }>["trace"],
+  slots: readonly Slot[],
+  frame: Frame,
+): void {
+  if (!run.traces) return;
+  const variables = run.probe(() =>
+    slots.flatMap((slot) => {
+      const value = slot.global === undefined ? frame.bindings.get(slot)?.value : undefined;
+      return value === undefined || slot.name === "this" ? [] : [[slot, snapshot(run, run.refine(value))] as const];
+    }),
+  );
+  run.record({ kind: "enter", trace, variables: new Map(variables) }, span);
+}
+
+function snapshot(run: Activation, value: Value): Snapshot {
+  const facts = factsOf(run, value);
+  const term = peek(run, value);
+  const isSender =
+    value.kind === "data" && value.bits === 0 && value.objects.every(({ handle }) => handle?.kind === "sender");
+  return {
+    term: facts.node === undefined ? term : idOf(run, term),
+    value: facts,
+    isSender,
+    locals: isPrimitive(value) ? new Set() : contentsOf(run, value).locals,
+  };
+}
+
+const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();
+
+/** Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it. */
+function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
+  const known = usages.get(code);
+  if (known !== undefined) return known;
+  const uses = new Map<Temp, "returned" | "used">();
+  const note = (temp: Temp | undefined, how: "returned" | "used"): void => {
+    if (temp !== undefined && uses.get(temp) !== "used") uses.set(temp, how);
+  };
+  // A block or a branch passes the use of its own result on to the results of its regions.
+  const labels = new Map<Label, "returned" | "used" | undefined>([[code.label, "returned"]]);
+  const visit = ({ body, result }: Region, how: "returned" | "used" | undefined): void => {
+    if (how !== undefined) note(result, how);
+    for (const instruction of body.toReversed()) {
+      const own = instruction.op === "br" ? labels.get(instruction.label) : "used";
+      if (own !== undefined) for (const temp of operandsOf(instruction)) note(temp, own);
+      if (instruction.op === "block") labels.set(instruction.label, uses.get(instruction.to));
+      for (const inner of regionsOf(instruction))
+        visit(inner, "to" in instruction ? uses.get(instruction.to) : undefined);
+    }
+  };
+  visit(code.region, "returned");
+  usages.set(code, uses);
+  return uses;
+}
+
+function regionsOf(instruction: Instruction): readonly Region[] {
+  if (instruction.op === "if") return [instruction.then, instruction.otherwise];
+  if (instruction.op === "try") return [instruction.handler, instruction.region];
+  return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
+}

@@ -1,0 +1,89 @@
+/** Describes a role's fields by the values that the heap has found in them, whatever their declared types say. */
+import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { ABSENT, NOTHING, NULL, NULLISH, present, union, type Type } from "../domain/types.ts";
+import { LATTICES } from "../library/riven.ts";
+import { primitiveOf } from "../memory/state.ts";
+
+/** Deeper state is one opaque piece. */
+const MAX_DEPTH = 6;
+
+const OPAQUE: Shape = { kind: "opaque" };
+
+/** @param timers The names of the timers, if the field holds timers. */
+export function fieldRole(type: Type, isState: boolean, timers: () => readonly string[]): FieldRole {
+  const handle = type.bits === 0 && type.objects.length === 1 && !isState ? type.objects[0]?.handle : undefined;
+  switch (handle?.kind) {
+    case "peers":
+      return { kind: "peers", role: handle.role };
+    case "only":
+      return { kind: "peer", role: handle.role };
+    case "self":
+    case "journal":
+      return { kind: handle.kind };
+    case "timers":
+      return { kind: "timers", names: timers() };
+    default:
+      return isState ? { kind: "state", shape: shapeOf(type, 0) } : { kind: "configuration" };
+  }
+}
+
+export function latticeOf({ prototype }: HeapObject): Lattice | undefined {
+  return typeof prototype === "string" && isLattice(prototype) ? prototype : undefined;
+}
+
+function isLattice(name: string): name is Lattice {
+  return Object.hasOwn(LATTICES, name);
+}
+
+function shapeOf(type: Type, depth: number): Shape {
+  const shape = shapeOfPresent(type, depth);
+  if (shape.kind === "opaque") return shape;
+  return {
+    ...shape,
+    ...((type.bits & (NULLISH | ABSENT)) !== 0 && { optional: true }),
+    ...((type.bits & NULL) !== 0 && { orNull: true }),
+  };
+}
+
+function shapeOfPresent(type: Type, depth: number): Shape {
+  const { objects } = type;
+  const [first] = objects;
+  const gives = primitiveOf(type);
+  if (first === undefined || objects.every(({ kind }) => kind === "bytes"))
+    return { kind: "scalar", ...(gives && { gives }) };
+  const lattice = latticeOf(first);
+  const isUniform =
+    (type.bits & ~(NULLISH | ABSENT)) === 0 &&
+    objects.every((object) => object.kind === first.kind && latticeOf(object) === lattice);
+  if (!isUniform || depth > MAX_DEPTH || objects.some(({ keys }) => keys.objects.length > 0)) return OPAQUE;
+  const names = [...new Set(objects.flatMap(({ properties }) => [...properties.keys()]))];
+  const property = (name: string): Type =>
+    objects.map(({ properties }) => properties.get(name) ?? { bits: ABSENT, objects: [] }).reduce(union);
+  const values = (): Shape =>
+    shapeOf(
+      present([...objects.map(({ elements }) => elements), ...names.map(property)].reduce(union, NOTHING)),
+      depth + 1,
+    );
+  const isKeyed = objects.some(({ elements }) => elements !== NOTHING);
+  const named = lattice === undefined ? {} : { lattice };
+  switch (first.kind) {
+    case "set":
+      return { kind: "set", ...named };
+    case "map":
+      return { kind: "map", value: values(), ...named };
+    case "array":
+    case "record":
+      if (isKeyed || (names.length === 0 && first.kind === "array"))
+        return { kind: first.kind === "array" ? "array" : "map", value: values() };
+      return {
+        kind: "record",
+        fields: Object.fromEntries(
+          names.map((name) => [name, lattice === "MaxReg" ? { kind: "scalar" } : shapeOf(property(name), depth + 1)]),
+        ),
+        ...named,
+      };
+    default:
+      return OPAQUE;
+  }
+}

@@ -1,0 +1,70 @@
+/** `@Forget`: after a handler returns, the runtime deletes each entry that the handler has written and that meets a condition. */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { ALWAYS, type Guard } from "../domain/guard.ts";
+import { NOTHING, present, union } from "../domain/types.ts";
+import type { Data } from "../domain/values.ts";
+import type { Code } from "../ir/ir.ts";
+import type { Activation } from "../memory/activation.ts";
+import { isReachable } from "../memory/branches.ts";
+import { cellAt, query } from "../memory/state.ts";
+import { truth } from "../operations/operators.ts";
+import { load, markAbsent } from "../operations/properties.ts";
+import { runCode } from "./execute.ts";
+
+export interface Forget {
+  readonly field: string;
+  /** Returns the condition, a function of the entry. */
+  readonly code: Code;
+  readonly span: Span;
+  /** The body of the condition. */
+  readonly body: Span;
+}
+
+export function forgetWritten(run: Activation, self: Data, { field, code, span, body }: Forget): void {
+  const { terms } = run;
+  const entries = new Map<Term, Guard[]>();
+  terms.span = span;
+  for (const event of run.events.slice()) {
+    if (event.kind !== "effect" || event.action.kind !== "write" || event.action.cell.field !== field) continue;
+    const { cell, operation } = event.action;
+    const [key] = cell.keys;
+    if (key === undefined && operation !== "clear")
+      run.giveUp(`an assignment to \`${field}\` that may drop any of its entries`);
+    if (key === undefined || (cell.keys.length === 1 && operation === "delete")) continue;
+    const guards = entries.get(key) ?? [];
+    const isKnown = guards.some(({ conjuncts }) => conjuncts.every((one, i) => one === event.guard.conjuncts[i]));
+    if (!isKnown) entries.set(key, event.guard.conjuncts.length === 0 ? [event.guard] : [...guards, event.guard]);
+  }
+  for (const [key, guards] of entries) {
+    for (const guard of guards) {
+      [run.guard, run.reachable, terms.span] = [ALWAYS, true, span];
+      const container = load(run, self, run.constant(field));
+      if (container.kind !== "data") continue;
+      run.guard = guard;
+      const type = present(
+        container.objects.map((object) => run.heap.lookup(object, undefined)).reduce(union, NOTHING),
+      );
+      const entry = query(run, container, { key, aspect: "value", type, pure: (term) => term });
+      const condition = runCode(run, code);
+      const test = truth(
+        run,
+        run.world.call(run, condition, run.undefined, [
+          entry,
+          run.data(key, container.objects.map(({ keys }) => keys).reduce(union, NOTHING)),
+        ]),
+      );
+      if (!isReachable(run) || run.decide(test) === false) continue;
+      if (run.decide(test) === undefined) run.assume(test, false, body);
+      terms.span = span;
+      for (const object of container.objects) markAbsent(run, object, undefined);
+      run.perform({
+        kind: "write",
+        operation: "delete",
+        cell: cellAt([terms.literal(field), key], "value"),
+        value: undefined,
+        forgets: true,
+      });
+    }
+  }
+}

@@ -1,0 +1,210 @@
+/** Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. */
+import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { declaredType } from "../domain/declaredTypes.ts";
+import { isWritten, type HeapObject, type Origin } from "../domain/heap.ts";
+import { isUnstable } from "../domain/terms.ts";
+import { primitive, UNDEFINED, union } from "../domain/types.ts";
+import { isPrimitive, type Binding, type Value } from "../domain/values.ts";
+import type { Slot } from "../ir/ir.ts";
+import { Activation, type Instance, type World } from "../memory/activation.ts";
+import { dispatch } from "../memory/dispatch.ts";
+import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
+import { peek } from "../memory/observe.ts";
+import { publish } from "../memory/publish.ts";
+import { arrayOf } from "../operations/iteration.ts";
+import { moveElements } from "../operations/properties.ts";
+import { construct } from "./calls.ts";
+import { inline, runCode } from "./execute.ts";
+
+/** Repeats an initialisation as long as it relies on heap objects whose description has changed. */
+function untilStable<T>(
+  world: World,
+  origin: Origin,
+  execute: () => { readonly run: Activation; readonly result: T },
+): { readonly run: Activation; readonly result: T } {
+  const { heap } = world;
+  for (;;) {
+    const { version } = heap;
+    const outcome = execute();
+    const usesHeap =
+      outcome.run.events.some(({ kind }) => kind === "touch" || kind === "opaque") ||
+      [...heap.all()].some((object) => object.origin === origin && object.flags.has("copied") && isWritten(object));
+    if (heap.version === version || !usesHeap) return outcome;
+  }
+}
+
+/** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
+export function initializeModules(world: World, span: Span): void {
+  const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
+  const { run } = untilStable(world, "module", () => {
+    world.globals.clear();
+    const own = new Activation(world, instance, "module", "", span);
+    for (const code of world.program.modules) {
+      runCode(own, code);
+      // A module that throws stops the process, so the rest may assume that it did not.
+      [own.exits, own.reachable] = [[], true];
+    }
+    return { run: own, result: undefined };
+  });
+  for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
+  finish(run);
+}
+
+/** Replaces the value of a variable that outlives initialisation by a constant of this name. */
+function settle(run: Activation, binding: Binding, name: string): void {
+  binding.settled = true;
+  if (binding.value === undefined) return;
+  const value = run.refine(binding.value);
+  const type = publish(run, value, undefined);
+  const term = isPrimitive(value) ? peek(run, value) : undefined;
+  const isForeign = type.objects.some(({ kind }) => kind === "foreign");
+  binding.value = run.data(
+    term?.kind === "literal" ? term : isForeign ? run.terms.unknown(name) : run.terms.pure(name, []),
+    type,
+  );
+  const [only] = type.objects.length === 1 && type.bits === 0 && name.includes("#") ? type.objects : [];
+  if (only?.kind === "function" && only.origin === "module") only.name ??= name;
+}
+
+/** Settles the variables that closures have captured, and forgets the writes of initialisation. */
+function finish(run: Activation): void {
+  const own: HeapObject[] = [];
+  for (const object of run.heap.all()) {
+    if (object.origin !== run.phase || (run.phase === "constructor" && finished.has(object))) continue;
+    own.push(object);
+    for (const binding of capturedBy(object))
+      if (binding.settled !== true) settle(run, binding, `captured ${String(run.heap.idOf(binding))}`);
+  }
+  // Settling a variable can publish a closure that the loop above has already passed.
+  if (own.some((object) => capturedBy(object).some(({ settled }) => settled !== true))) return finish(run);
+  for (const object of own) {
+    finished.add(object);
+    if (object.escape === undefined) object.written.clear();
+    object.flags.delete("copied");
+  }
+}
+
+const finished = new WeakSet<HeapObject>();
+
+function capturedBy({ callee }: HeapObject): readonly Binding[] {
+  if (callee?.kind !== "closure" || callee.closure.bindings.size === 0) return [];
+  const { code, bindings } = callee.closure;
+  return code().mentions.flatMap((slot) => bindings.get(slot) ?? []);
+}
+
+export interface Construction {
+  readonly slot: Slot;
+  readonly parameters: readonly NamedSchema[];
+  readonly hasRest: boolean;
+  readonly fields: readonly string[];
+  readonly span: Span;
+}
+
+export interface Constructed {
+  readonly run: Activation;
+  /** The value with which each field starts, in the form of `Field.initial`. */
+  readonly initial: ReadonlyMap<string, Term>;
+}
+
+/** Constructs a role from arbitrary arguments of the declared types, and sets the instance's root if that succeeds. */
+export function constructRole(
+  world: World,
+  instance: Instance,
+  role: Construction,
+  definitions: Definitions,
+): Constructed {
+  const { heap, terms } = world;
+  const { span } = role;
+  const { run, result } = untilStable(world, "constructor", () => {
+    const own = new Activation(world, instance, "constructor", "new", span);
+    const listed = role.parameters.map(({ name, schema, optional }) => {
+      const type = declaredType(schema, {
+        heap,
+        definitions,
+        key: `${instance.key} argument ${name}`,
+        origin: "constructor",
+        open: true,
+        span,
+      });
+      return own.data(terms.pure(`argument ${name}`, []), optional === true ? union(type, primitive(UNDEFINED)) : type);
+    });
+    const rest = own.foreign({ why: "a rest parameter of the constructor", span, reported: false });
+    const args = role.hasRest
+      ? {
+          spread: dispatch(
+            own,
+            arrayOf(own, listed, "arguments"),
+            (array) => (moveElements(own, array, [rest], [], false), array),
+          ),
+        }
+      : listed;
+    return { run: own, result: construct(own, inline, world.globals.get(role.slot)?.value ?? rest, args) };
+  });
+  const self = resolve(run, result);
+  const initial = new Map(
+    role.fields.map((name) => {
+      const value =
+        self.kind === "local" ? lookup(run, self.object, run.constant(name), () => run.undefined).value : undefined;
+      return [name, initialTerm(run, value, 0)];
+    }),
+  );
+  const [root, other] = publish(run, result, undefined).objects;
+  finish(run);
+  if (root?.kind === "record" && root.origin === "constructor" && other === undefined) {
+    instance.root = root;
+    findHomes(run, root);
+  }
+  return { run, initial };
+}
+
+function initialTerm(run: Activation, given: Value | undefined, depth: number): Term {
+  const unknown = (): Term => run.terms.unknown("an initial value that is not written out");
+  const value = given && resolve(run, given);
+  if (value?.kind === "data" && value.term.kind === "literal") return value.term;
+  if (value?.kind !== "local" || depth > 8 || !["record", "array", "map", "set"].includes(value.object.kind))
+    return unknown();
+  const { object } = value;
+  const fields = liveEntries(run, object).map((entry, i) => {
+    if ((entry.kind !== "put" && entry.kind !== "append") || entry.conjuncts.length > 0) return undefined;
+    const name = entry.kind === "put" && object.kind === "record" ? nameOf(entry.key) : String(i);
+    const held = entry.kind === "put" && object.kind === "set" ? entry.key : entry.value;
+    return name === undefined || (entry.kind === "put" && isUnstable(entry.key.term))
+      ? undefined
+      : ([name, initialTerm(run, held, depth + 1)] as const);
+  });
+  return fields.includes(undefined)
+    ? unknown()
+    : run.terms.record(
+        [],
+        fields.filter((field) => field !== undefined),
+      );
+}
+
+/** Finds the fields from which each initial object is reachable. An object with several paths is shared. */
+function findHomes({ heap }: Activation, root: HeapObject): void {
+  const seen = new Set<HeapObject>();
+  const visit = (object: HeapObject, field: string, isShared: boolean): void => {
+    if (object === root || object.origin !== "constructor") return;
+    const isKnown = object.homes.includes(field);
+    const shares = isShared || seen.has(object) || object.flags.has("shared");
+    if (isKnown && object.flags.has("shared")) return;
+    seen.add(object);
+    if (shares) heap.flag(object, "shared");
+    if (!isKnown) object.homes.push(field);
+    for (const type of [object.elements, object.keys, ...object.properties.values()])
+      for (const inner of type.objects) visit(inner, field, shares);
+    // A closure reaches its objects without a path.
+    const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
+    const inner =
+      object.callee?.kind === "trusted" && object.callee.inner.kind === "data" ? object.callee.inner.objects : [];
+    for (const one of [
+      ...captured,
+      ...inner,
+      ...(typeof object.prototype === "object" ? object.prototype.objects : []),
+    ])
+      visit(one, field, true);
+  };
+  for (const [field, { objects }] of root.properties) for (const object of objects) visit(object, field, false);
+}

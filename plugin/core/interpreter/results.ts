@@ -1,0 +1,144 @@
+/** Turns the events of an activation into the model's effects, reads and throw sites, and into a trace. */
+import type { Access, Condition, Effect, HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
+import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import type { Conjunct, Guard } from "../domain/guard.ts";
+import type { Local } from "../domain/values.ts";
+import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
+import type { Trace, TraceEvent } from "../trace.ts";
+
+/** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
+export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
+  /** Undefined if the handler could not be entered. */
+  readonly trace: Trace | undefined;
+}
+
+export function resultsOf({ events }: Activation): Analysed {
+  const conditions = new Map<Conjunct, readonly Condition[]>();
+  const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
+    conjuncts.flatMap((conjunct) => {
+      const own = conditions.get(conjunct) ?? conditionsOf(conjunct);
+      conditions.set(conjunct, own);
+      return own;
+    });
+  const reads = events.flatMap((event) => (event.kind === "read" && event.dropped !== true ? [event] : []));
+  const accesses = new Map<Cell, Access>(reads.map(({ access }) => [access.cell, access]));
+  const ordinals = new Map<string, number>();
+  const effects: Effect[] = [];
+  const traced = new Map<Event, readonly TraceEvent[]>();
+  const copies = copiesByOriginal(reads.filter(({ copyOf }) => copyOf !== undefined));
+  for (const event of events) {
+    const stack = [...event.stack.slice(1), event.span];
+    if (event.kind === "effect") {
+      const { id, span, action } = event;
+      const guard = guardOf(event.guard);
+      const cells = new Set([...operandsOf(action), ...guard.map(({ term }) => term)].flatMap(cellsRead));
+      const name = action.kind === "send" ? `${action.roles.join("|")}.${action.message}` : "";
+      ordinals.set(name, (ordinals.get(name) ?? 0) + 1);
+      const numbered = action.kind === "send" ? { ...action, ordinal: ordinals.get(name) ?? 1 } : action;
+      effects.push({
+        ...numbered,
+        id,
+        span,
+        ...iterationsOf(event.scope),
+        guard,
+        reads: [...cells].flatMap((cell) => accesses.get(cell) ?? []),
+      });
+      traced.set(event, [{ kind: "effect", id, stack }]);
+    } else if (event.kind === "read" && event.dropped !== true && event.copyOf === undefined) {
+      traced.set(
+        event,
+        [event.access, ...(copies.get(event.access) ?? [])].map((access) => ({ kind: "read", access, stack })),
+      );
+    } else if (event.kind === "throw")
+      traced.set(event, [{ kind: "throw", site: { ...event.site, guard: guardOf(event.guard) }, stack }]);
+    else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
+    else if ((event.kind === "assign" || event.kind === "mutate") && event.isOuter)
+      traced.set(event, [{ kind: "mutation", stack }]);
+  }
+  return {
+    effects,
+    reads: [...accesses.values()],
+    throws: [...traced.values()].flat().flatMap((event) => (event.kind === "throw" ? [event.site] : [])),
+    opaque: constructsOf(events, "opaque"),
+    inexact: constructsOf(events, "inexact"),
+    trace: traceOf(events, traced),
+  };
+}
+
+function copiesByOriginal(
+  copies: readonly Extract<Event, { kind: "read" }>[],
+): ReadonlyMap<Access | undefined, readonly Access[]> {
+  const groups = new Map<Access | undefined, Access[]>();
+  for (const { copyOf, access } of copies) groups.set(copyOf, [...(groups.get(copyOf) ?? []), access]);
+  return groups;
+}
+
+function conditionsOf({ term, negated, span, ofLoop, iteration }: Conjunct): readonly Condition[] {
+  if (iteration === undefined) return [{ term, negated, span, ...(ofLoop && { ofLoop }) }];
+  const { element, fixed, stopped } = iteration;
+  return [
+    ...(element === undefined || fixed ? [] : [{ term: element.of, negated: false, ofLoop: true, span } as const]),
+    ...(stopped === undefined ? [] : [{ term: stopped, negated: true, span }]),
+  ];
+}
+
+function operandsOf(action: Action): readonly Term[] {
+  switch (action.kind) {
+    case "write":
+      return [...action.cell.keys, action.value].filter((term) => term !== undefined);
+    case "send":
+      return [action.destination.kind === "one" ? action.destination.id : undefined, action.payload].filter(
+        (term) => term !== undefined,
+      );
+    case "append":
+      return [action.value].filter((term) => term !== undefined);
+    case "timer":
+      return [action.key, action.milliseconds].filter((term) => term !== undefined);
+  }
+}
+
+/** Lists each construct once. */
+export function constructsOf(events: readonly Event[], kind: "opaque" | "inexact"): readonly OpaqueConstruct[] {
+  const constructs = events.flatMap((event) => (event.kind === kind && "construct" in event ? [event.construct] : []));
+  return [...new Map(constructs.toReversed().map((construct) => [construct.span, construct])).values()].reverse();
+}
+
+interface Open {
+  readonly enter: Extract<Event, { kind: "enter" }>;
+  readonly children: Trace[];
+  readonly events: TraceEvent[];
+  readonly values: Map<Trace["span"], Extract<Event, { kind: "value" }>["facts"]>;
+  readonly mutated: Set<Local>;
+}
+
+/** Builds the tree of the first call, which is the handler. */
+function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly TraceEvent[]>): Trace | undefined {
+  const open: Open[] = [];
+  for (const event of events) {
+    const current = open.at(-1);
+    if (event.kind === "enter")
+      open.push({ enter: event, children: [], events: [], values: new Map(), mutated: new Set() });
+    else if (current === undefined) continue;
+    else if (event.kind === "value") current.values.set(event.span, event.facts);
+    else if (event.kind !== "leave") {
+      current.events.push(...(traced.get(event) ?? []));
+      if (event.kind === "mutate") current.mutated.add(event.object);
+    } else {
+      const { enter, children, values, mutated } = current;
+      const variables = new Map(
+        [...enter.variables].map(([slot, { locals, ...rest }]) => [
+          slot,
+          { ...rest, changed: [...locals].some((local) => mutated.has(local)) },
+        ]),
+      );
+      const trace = { ...enter.trace, span: enter.span, children, events: current.events, variables, values };
+      open.pop();
+      const parent = open.at(-1);
+      if (parent === undefined) return trace;
+      parent.children.push(trace);
+      for (const one of current.events) parent.events.push(one);
+      for (const local of mutated) parent.mutated.add(local);
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,387 @@
+/** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
+import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
+import { contains, type Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { choose, refine, under } from "../domain/choices.ts";
+import { ALWAYS, assume, beyond, conjunct, decide, type Conjunct, type Guard } from "../domain/guard.ts";
+import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
+import { defaultPrototype } from "../domain/heap.ts";
+import type { Iteration, Terms } from "../domain/terms.ts";
+import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
+import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
+import type { Constant, Program, Slot } from "../ir/ir.ts";
+import type { Trace, TracedVariable } from "../trace.ts";
+
+/** What all executions of one program share. */
+export interface World {
+  readonly program: Program;
+  readonly heap: Heap;
+  readonly terms: Terms;
+  readonly globals: Map<Slot, Binding>;
+  /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */
+  readonly roles: readonly Slot[];
+  /** Orders the creation and the use of variables and objects. */
+  clock: number;
+  /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
+  readonly trustedResult: (call: Span) => Type;
+  /** Tests whether the receivers of a message declare a type that its payload certainly has. */
+  readonly conforms: (run: Activation, roles: readonly string[], message: string, payload: Value) => boolean;
+  /** Calls a function. It is injected, because memory operations run accessors and the interpreter uses memory. */
+  readonly call: (run: Activation, callee: Value, receiver: Value, args: readonly Value[]) => Value;
+}
+
+/** What the executions of one role share. */
+export interface Instance {
+  readonly key: string;
+  /** `this`, once the constructor has returned. */
+  root: HeapObject | undefined;
+  /** The fields that a handler may change. All others are configuration. */
+  readonly state: Set<string>;
+  /** The objects of modules that the constructor has used, with the first use. */
+  readonly moduleObjects: Map<HeapObject, Span>;
+}
+
+type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never;
+
+/** An effect without the parts that are known only when the activation ends. */
+export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "iterations">;
+
+/** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
+export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
+  | {
+      readonly kind: "effect";
+      readonly id: number;
+      readonly action: Action;
+      readonly guard: Guard;
+      readonly scope: Iteration | undefined;
+    }
+  | {
+      readonly kind: "read";
+      readonly access: Access;
+      readonly term: Term;
+      readonly scope: Iteration | undefined;
+      readonly copyOf?: Access;
+      dropped?: true;
+    }
+  | {
+      readonly kind: "throw";
+      readonly site: Omit<ThrowSite, "guard">;
+      readonly guard: Guard;
+      readonly explicit: boolean;
+    }
+  | { readonly kind: "comparison" }
+  | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
+  | {
+      readonly kind: "assign";
+      readonly binding: Binding;
+      readonly before: Value | undefined;
+      readonly value: Value;
+      readonly guard: Guard;
+      readonly isOuter: boolean;
+    }
+  | { readonly kind: "mutate"; readonly object: Local; readonly entry: Entry; readonly isOuter: boolean }
+  /** A write has put `value` at `path`, or has removed what was there. */
+  | {
+      readonly kind: "replace";
+      readonly path: readonly Term[];
+      readonly value: Value | undefined;
+      readonly guard: Guard;
+      readonly id: number;
+      readonly scope: Iteration | undefined;
+    }
+  /** An object was used inside a loop by a path that was loaded before the loop. */
+  | { readonly kind: "use"; readonly place: Place }
+  /** The objects at this path are now also known without their path. */
+  | { readonly kind: "lose"; readonly place: Place; readonly objects: readonly HeapObject[] }
+  /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
+  | {
+      readonly kind: "enter";
+      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary">;
+      readonly variables: ReadonlyMap<Slot, Snapshot>;
+    }
+  | { readonly kind: "leave" }
+  | { readonly kind: "value"; readonly facts: ValueFacts }
+  /** An access to a mutable object whose path is unknown. */
+  | { readonly kind: "touch"; readonly objects: readonly HeapObject[]; readonly writes: boolean; readonly guard: Guard }
+);
+
+/** A variable at the beginning of a statement, with the local objects that it reaches. */
+export interface Snapshot extends Omit<TracedVariable, "changed"> {
+  readonly locals: ReadonlySet<Local>;
+}
+
+/** A `br` or `throw` that has not reached its target yet. A throw has no target. */
+export interface Exit {
+  readonly target: object | undefined;
+  readonly guard: Guard;
+  readonly value: Value;
+  readonly span: Span;
+}
+
+export interface Mark {
+  readonly events: number;
+  readonly effects: number;
+  readonly exits: number;
+  readonly born: number;
+  readonly guard: Guard;
+}
+
+export class Activation {
+  readonly heap: Heap;
+  readonly terms: Terms;
+  readonly events: Event[] = [];
+  exits: Exit[] = [];
+  guard: Guard = ALWAYS;
+  /** False after an exit, until control flow joins again. */
+  reachable = true;
+  effects = 0;
+  /** Numbers loop variables and iterations. */
+  loops = 0;
+  steps = 0;
+  /** The call sites in user code, outermost first. */
+  stack: readonly Span[] = [];
+  /** Identifies the call string and the instruction, for allocation sites. */
+  context: string;
+  instruction: object = this;
+  /** The time at which the innermost call began, and whether it runs a library model. */
+  frame = { born: 0, isModel: false };
+  /** Nothing uses the result of the current call. */
+  discards = false;
+  /** The execution is inside a function of a module. */
+  inFunction = false;
+  /** The execution is an attempt that is taken back if it meets an opaque construct, so nothing escapes. */
+  speculates = false;
+  /** The execution records a trace. */
+  traces = false;
+  #probes = false;
+  /** The heap objects that initialisation has stored so far. */
+  readonly published = new Set<HeapObject>();
+  readonly undefined: Data;
+  /** The value of an expression that cannot complete. */
+  readonly never: Data;
+
+  constructor(
+    readonly world: World,
+    readonly instance: Instance,
+    readonly phase: "module" | "constructor" | "handler",
+    name: string,
+    span: Span,
+  ) {
+    this.heap = world.heap;
+    this.terms = world.terms;
+    this.terms.scope = undefined;
+    this.terms.span = span;
+    this.context = `${instance.key} ${name}`;
+    this.undefined = this.constant(undefined);
+    this.never = this.data(this.undefined.term, NOTHING);
+  }
+
+  /** The expression of user code that is being evaluated. */
+  get span(): Span {
+    return this.terms.span;
+  }
+
+  get scope(): Iteration | undefined {
+    return this.terms.scope;
+  }
+
+  data(term: Term, { bits, objects }: Type, place?: Place): Data {
+    return place === undefined || objects.length === 0
+      ? { kind: "data", term, bits, objects }
+      : { kind: "data", term, bits, objects, place };
+  }
+
+  constant(value: Constant): Data {
+    return this.data(this.terms.literal(value), primitive(bitsOfConstant(value)));
+  }
+
+  refine(value: Value, bits?: number): Value {
+    return refine(this.terms, this.guard, value, bits);
+  }
+
+  choose(test: Term, yes: Value, no: Value): Value {
+    return choose(this.terms, test, yes, no);
+  }
+
+  /** Returns one of several values, by a criterion that depends on `inputs`. */
+  anyOf(values: readonly Value[], inputs: readonly Term[]): Value {
+    return values.reduce<Value>(
+      (rest, value) => this.choose(this.terms.opaque("one of several values", inputs), value, rest),
+      this.never,
+    );
+  }
+
+  assume(test: Term, negated: boolean, span = this.span): void {
+    this.guard = assume(this.terms, this.guard, conjunct(this.terms, test, negated, span));
+  }
+
+  decide(test: Term): boolean | undefined {
+    return decide(this.terms, this.guard, test);
+  }
+
+  /** Evaluates `body` under one more condition, without affecting the control flow. */
+  supposing<T>(test: Term, negated: boolean, body: () => T): T {
+    const before = this.guard;
+    this.assume(test, negated);
+    const result = body();
+    this.guard = before;
+    return result;
+  }
+
+  /** Returns the part of the current expression that produced a value, or else the whole expression. */
+  siteOf({ site }: Pick<Value, "site">, within = this.span): Span {
+    return site !== undefined && contains(within, site) ? site : within;
+  }
+
+  record<T extends Distributive<Event, "stack" | "span">>(
+    event: T,
+    span = this.span,
+  ): T & Pick<Event, "stack" | "span"> {
+    const located = { ...event, stack: this.stack, span };
+    this.events.push(located);
+    return located;
+  }
+
+  perform(action: Action): void {
+    this.record({ kind: "effect", id: this.effects++, action, guard: this.guard, scope: this.scope });
+  }
+
+  /** @param unless The value whose absence is the only cause of the exception. */
+  mayThrow(why: string, unless?: Term, span = this.span): void {
+    this.record(
+      { kind: "throw", site: { why, span, ...(unless && { unless }) }, guard: this.guard, explicit: false },
+      span,
+    );
+  }
+
+  /** Ends a path on which an operation certainly throws. */
+  fail(why: string): Data {
+    this.mayThrow(why);
+    this.exit(undefined, this.never, this.span);
+    return this.never;
+  }
+
+  exit(target: object | undefined, value: Value, span: Span): void {
+    this.exits.push({ target, guard: this.guard, value, span });
+    this.reachable = false;
+  }
+
+  /** Records that the effects are only a summary. `why` is a noun phrase. */
+  inexact(why: string, span = this.span): void {
+    this.record({ kind: "inexact", construct: { why, span } });
+  }
+
+  /** Records that a construct is not analysed, and returns its value. Initialisation may contain such constructs. */
+  giveUp(why: string, span = this.span): Data {
+    this.record({ kind: "opaque", construct: { why, span } });
+    return this.foreign({ why, span, reported: this.phase === "handler" });
+  }
+
+  foreign(escape: Escape): Data {
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(escape.span))} ${escape.why}`;
+    const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
+    return this.data(this.terms.unknown(escape.why), pointerTo(object));
+  }
+
+  /** Returns the heap object for the current instruction and call string. */
+  site(kind: ObjectKind, tag = "", initialize?: (object: HeapObject) => void): HeapObject {
+    return this.heap.object(
+      `${this.context} ${String(this.heap.idOf(this.instruction))} ${kind} ${tag}`,
+      kind,
+      this.phase,
+      initialize,
+    );
+  }
+
+  /** Creates an object that is described precisely. */
+  local(kind: ObjectKind, site: HeapObject, prototype: Local["prototype"] = defaultPrototype(kind)): Reference {
+    const stored = this.binding();
+    const object: Local = {
+      kind,
+      site,
+      prototype,
+      log: [],
+      guard: this.guard,
+      scope: this.scope,
+      born: stored.born,
+      read: 0,
+      stored,
+    };
+    const reference: Reference = { kind: "local", object };
+    stored.value = reference;
+    return reference;
+  }
+
+  binding(value?: Value): Binding {
+    return { value, guard: this.guard, born: ++this.world.clock, read: 0 };
+  }
+
+  /** Assigns a variable on the paths on which the current guard holds. */
+  assign(binding: Binding, value: Value, isVariable = true): void {
+    const before = binding.value;
+    this.record({
+      kind: "assign",
+      binding,
+      before,
+      value,
+      guard: this.guard,
+      isOuter: isVariable && binding.born < this.frame.born,
+    });
+    binding.value =
+      before === undefined ? value : under(this.terms, beyond(this.terms, this.guard, binding.guard), value, before);
+  }
+
+  /** Appends to the log of a local object. */
+  mutate(object: Local, write: Distributive<Entry, "conjuncts">, conjuncts?: readonly Conjunct[]): void {
+    const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.guard, object.guard) };
+    if (object.sealed === true) this.heap.markWritten(object.site, undefined);
+    object.log.push(entry);
+    this.record({ kind: "mutate", object, entry, isOuter: object.born < this.frame.born });
+  }
+
+  /** Notes that a variable or a local object has been read. */
+  noteRead(subject: Binding | Local): void {
+    if (!this.#probes) subject.read = this.world.clock;
+  }
+
+  /** Inspects values without leaving any sign of it. */
+  probe<T>(inspect: () => T): T {
+    const { length } = this.events;
+    this.#probes = true;
+    const result = inspect();
+    this.#probes = false;
+    this.events.length = length;
+    return result;
+  }
+
+  mark(): Mark {
+    return {
+      events: this.events.length,
+      effects: this.effects,
+      exits: this.exits.length,
+      born: ++this.world.clock,
+      guard: this.guard,
+    };
+  }
+
+  since({ events }: Mark): readonly Event[] {
+    return this.events.slice(events);
+  }
+
+  /** Takes back everything that has happened since a mark, except what the heap has learned. */
+  rewind(mark: Mark): void {
+    for (const event of this.events.splice(mark.events).reverse()) {
+      if (event.kind === "assign") event.binding.value = event.before;
+      else if (event.kind === "mutate") event.object.log.pop();
+    }
+    this.exits.length = mark.exits;
+    this.effects = mark.effects;
+    this.guard = mark.guard;
+    this.reachable = true;
+  }
+}
+
+/** Lists the numbers of the iterations around a scope, outermost first. */
+export function iterationsOf(scope: Iteration | undefined): { readonly iterations?: readonly number[] } {
+  return scope === undefined ? {} : { iterations: [...(iterationsOf(scope.parent).iterations ?? []), scope.number] };
+}

@@ -1,0 +1,113 @@
+/** Splits and joins control flow. Only the guard changes: values are predicated, so nothing needs merging. */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { under } from "../domain/choices.ts";
+import { assume, beyond, conjunct, termOfConjunct, type Conjunct, type Guard } from "../domain/guard.ts";
+import type { Value } from "../domain/values.ts";
+import type { Activation, Exit, Mark } from "./activation.ts";
+
+type Path = Pick<Exit, "guard" | "value" | "span">;
+
+/** Runs `yes` where `test` holds and `no` elsewhere, and returns the value of the one that ran. */
+export function branch(
+  run: Activation,
+  test: Term,
+  yes: () => Value,
+  no: () => Value,
+  options: { readonly span?: Span; readonly ofLoop?: true } = {},
+): Value {
+  const taken = run.decide(test);
+  if (taken !== undefined) return taken ? yes() : no();
+  const { span = run.span, ofLoop } = options;
+  const mark = run.mark();
+  const paths = [yes, no].flatMap((body): readonly Path[] => {
+    run.reachable = true;
+    run.guard = assume(run.terms, mark.guard, {
+      ...conjunct(run.terms, test, body === no, span),
+      ...(ofLoop && { ofLoop }),
+    });
+    const value = run.refine(body());
+    return isReachable(run) ? [{ guard: run.guard, value, span }] : [];
+  });
+  join(run, mark, paths);
+  const [first, second] = paths;
+  return first === undefined
+    ? run.never
+    : second === undefined
+      ? first.value
+      : run.choose(test, first.value, second.value);
+}
+
+/** Runs a region that `br` instructions to `target` leave. */
+export function block(run: Activation, target: object, body: () => Value): Value {
+  const mark = run.mark();
+  const value = body();
+  const pending = run.exits.splice(mark.exits);
+  run.exits.push(...pending.filter((exit) => exit.target !== target));
+  const paths = [
+    ...pending.filter((exit) => exit.target === target),
+    ...(run.reachable ? [{ guard: run.guard, value, span: run.span }] : []),
+  ];
+  join(run, mark, paths);
+  // The paths exclude each other, and the last one needs no condition.
+  return paths.reduceRight<Value>(
+    (rest, path, i) =>
+      i === paths.length - 1
+        ? path.value
+        : under(run.terms, beyond(run.terms, path.guard, mark.guard), path.value, rest),
+    run.never,
+  );
+}
+
+/** Continues after a construct, on any of the paths that have reached its end. */
+export function join(run: Activation, mark: Mark, paths: readonly Path[]): void {
+  const { terms } = run;
+  const [first, second] = paths;
+  const left = run.exits.slice(mark.exits);
+  run.reachable = first !== undefined;
+  if (first === undefined || second === undefined) {
+    // A path that ends without an exit has no values, so no execution takes it and its condition says nothing.
+    run.guard =
+      first === undefined
+        ? mark.guard
+        : left.length > 0
+          ? first.guard
+          : { ...first.guard, conjuncts: mark.guard.conjuncts };
+    return;
+  }
+  run.guard = mark.guard;
+  if (paths.length < left.length) {
+    const cases = paths.map(({ guard }) => conjunction(run, beyond(terms, guard, mark.guard)));
+    run.assume(
+      cases.reduce((a, b) => terms.pure("||", [a, b])),
+      false,
+      first.span,
+    );
+    return;
+  }
+  for (const { guard, span } of left) {
+    const conjuncts = beyond(terms, guard, run.guard);
+    const [only, other] = conjuncts;
+    if (only !== undefined && other === undefined)
+      run.guard = assume(terms, run.guard, { ...only, negated: !only.negated });
+    else run.assume(conjunction(run, conjuncts), true, span);
+  }
+}
+
+export function conjunction({ terms }: Activation, conjuncts: readonly Conjunct[]): Term {
+  return terms.all(conjuncts.map((one) => termOfConjunct(terms, one)));
+}
+
+/** Reads the flag anew, because the compiler assumes that calls do not change it. */
+export function isReachable(run: Activation): boolean {
+  return run.reachable;
+}
+
+/** Evaluates `body` under another guard. */
+export function withGuard<T>(run: Activation, guard: Guard, body: () => T): T {
+  const before = run.guard;
+  run.guard = guard;
+  const result = body();
+  run.guard = before;
+  return result;
+}

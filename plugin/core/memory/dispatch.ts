@@ -1,0 +1,99 @@
+/** Splits a value into cases that one operation can handle: a local object, or values of one kind and prototype. */
+import type { Term } from "../../model/term.ts";
+import { flatten, leavesOf } from "../domain/choices.ts";
+import { narrowed } from "../domain/guard.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, type Type } from "../domain/types.ts";
+import { bitsOf, type Data, type Reference, type Value } from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import { branch } from "./branches.ts";
+import { resolve } from "./locals.ts";
+import { peek } from "./observe.ts";
+
+export type Case = (Data | Reference) & Pick<Value, "site">;
+
+/** More alternatives than this are not told apart, because nested dispatch would multiply them. */
+const MAX_ALTERNATIVES = 256;
+
+/** Applies an operation to each case of a value, under the condition of that case. */
+export function dispatch(run: Activation, given: Value, operation: (one: Case) => Value, writes = false): Value {
+  const value = resolve(run, given, writes);
+  if (value.kind === "choice" && value.size > MAX_ALTERNATIVES) return run.giveUp("a value with too many alternatives");
+  const visit = (one: Value): Value => {
+    const site = value.site === undefined ? {} : { site: value.site };
+    if (one.kind === "local") return operation({ ...one, ...site });
+    if (one.kind === "data") return split(run, { ...one, ...site }, operation);
+    if (one.size === 0) return split(run, flatten(run.terms, one), operation);
+    return branch(
+      run,
+      one.on,
+      () => visit(run.refine(one.yes)),
+      () => visit(run.refine(one.no)),
+      { span: run.siteOf(value) },
+    );
+  };
+  return visit(value);
+}
+
+function split(run: Activation, value: Data, operation: (one: Case) => Value): Value {
+  const groups = new Map<string, Type>();
+  for (const [name, bits] of PRIMITIVE_GROUPS) if (value.bits & bits) groups.set(name, primitive(value.bits & bits));
+  for (const object of value.objects) {
+    const name = groupOf(object);
+    groups.set(name, { bits: 0, objects: [...(groups.get(name)?.objects ?? []), object] });
+  }
+  const visit = ([first, ...others]: readonly (readonly [string, Type])[]): Value => {
+    if (first === undefined) {
+      run.reachable = false;
+      return run.never;
+    }
+    const own = (): Value => operation(groups.size === 1 ? value : { ...value, ...first[1] });
+    if (others.length === 0) return own();
+    const test = first[0] === NULLISH_GROUP ? nullishTest(run, value) : run.terms.pure(`is ${first[0]}`, [value.term]);
+    return branch(run, test, own, () => visit(others));
+  };
+  return visit([...groups]);
+}
+
+const NULLISH_GROUP = "missing";
+
+const PRIMITIVE_GROUPS = [
+  [NULLISH_GROUP, NULLISH],
+  ["a string", STRING],
+  ["a number", NUMBER],
+  ["a boolean", BOOLEAN],
+  ["a bigint", BIGINT],
+] as const;
+
+function groupOf({ id, kind, prototype }: HeapObject): string {
+  const isSingular =
+    kind === "function" || kind === "handle" || kind === "foreign" || kind === "regexp" || kind === "accessor";
+  if (isSingular) return `object ${String(id)}`;
+  return `${kind} of ${typeof prototype === "object" ? prototype.objects.map((one) => one.id).join() : (prototype ?? "null")}`;
+}
+
+/** Returns the condition that a value is null or undefined. */
+export function nullishTest({ terms }: Activation, { term }: Data): Term {
+  if (terms.isObjectRead(term)) return terms.not(term);
+  const test = terms.pure("==", [term, terms.literal(undefined)]);
+  terms.imply(test, { subject: term, whenTrue: NULLISH, whenFalse: ANY & ~NULLISH });
+  return test;
+}
+
+/** Notes that using a value throws if it is null or undefined, and returns its other alternatives. */
+export function required(run: Activation, given: Value): Value {
+  const value = run.refine(given);
+  if ((bitsOf(value) & NULLISH) === 0) return value;
+  const why = "the value may be missing, and then this throws";
+  const rest = run.refine(value, ANY & ~NULLISH);
+  if (bitsOf(rest) === 0) return run.fail(why);
+  const leaves = leavesOf(run.terms, value);
+  const isMissing = leaves.some(
+    (leaf) => leaf.kind === "data" && (leaf.bits & NULLISH) !== 0 && leaf.isPresent !== true,
+  );
+  if (isMissing) run.mayThrow(why, peek(run, value));
+  const subject =
+    value.kind === "data" ? value.term : value.kind === "choice" && value.size > 0 ? value.identity : undefined;
+  if (subject !== undefined) run.guard = narrowed(run.guard, subject, ANY & ~NULLISH);
+  return rest;
+}

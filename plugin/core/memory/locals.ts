@@ -1,0 +1,245 @@
+/** Looks up keys in local objects, and follows a local object to its place in the state. */
+import type { Term } from "../../model/term.ts";
+import { at, under } from "../domain/choices.ts";
+import { conjunct, holds, type Conjunct } from "../domain/guard.ts";
+import { INDEX, isWritten, type Name } from "../domain/heap.ts";
+import { constantOf } from "../domain/terms.ts";
+import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/types.ts";
+import { loopsOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import { pick } from "./instantiate.ts";
+import { cellAt, isAt, placeAt } from "./state.ts";
+
+/** Returns the property name that a constant key denotes. */
+export function nameOf({ term }: Pick<Data, "term">): Name {
+  return term.kind === "literal" ? String(constantOf(term)) : undefined;
+}
+
+/**
+ * Replaces each local object that has been stored in the state by the object at its place, unless nothing can change it
+ * there. Alternatives with the same place become one.
+ */
+export function resolve(run: Activation, given: Value, writes = false): Value {
+  const value = run.refine(given);
+  if (value.kind === "local") {
+    const { stored, site } = value.object;
+    run.noteRead(stored);
+    if (stored.value?.kind === "local" || !(writes || isWritten(site))) return value;
+    return at(
+      value,
+      merge(run, run.refine(stored.value ?? value), (leaf) => leaf),
+    );
+  }
+  return at(
+    value,
+    merge(run, value, (leaf) => (leaf.kind === "local" ? resolve(run, leaf, writes) : leaf)),
+  );
+}
+
+function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): Value {
+  if (value.kind !== "choice" || value.size === 0) return follow(value);
+  const side = (one: Value, negated: boolean): { readonly value: Value; readonly isCurrent: boolean } =>
+    run.supposing(value.on, negated, () => {
+      const result = merge(run, run.refine(one), follow);
+      return {
+        value: result,
+        isCurrent: result.kind === "data" && result.bits === 0 && isAt(run, result, result.place?.path),
+      };
+    });
+  const [yes, no] = [side(value.yes, false), side(value.no, true)];
+  const [a, b] = [yes.value, no.value];
+  if (a.kind === "data" && b.kind === "data" && a.place !== undefined && yes.isCurrent && no.isCurrent) {
+    const { path } = a.place;
+    if (run.supposing(value.on, true, () => isAt(run, b, path))) return storedAt(run, path, union(a, b));
+  }
+  if (a === value.yes && b === value.no) return value;
+  const result = run.choose(value.on, a, b);
+  return result.kind === "choice" && result.size > 0 && result !== a && result !== b
+    ? { ...result, identity: value.identity }
+    : result;
+}
+
+/** Describes an object that is at a path after a number of effects. */
+export function storedAt(run: Activation, path: readonly Term[], type: Type, after = run.effects): Data {
+  return run.data(run.terms.read(cellAt(path, "value"), undefined, true), type, { ...placeAt(run, path), after });
+}
+
+/** Lists the entries of a log that may have happened on the current path, without the conjuncts that certainly hold. */
+export function liveEntries(run: Activation, object: Local): readonly Entry[] {
+  run.noteRead(object);
+  return object.log.flatMap((entry): readonly Entry[] => {
+    if (entry.conjuncts.length === 0) return [entry];
+    const firstLoop = entry.conjuncts.findIndex(({ iteration }) => iteration?.closed === true);
+    const known = entry.conjuncts.map((one, i) =>
+      firstLoop >= 0 && (i >= firstLoop || one.ofLoop === true) ? undefined : holds(run.terms, run.guard, one),
+    );
+    return known.includes(false)
+      ? []
+      : [{ ...entry, conjuncts: entry.conjuncts.filter((_, i) => known[i] === undefined) }];
+  });
+}
+
+/** Lists the terms that decide which entries an object has, and where. */
+export function layoutOf(entries: readonly Entry[]): readonly Term[] {
+  return entries.flatMap((entry) => [
+    ...entry.conjuncts.flatMap(({ term, iteration }) =>
+      iteration?.stopped === undefined ? [term] : [term, iteration.stopped],
+    ),
+    ...(entry.kind === "put" || entry.kind === "remove" ? [entry.key.term] : []),
+    ...(entry.kind === "spread" ? [entry.source.term] : []),
+    ...((entry.kind === "scramble" || entry.kind === "sort") && entry.by !== undefined ? [entry.by] : []),
+  ]);
+}
+
+export interface Found {
+  readonly value: Value;
+  /** The terms of the value say which entry it is. Otherwise they contain opaque choices. */
+  readonly isExact: boolean;
+  readonly mayBeAbsent: boolean;
+}
+
+/** One write that may have set the key. Without a value, it has removed the key. */
+interface Layer {
+  readonly value: Value | undefined;
+  /** Undefined if the write may or may not concern the key. */
+  readonly when: readonly Conjunct[] | undefined;
+}
+
+/**
+ * Looks up a key in the log of a local object.
+ *
+ * @param absent Gives the value for a missing key.
+ * @param found Maps a stored value to the result.
+ */
+export function lookup(
+  run: Activation,
+  object: Local,
+  key: Data,
+  absent: () => Value,
+  found = (value: Value) => value,
+): Found {
+  const entries = liveEntries(run, object);
+  const inputs = [key.term, ...layoutOf(entries)];
+  const positions = positionsOf(entries);
+  const name = nameOf(key);
+  const layers: Layer[] = [];
+  let [isMoved, isCovered] = [false, false];
+  for (let i = entries.length - 1; i >= 0 && !isCovered; i -= 1) {
+    const entry = entries[i];
+    if (entry === undefined) continue;
+    const loops = loopsOf(entry);
+    const add = (value: Value | undefined, isSame: boolean | undefined, further: readonly Conjunct[] = []): void => {
+      if (isSame === false && !(isMoved && object.kind === "array")) return;
+      const isCertain = isSame === true && !isMoved && loops.length === 0;
+      layers.push({
+        value: value && pick(run, loops, value, inputs),
+        when: isCertain ? [...entry.conjuncts, ...further] : undefined,
+      });
+      isCovered = isCertain && entry.conjuncts.length + further.length === 0;
+    };
+    switch (entry.kind) {
+      case "put":
+      case "remove":
+        add(entry.kind === "put" ? entry.value : undefined, isSameKey(object, entry.key, key));
+        break;
+      case "append": {
+        const { least, isExact } = positions[i] ?? { least: 0, isExact: false };
+        if (name === undefined) add(entry.value, undefined);
+        else if (INDEX.test(name))
+          add(entry.value, isExact ? Number(name) === least : Number(name) < least ? false : undefined);
+        break;
+      }
+      case "spread": {
+        if (name !== undefined && entry.except.includes(name)) break;
+        const type = entry.source.objects.map((one) => run.heap.lookup(one, name)).reduce(union, NOTHING);
+        if (isEmpty(present(type))) break;
+        // If no older write sets the key, the copy has the source's value even where that is missing.
+        const isOnly = name !== undefined && i === 0 && entry.conjuncts.length === 0 && loops.length === 0 && !isMoved;
+        if (isOnly && type.bits & ABSENT && !(name in Object.prototype) && found(run.never) === run.never) {
+          const value = copied(run, entry.source, key, {
+            ...present(type),
+            bits: (type.bits & ~ABSENT) | run.undefined.bits,
+          });
+          return { ...fold(run, layers, value, inputs, found), mayBeAbsent: true };
+        }
+        const isThere =
+          type.bits & ABSENT
+            ? [conjunct(run.terms, run.terms.pure("in", [key.term, entry.source.term]), false, run.span)]
+            : [];
+        add(copied(run, entry.source, key, present(type)), name === undefined ? undefined : true, isThere);
+        break;
+      }
+      case "scramble":
+        isMoved = true;
+        for (const value of entry.values)
+          add(value.kind === "data" ? { ...value, ...present(value) } : value, undefined);
+        break;
+      case "sort":
+        isMoved = true;
+    }
+  }
+  const mayBeAbsent = !isCovered || layers.some(({ value }) => value === undefined);
+  const missing = mayBeAbsent ? absent() : run.never;
+  return { ...fold(run, layers, missing, inputs, found, missing), mayBeAbsent };
+}
+
+function fold(
+  run: Activation,
+  layers: readonly Layer[],
+  oldest: Value,
+  inputs: readonly Term[],
+  found: (value: Value) => Value,
+  missing = run.undefined as Value,
+): Omit<Found, "mayBeAbsent"> {
+  const value = layers.reduceRight((older, layer) => {
+    const own = layer.value === undefined ? missing : found(layer.value);
+    return layer.when === undefined ? run.anyOf([older, own], inputs) : under(run.terms, layer.when, own, older);
+  }, oldest);
+  return { value, isExact: layers.every(({ when }) => when !== undefined) };
+}
+
+/** Describes a property that a spread has copied. An object in it keeps its place below the source. */
+export function copied(run: Activation, { term, place }: Data, key: Data, type: Type): Data {
+  const name = nameOf(key);
+  const part = name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);
+  return run.data(part, type, place && { ...place, path: [...place.path, key.term] });
+}
+
+function isSameKey({ kind }: Local, a: Data, b: Data): boolean | undefined {
+  if (a.term === b.term && a.objects.length === 0) return true;
+  if (a.term.kind !== "literal" || b.term.kind !== "literal") return undefined;
+  return kind === "map" || kind === "set"
+    ? new Set([constantOf(a.term)]).has(constantOf(b.term))
+    : nameOf(a) === nameOf(b);
+}
+
+/** Returns, for each entry of an array and for its end, a lower bound of the length before it, and whether that is exact. */
+export function positionsOf(
+  entries: readonly Entry[],
+): readonly { readonly least: number; readonly isExact: boolean }[] {
+  const positions = [{ least: 0, isExact: true }];
+  for (const entry of entries) {
+    const { least, isExact } = positions.at(-1) ?? { least: 0, isExact: false };
+    const index = entry.kind === "put" ? nameOf(entry.key) : undefined;
+    if (entry.kind === "scramble") positions.push({ least: 0, isExact: false });
+    else if (entry.kind === "append" && entry.conjuncts.length === 0) positions.push({ least: least + 1, isExact });
+    else if (entry.kind === "sort" || entry.kind === "remove") positions.push({ least, isExact });
+    else
+      positions.push({ least, isExact: isExact && index !== undefined && INDEX.test(index) && Number(index) < least });
+  }
+  return positions;
+}
+
+/** Tests whether a local array may have holes. */
+export function mayHaveHoles(entries: readonly Entry[]): boolean {
+  const positions = positionsOf(entries);
+  return entries.some((entry, i) => {
+    if (entry.kind === "scramble")
+      return entry.values.some((value) => value.kind === "data" && (value.bits & ABSENT) !== 0);
+    const index = entry.kind === "put" ? nameOf(entry.key) : undefined;
+    return (
+      entry.kind === "remove" ||
+      (entry.kind === "put" && !(index !== undefined && Number(index) <= (positions[i]?.least ?? 0)))
+    );
+  });
+}

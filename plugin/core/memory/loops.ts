@@ -1,0 +1,253 @@
+/**
+ * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it also
+ * changes, the pass is taken back and repeated with that value widened, until the values stop growing.
+ */
+import type { Span } from "../../model/span.ts";
+import { termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
+import { isUnstable, isWithin, type Iteration, type Pending } from "../domain/terms.ts";
+import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
+import type { Activation, Event, Exit, Mark } from "./activation.ts";
+import { conjunction, withGuard } from "./branches.ts";
+import { copyRead, renaming } from "./instantiate.ts";
+import { layoutOf } from "./locals.ts";
+import { peek } from "./observe.ts";
+import { checkCarriedPlaces, markUnstable } from "./state.ts";
+import { Carried, type Boundary } from "./widening.ts";
+
+export interface Loop {
+  /** The target of `continue`. */
+  readonly target: object;
+  readonly span: Span;
+  /** The collection, for a loop that ends when it is exhausted. Any other loop ends only by an exit. */
+  readonly over?: {
+    readonly term: Term;
+    readonly fixed: boolean;
+    readonly ofArray: boolean;
+    readonly isOwnRead: boolean;
+  };
+  /** Conditions for any iteration to happen. */
+  readonly leading?: readonly Conjunct[];
+}
+
+/** The values are finite sets, so this bound is only a safeguard. */
+const MAX_PASSES = 24;
+
+const CARRIED = "an earlier iteration";
+
+/** Executes a loop. `body` receives the loop variable's term. */
+export function repeat(run: Activation, loop: Loop, body: (element: Term | undefined) => void): void {
+  const { terms } = run;
+  const [start, outer] = [run.mark(), run.scope];
+  const carried = new Carried();
+  const widened = new Set<Binding | Local>();
+  for (let passes = 1; ; passes += 1) {
+    const pass = beginPass(run, loop);
+    const { iteration, unknown } = pass;
+    carried.widenVariables(run, unknown, outer);
+    carried.widenObjects(run, unknown, outer, (object) => widened.has(object));
+    const head = run.mark();
+    body(iteration.element);
+    run.exits.push(...run.exits.splice(start.exits).filter(({ target }) => target !== loop.target));
+    const events = run.since(head);
+    const readTimes = new Map(events.flatMap((event) => changedBy(event).map((one) => [one, one.read] as const)));
+    const boundary: Boundary = {
+      born: start.born,
+      varies: (term) => terms.variesIn(term, iteration),
+      after: start.effects,
+      scope: outer,
+    };
+    const isRead = (one: Binding | Local): boolean => (readTimes.get(one) ?? 0) >= head.born;
+    // The log of an object that the loop only writes describes all iterations as it is.
+    const relevant = events.filter(
+      (event) => event.kind !== "mutate" || isRead(event.object) || widened.has(event.object),
+    );
+    const grown = withGuard(run, head.guard, () => carried.absorb(run, relevant, boundary));
+    const stale = [...readTimes.keys()].filter(
+      (one) => one.born < start.born && isRead(one) && (grown.includes(one) || !widened.has(one)),
+    );
+    if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
+    if (stale.length === 0 || passes === MAX_PASSES) return finish(run, loop, start, pass, carried, events);
+    for (const one of stale) widened.add(one);
+    terms.scope = outer;
+    run.rewind(start);
+  }
+}
+
+function changedBy(event: Event): readonly (Binding | Local)[] {
+  return event.kind === "assign" ? [event.binding] : event.kind === "mutate" ? [event.object] : [];
+}
+
+interface Pass {
+  readonly iteration: Iteration;
+  readonly marker: Conjunct;
+  readonly pending: readonly Pending[];
+  readonly unknown: () => Term;
+}
+
+function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
+  const { terms } = run;
+  const variable = run.loops++;
+  const iteration: { -readonly [K in keyof Iteration]: Iteration[K] } = {
+    number: run.loops++,
+    parent: run.scope,
+    element: undefined,
+    fixed: over?.fixed ?? true,
+    ofArray: over?.ofArray ?? false,
+    stopped: undefined,
+    closed: false,
+  };
+  terms.scope = iteration;
+  iteration.element = over && terms.element(variable, over.term);
+  const pending: Pending[] = [];
+  const unknown = (): Term => {
+    const term = terms.pending(CARRIED);
+    pending.push(term);
+    return term;
+  };
+  const marker = {
+    term: iteration.element === undefined ? unknown() : terms.pure("each", [iteration.element]),
+    negated: false,
+    span,
+    iteration,
+  };
+  run.guard = assume(terms, run.guard, ...leading, marker);
+  return { iteration, marker, pending, unknown };
+}
+
+function finish(
+  run: Activation,
+  loop: Loop,
+  start: Mark,
+  pass: Pass,
+  carried: Carried,
+  events: readonly Event[],
+): void {
+  const { terms } = run;
+  const { iteration, marker, pending } = pass;
+  const exits = run.exits.splice(start.exits);
+  const inside = ({ conjuncts }: Exit["guard"]): readonly Conjunct[] => conjuncts.slice(conjuncts.indexOf(marker) + 1);
+  const changes = events.filter(
+    (event) => event.kind === "effect" || changedBy(event).some(({ born }) => born < start.born),
+  );
+  const decisions = [
+    ...(loop.leading ?? []).map(({ term }) => term),
+    ...(loop.over === undefined ? [] : [loop.over.term]),
+    ...exits.flatMap(({ guard }) => inside(guard).map(({ term }) => term)),
+  ];
+  run.guard = assume(terms, start.guard, marker);
+  const inputs = closeOver(run, iteration, [
+    ...decisions,
+    ...changes.flatMap((event) => dependencesOf(run, event, inside)),
+  ]);
+  const deciding = decisions.some((term) => termsWithin(term).some((one) => terms.isPending(one)))
+    ? inputs
+    : closeOver(run, iteration, decisions);
+  // The condition of a `while` loop needs no such conjunct, because it precedes all effects and is their guard.
+  const isHeader = (exit: Exit): boolean => {
+    const [only, other] = inside(exit.guard);
+    const guards = changes.map((event) =>
+      event.kind === "mutate" ? event.entry : "guard" in event ? event.guard : start.guard,
+    );
+    return (
+      only?.ofLoop === true &&
+      other === undefined &&
+      guards.every(({ conjuncts }) => conjuncts.some(({ term }) => term === only.term))
+    );
+  };
+  if (exits.some((exit) => exit.target !== undefined && !isHeader(exit)))
+    iteration.stopped = terms.opaque(CARRIED, deciding);
+  for (const term of pending) terms.resolve(term, inputs);
+  checkCarriedPlaces(run, events, iteration);
+  iteration.closed = true;
+  terms.scope = iteration.parent;
+  run.guard = start.guard;
+  if (run.phase !== "handler" && inputs.some(isUnstable))
+    markUnstable(
+      run,
+      events.flatMap((event) => (event.kind === "touch" && event.writes ? event.objects : [])),
+    );
+
+  for (const event of run.since(start).toReversed())
+    if (event.kind === "assign" && event.binding.born < start.born) event.binding.value = event.before;
+  carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
+
+  run.reachable = true;
+  exits.forEach((exit, i) => {
+    const value = exitValue(run, iteration, exit.value, deciding);
+    if (loop.over === undefined && i === exits.length - 1) return run.exit(exit.target, value, exit.span);
+    const conjuncts = [...(loop.leading ?? []).filter(({ ofLoop }) => ofLoop !== true), ...inside(exit.guard)];
+    const isExact =
+      loop.over !== undefined &&
+      exits.length === 1 &&
+      !conjuncts.some(({ term }) => termsWithin(term).some((one) => pending.includes(one as Pending)));
+    const test = isExact
+      ? terms.pure(".some", [loop.over.term, conjunction(run, conjuncts)])
+      : terms.opaque("some iteration", deciding);
+    const isOrderFree =
+      isExact && value === exit.value && changes.length === 0 && !events.some(({ kind }) => kind === "throw");
+    if (isOrderFree && loop.over.isOwnRead && loop.over.term.kind === "read")
+      (loop.over.term.cell as { aspect: Cell["aspect"] }).aspect = "entries";
+    run.exits.push({ ...exit, value, guard: assume(terms, run.guard, conjunct(terms, test, false, exit.span)) });
+    run.assume(test, true, exit.span);
+  });
+  if (loop.over === undefined && exits.length === 0) run.fail("this loop never ends");
+}
+
+/** Lists the terms on which a change to a variable or a local object depends. */
+function dependencesOf(
+  run: Activation,
+  event: Event,
+  inside: (guard: Exit["guard"]) => readonly Conjunct[],
+): readonly Term[] {
+  if (event.kind === "assign") {
+    return [
+      peek(run, event.value),
+      ...(event.before === undefined ? [] : [peek(run, event.before)]),
+      ...inside(event.guard).map(({ term }) => term),
+    ];
+  }
+  return event.kind === "mutate"
+    ? [...layoutOf([event.entry]), ...valuesOf(event.entry).map((value) => peek(run, value))]
+    : [];
+}
+
+/** Returns the leaves of some terms. A leaf that mentions a carried value is copied without it, so that no term is cyclic. */
+function closeOver(run: Activation, iteration: Iteration, dependences: readonly Term[]): readonly Term[] {
+  const { terms } = run;
+  const isInner = (term: Term): boolean => isWithin(terms.scopeOf(term), iteration);
+  const isCarried = (term: Term): boolean => termsWithin(term).some((one) => terms.isPending(one) && isInner(one));
+  const all = dependences.flatMap((term) => termsWithin(term));
+  const leaves = terms.leaves(
+    all.filter((term) => term.kind !== "pure" && term.kind !== "record"),
+    isInner,
+  );
+  return leaves.flatMap((leaf) => {
+    if (!isCarried(leaf)) return [leaf];
+    return leaf.kind === "read"
+      ? [
+          copyRead(
+            run,
+            leaf,
+            leaf.cell.keys.map((key) => (isCarried(key) ? terms.opaque(CARRIED, []) : key)),
+          ),
+        ]
+      : [];
+  });
+}
+
+/** Describes the value that an exit has taken from the last iteration. */
+function exitValue(run: Activation, iteration: Iteration, value: Value, inputs: readonly Term[]): Value {
+  const { terms } = run;
+  const isInner = leavesOf(terms, value).some((leaf) =>
+    leaf.kind === "local"
+      ? isWithin(leaf.object.scope, iteration)
+      : [leaf.term, ...(leaf.place?.path ?? [])].some((term) => terms.variesIn(term, iteration)),
+  );
+  if (!isInner && value.kind !== "choice") return value;
+  const result = renaming(run, iteration, undefined, inputs).value(value);
+  return result.kind === "data" && isPrimitive(result)
+    ? { ...result, term: terms.opaque("some iteration", [result.term, ...inputs]) }
+    : result;
+}

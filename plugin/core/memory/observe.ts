@@ -1,0 +1,329 @@
+/** Describes a value as data: by a term for its content, and by the kinds of values inside it. */
+import type { ValueFacts } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { flatten, leavesOf } from "../domain/choices.ts";
+import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
+import { defaultPrototype, isNode, reachable, type HeapObject } from "../domain/heap.ts";
+import { ABSENT, NOTHING, union, type Type } from "../domain/types.ts";
+import { isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
+import { fieldOf, isState, query } from "./state.ts";
+
+/** Returns the term of a value's content, and records a read of each part of the state in it. */
+export function observe(run: Activation, value: Value): Term {
+  return describe({ run, enclosing: new Set(), known: new Map() }, value, run.span);
+}
+
+/** Returns the term of a value without reading the state. An object of the state is named by the read that found it. */
+export function peek(run: Activation, value: Value): Term {
+  return describe({ run, enclosing: new Set(), known: new Map() }, value, undefined);
+}
+
+interface Walk {
+  readonly run: Activation;
+  readonly enclosing: Set<Local>;
+  readonly known: Map<Local, Term>;
+}
+
+/** @param within The expression to which reads are attributed. Undefined if the walk does not read. */
+function describe(walk: Walk, given: Value, within: Span | undefined): Term {
+  const { run } = walk;
+  const value = resolve(run, given);
+  const span = within && run.siteOf(value, within);
+  switch (value.kind) {
+    case "choice":
+      if (value.size === 0) return flatten(run.terms, value).term;
+      return run.terms.select(value.on, describe(walk, value.yes, span), describe(walk, value.no, span));
+    case "data": {
+      if (span === undefined || value.objects.length === 0) return value.term;
+      if (value.objects.some((object) => object === run.instance.root))
+        return run.giveUp("`this` as a value", span).term;
+      const aspect = value.objects.every(
+        ({ kind, elements }) => kind === "bytes" || (kind === "record" && elements === NOTHING),
+      )
+        ? "value"
+        : "order";
+      return query(run, value, { aspect, type: value, pure: (term) => term, deep: true, span }).term;
+    }
+    case "local": {
+      const { object } = value;
+      if (walk.enclosing.has(object)) return run.terms.opaque("a cyclic object", []);
+      walk.enclosing.add(object);
+      const term = walk.known.get(object) ?? describeLocal(walk, object, span);
+      walk.enclosing.delete(object);
+      walk.known.set(object, term);
+      return term;
+    }
+  }
+}
+
+function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term {
+  const { run } = walk;
+  const { terms } = run;
+  const entries = liveEntries(run, object);
+  const termOf = (value: Value): Term => describe(walk, value, span);
+  const inexpressible = (): Term => {
+    const parts = entries.flatMap((entry): readonly Value[] =>
+      entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry),
+    );
+    return terms.opaque("a changed object", [
+      ...layoutOf(entries),
+      ...parts.map(termOf),
+      ...(object.cursor ? [termOf(object.cursor.source)] : []),
+    ]);
+  };
+  if (object.whole?.length === object.log.length && entries.every((entry) => valuesOf(entry).every(isPrimitive)))
+    return object.whole.term;
+  const list = (name: string, items: readonly Entry[]): Term =>
+    terms.pure(
+      name,
+      items.map((entry) => {
+        const value = entry.kind === "put" || entry.kind === "append" ? termOf(entry.value) : terms.literal(undefined);
+        const item =
+          entry.kind !== "put" ? value : name === "set" ? entry.key.term : terms.pure("entry", [entry.key.term, value]);
+        return entry.conjuncts.length === 0
+          ? item
+          : terms.pure("when", [item, ...entry.conjuncts.flatMap((one) => conditionsOf(run, one))]);
+      }),
+    );
+  switch (object.kind) {
+    case "array": {
+      const last = entries.at(-1);
+      const sort = last?.kind === "sort" && last.conjuncts.length === 0 ? last : undefined;
+      const items = sort === undefined ? entries : entries.slice(0, -1);
+      if (items.some(({ kind }) => kind !== "append")) return inexpressible();
+      const unsorted = copiedArray(items) ?? list("array", items);
+      return sort === undefined
+        ? unsorted
+        : terms.pure(".toSorted", sort.by === undefined ? [unsorted] : [unsorted, sort.by]);
+    }
+    case "map":
+    case "set":
+      return entries.every(({ kind }) => kind === "put") ? list(object.kind, entries) : inexpressible();
+    case "record":
+      return (
+        describeRecord(walk, object, entries, termOf) ??
+        (entries.every(({ kind }) => kind === "put") ? list("record", entries) : inexpressible())
+      );
+    default:
+      return inexpressible();
+  }
+}
+
+/** Returns the array that a log copies element by element. */
+function copiedArray([only, other]: readonly Entry[]): Term | undefined {
+  const [loop, further] = only?.conjuncts.map(({ iteration }) => iteration) ?? [];
+  const isCopy = only?.kind === "append" && other === undefined && only.conjuncts.length === 1 && further === undefined;
+  if (!isCopy || loop?.ofArray !== true || loop.stopped !== undefined || !loop.closed) return undefined;
+  return only.value.kind === "data" && only.value.term === loop.element && only.value.place === undefined
+    ? loop.element.of
+    : undefined;
+}
+
+/** Describes a record whose property names are constant, and are present on every path. */
+function describeRecord(
+  { run }: Walk,
+  object: Local,
+  entries: readonly Entry[],
+  termOf: (value: Value) => Term,
+): Term | undefined {
+  const keys = new Map<string, Data>();
+  const spreads: Data[] = [];
+  for (const entry of entries) {
+    const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
+    const isCertain = entry.conjuncts.length === 0;
+    if (entry.kind === "spread" && isCertain && entry.except.length === 0) spreads.push(entry.source);
+    else if (entry.kind === "put" && name !== undefined && (isCertain || keys.has(name))) keys.set(name, entry.key);
+    else return undefined;
+  }
+  // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
+  const current = spreads.map((source) => {
+    const changing = nested(run, source).filter(({ objects }) =>
+      [...reachable(objects)].some(({ written }) => written.size > 0),
+    );
+    return changing.length === 0
+      ? source.term
+      : run.terms.opaque("a shallow copy", [source.term, ...changing.map(termOf)]);
+  });
+  return run.terms.record(
+    current,
+    [...keys].map(([name, key]) => [name, termOf(lookup(run, object, key, () => run.undefined).value)]),
+  );
+}
+
+/** Lists the objects that a spread shares with its source. */
+export function nested(run: Activation, source: Data): readonly Data[] {
+  const names = new Set(source.objects.flatMap(({ properties }) => [...properties.keys()]));
+  const part = (key: Term, type: Type): readonly Data[] =>
+    type.objects.length === 0
+      ? []
+      : [
+          run.data(
+            run.terms.pure("[]", [source.term, key]),
+            { ...type, bits: type.bits & ~ABSENT },
+            source.place && { ...source.place, path: [...source.place.path, key] },
+          ),
+        ];
+  const elements = source.objects.map((object) => object.elements).reduce(union, NOTHING);
+  return [
+    ...[...names].flatMap((name) =>
+      part(
+        run.terms.literal(name),
+        source.objects.map(({ properties }) => properties.get(name) ?? NOTHING).reduce(union),
+      ),
+    ),
+    ...(elements.objects.length === 0 ? [] : part(run.terms.opaque("any key", [source.term]), elements)),
+  ];
+}
+
+function conditionsOf({ terms }: Activation, conjunct: Conjunct): readonly Term[] {
+  const stopped = conjunct.iteration?.stopped;
+  return [termOfConjunct(terms, conjunct), ...(stopped === undefined ? [] : [terms.not(stopped)])];
+}
+
+/** Everything that a value is or contains. */
+export interface Contents {
+  /** The primitives strictly inside. */
+  readonly bits: number;
+  readonly locals: ReadonlySet<Local>;
+  readonly objects: ReadonlySet<HeapObject>;
+  /** The kinds of the objects strictly inside. */
+  readonly inner: readonly (Local | HeapObject)[];
+  /** The heap objects that have a place. */
+  readonly placed: readonly Data[];
+  readonly mayBeCyclic: boolean;
+  readonly hasHoles: boolean;
+}
+
+export function contentsOf(run: Activation, value: Value): Contents {
+  const [locals, enclosing] = [new Set<Local>(), new Set<Local>()];
+  const [data, inner]: [Data[], (Local | HeapObject)[]] = [[], []];
+  let [bits, mayBeCyclic, hasHoles] = [0, false, false];
+  const visit = (one: Value, isInner: boolean): void => {
+    for (const leaf of leavesOf(run.terms, resolve(run, one))) {
+      if (isInner) inner.push(...(leaf.kind === "data" ? leaf.objects : [leaf.object]));
+      if (leaf.kind === "data") {
+        data.push(leaf);
+        if (isInner) bits |= leaf.bits;
+      } else if (enclosing.has(leaf.object)) mayBeCyclic = true;
+      else if (!locals.has(leaf.object)) visitLocal(leaf.object);
+    }
+  };
+  const visitLocal = (object: Local): void => {
+    locals.add(object);
+    enclosing.add(object);
+    hasHoles ||= object.kind === "array" && mayHaveHoles(object.log);
+    for (const entry of object.log) {
+      const keys = entry.kind === "put" && object.kind !== "record" && object.kind !== "array" ? [entry.key] : [];
+      for (const part of [...valuesOf(entry), ...keys]) visit(part, true);
+      if (entry.kind === "scramble") visit(run.data(entry.by, entry.keys), true);
+      if (entry.kind !== "spread") continue;
+      for (const part of nested(run, entry.source)) visit(part, true);
+      for (const source of entry.source.objects) bits |= run.heap.lookup(source, undefined).bits & ~ABSENT;
+    }
+    enclosing.delete(object);
+  };
+  visit(value, false);
+  const objects = reachable(data.flatMap((leaf) => leaf.objects));
+  for (const object of objects) {
+    const parts = [object.elements, object.keys, ...object.properties.values()];
+    bits = parts.reduce((all, type) => all | type.bits, bits);
+    inner.push(...parts.flatMap((type) => type.objects));
+    hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
+    // Validated and restored values are trees, so only the program's own stores can close a cycle.
+    const isOwn =
+      object.flags.has("shared") &&
+      (object.written.size > 0 || (object.origin !== "message" && object.origin !== "restored"));
+    mayBeCyclic ||= isOwn && reachable(parts.flatMap((type) => type.objects)).has(object);
+  }
+  return {
+    bits: bits & ~ABSENT,
+    locals,
+    objects,
+    inner,
+    placed: data.filter(({ place }) => place !== undefined),
+    mayBeCyclic,
+    hasHoles,
+  };
+}
+
+const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
+  function: "a function",
+  accessor: "a getter or a setter",
+  iterator: "an iterator",
+  regexp: "a regular expression",
+  instance: "an instance of a class",
+  foreign: "a value that is not known to be plain data",
+};
+
+/** Names an object on which the codec throws. */
+function unencodable(object: Local | HeapObject): string | undefined {
+  const heapObject = "site" in object ? object.site : object;
+  if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
+  if (object.kind === "instance" && heapObject.elements !== NOTHING) return undefined;
+  const isPlain = object.prototype === defaultPrototype(object.kind) || object.prototype === undefined;
+  const keys =
+    "site" in object ? object.log.flatMap((entry) => (entry.kind === "put" ? [entry.key] : [])) : [object.keys];
+  if (keys.some(({ objects }) => objects.length > 0)) return "a collection whose keys are objects";
+  return DESCRIPTIONS[object.kind] ?? (isPlain ? undefined : "an instance of a class");
+}
+
+/** Names a part of a value that makes the codec throw. */
+export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): string | undefined {
+  return mayBeCyclic ? "a cyclic object" : [...locals, ...objects].map(unencodable).find((why) => why !== undefined);
+}
+
+/** Names an object whose conversion to a primitive could run code of the program. */
+export function codeWithin({ locals, objects }: Contents): string | undefined {
+  const runsCode = ({ kind, prototype }: Local | HeapObject): boolean =>
+    kind === "function" || kind === "accessor" || kind === "iterator" || typeof prototype === "object";
+  const found = [...locals, ...objects].find(runsCode);
+  return found && (DESCRIPTIONS[found.kind] ?? "an instance of a class");
+}
+
+/** Returns the facts that slicing needs about a value. */
+export function factsOf(run: Activation, value: Value): ValueFacts {
+  if (isPrimitive(value)) return PRIMITIVE_FACTS;
+  const contents = contentsOf(run, value);
+  const { locals, objects, placed, inner } = contents;
+  const handles = [...objects].map(({ handle }) => handle);
+  const isOnlyNode =
+    locals.size === 0 &&
+    objects.size > 0 &&
+    [...objects].every(isNode) &&
+    leavesOf(run.terms, value).every((leaf) => leaf.kind === "data" && leaf.bits === 0);
+  const fields = new Set(handles.map((handle) => (handle?.kind === "member" ? peersField(run, handle.of) : undefined)));
+  const [field] = fields.size === 1 ? fields : [];
+  const isAltered =
+    contents.hasHoles ||
+    [...locals].some(
+      ({ kind, prototype, site }) => (kind === "record" && prototype === undefined) || site.flags.has("exotic"),
+    ) ||
+    [...objects].some(
+      ({ kind, prototype, flags }) => (kind === "record" && prototype === undefined) || flags.has("exotic"),
+    );
+  const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
+  const state = [
+    ...new Set(
+      placed.flatMap(({ place }) => (place !== undefined && isState(run, place) ? (fieldOf(place) ?? []) : [])),
+    ),
+  ];
+  return {
+    primitive: false,
+    received: locals.size === 0 && placed.length === 0 && [...objects].every(({ origin }) => origin === "message"),
+    flat: inner.length === 0,
+    ...(isOnlyNode
+      ? { node: field === undefined ? {} : { field } }
+      : unserializable !== undefined && { unserializable }),
+    ...(state.length > 0 && { state }),
+  };
+}
+
+/** Finds the field that holds exactly this set of peers. */
+function peersField({ instance: { root } }: Activation, peers: HeapObject): string | undefined {
+  return peers.homes.find((field) => root?.properties.get(field)?.objects.every((object) => object === peers));
+}
+
+const PRIMITIVE_FACTS: ValueFacts = { primitive: true, received: true, flat: true };

@@ -1,0 +1,335 @@
+/** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
+import type { Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { isUnstable, isWithin } from "../domain/terms.ts";
+import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
+import {
+  isPrimitive,
+  loopsOf,
+  valuesOf,
+  type Binding,
+  type Closure,
+  type Data,
+  type Entry,
+  type Local,
+  type Value,
+} from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
+import { nested } from "./observe.ts";
+import { isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
+
+interface Walk {
+  readonly run: Activation;
+  /** A `copy` describes the value a second time, and leaves it where it is. */
+  readonly mode: "store" | "copy" | "escape";
+  readonly seen: Set<Local>;
+}
+
+/**
+ * Stores a value in a heap object, and returns its type. The local objects in it are at their places from now on.
+ *
+ * @param path Where the next effect stores the value. Undefined if that is not known.
+ * @param repeats The value is stored at several keys.
+ */
+export function publish(run: Activation, value: Value, path: readonly Term[] | undefined, repeats = false): Type {
+  const type = visit({ run, mode: "store", seen: new Set() }, value, path);
+  if (repeats) share(run, type);
+  return type;
+}
+
+/** Returns the type of a value, for a description without terms and places. Its local objects must not change afterwards. */
+export function summarise(run: Activation, value: Value): Type {
+  return visit({ run, mode: "copy", seen: new Set() }, value, undefined);
+}
+
+export function share(run: Activation, { objects }: Type): void {
+  for (const object of reachable(objects)) run.heap.flag(object, "shared");
+}
+
+function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {
+  const { run } = walk;
+  const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
+  const isInitial = run.phase !== "handler";
+  if (value.kind === "local") return visitLocal(walk, value.object, path);
+  if (value.kind === "data")
+    return isInitial && value.objects.length === 0 && isUnstable(value.term)
+      ? unstable(run)
+      : visitData(walk, value, path);
+  if (value.size === 0)
+    return leavesOf(run.terms, value)
+      .map((leaf) => visit(walk, leaf, path))
+      .reduce(union);
+  const sides = [value.yes, value.no].map((side, i) => run.supposing(value.on, i === 1, () => visit(walk, side, path)));
+  return [...sides, isInitial && isUnstable(value.on) ? unstable(run) : NOTHING].reduce(union);
+}
+
+function unstable(run: Activation): Type {
+  return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
+}
+
+function visitData({ run, mode }: Walk, value: Data, path: readonly Term[] | undefined): Type {
+  const type = { bits: value.bits, objects: value.objects };
+  if (value.objects.length === 0 || isAt(run, value, path)) return type;
+  if (path === undefined) losePlaces(run, value);
+  if (mode !== "store") return type;
+  if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
+    return run.giveUp("a `Ref`, a timer or a journal in the state");
+  }
+  if (run.phase === "handler" || value.objects.some((object) => run.published.has(object))) share(run, type);
+  for (const object of value.objects) run.published.add(object);
+  return type;
+}
+
+function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined): Type {
+  const { run, mode, seen } = walk;
+  const { site, stored } = object;
+  const type = pointerTo(site);
+  if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
+    return run.giveUp(
+      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
+    );
+  }
+  run.noteRead(stored);
+  const places = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
+  const isElsewhere = seen.has(object) || object.sealed === true || places.some((leaf) => !isAt(run, leaf, path));
+  if (path === undefined) for (const leaf of places) losePlaces(run, leaf);
+  if (mode === "copy") {
+    object.sealed = true;
+    run.heap.flag(site, "copied");
+  } else {
+    if (isElsewhere) share(run, type);
+    run.assign(
+      stored,
+      path === undefined
+        ? run.data(run.terms.opaque("a stored object", []), type)
+        : storedAt(run, path, type, run.effects + 1),
+      false,
+    );
+  }
+  if (seen.has(object)) return type;
+  seen.add(object);
+  if (object.closure !== undefined) {
+    // One heap object cannot stand for closures with different bindings.
+    const isAnother =
+      run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;
+    if (isAnother || object.scope !== undefined)
+      run.heap.markEscaped(site, { why: "a function that a loop has created", span: run.span, reported: false });
+    site.callee = { kind: "closure", closure: object.closure };
+    run.published.add(site);
+  }
+  if (object.kind === "iterator") markUnstable(run, [site]);
+  const prototype = typeof object.prototype === "object" ? typeOfPrototype(walk, object.prototype) : object.prototype;
+  site.prototype =
+    typeof prototype === "object" && typeof site.prototype === "object" ? union(site.prototype, prototype) : prototype;
+  mergeLog(walk, object, path);
+  return type;
+}
+
+function typeOfPrototype(walk: Walk, prototype: Value): Type {
+  const leaves = leavesOf(walk.run.terms, prototype);
+  return leaves
+    .map((leaf) =>
+      leaf.kind === "data"
+        ? { bits: 0, objects: leaf.objects }
+        : walk.seen.has(leaf.object)
+          ? pointerTo(leaf.object.site)
+          : visit(walk, leaf, undefined),
+    )
+    .reduce(union, NOTHING);
+}
+
+/** Adds the content of a local object to its heap object. */
+function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined): void {
+  const { run } = walk;
+  const { heap, terms } = run;
+  const { site, kind } = object;
+  const entries = liveEntries(run, object);
+  const positions = positionsOf(entries);
+  const isKeyed = kind === "map" || kind === "set";
+  const isPositional = entries.every((entry) => entry.kind !== "scramble" && entry.kind !== "sort");
+  const properties = new Map<string, Type>();
+  const put = (name: Name, isCertain: boolean, type: Type): void => {
+    if (name === undefined) heap.add(site, undefined, type);
+    else properties.set(name, isCertain ? type : union(properties.get(name) ?? primitive(ABSENT), type));
+  };
+  const forget = (name: Name): void => {
+    for (const [other, type] of properties)
+      if (name === undefined || name === other) properties.set(other, union(type, primitive(ABSENT)));
+  };
+  const inside = (entry: Entry, value: Value, key: Term | undefined): Type => {
+    const loops = loopsOf(entry);
+    const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
+    const type =
+      isPrimitive(value) || path === undefined ? visit(walk, value, undefined) : visit(walk, value, [...path, own]);
+    // An object that was created outside a loop is the same in each of its iterations.
+    const isRepeated = leavesOf(terms, value).some((leaf) =>
+      loops.some((loop) => leaf.kind === "data" || !isWithin(leaf.object.scope, loop)),
+    );
+    if (isRepeated && walk.mode === "store") share(run, type);
+    return run.phase !== "handler" && layoutOf([entry]).some(isUnstable) ? union(type, unstable(run)) : type;
+  };
+  entries.forEach((entry, i) => {
+    const isCertain = entry.conjuncts.length === 0;
+    const name = (entry.kind === "put" || entry.kind === "remove") && !isKeyed ? nameOf(entry.key) : undefined;
+    if (
+      run.phase !== "handler" &&
+      (name === undefined || entry.kind === "remove") &&
+      layoutOf([entry]).some(isUnstable)
+    )
+      markUnstable(run, [site]);
+    switch (entry.kind) {
+      case "put":
+        if (isKeyed) heap.addKeys(site, visit(walk, entry.key, undefined));
+        if (kind === "array" && name !== undefined && !INDEX.test(name)) heap.flag(site, "exotic");
+        if (entry.hidden === true) heap.flag(site, "hidden");
+        if (kind !== "set" && (name === undefined || !isOverwritten(entries, i, name)))
+          put(
+            isPositional || kind !== "array" ? name : undefined,
+            isCertain,
+            inside(entry, entry.value, entry.key.term),
+          );
+        break;
+      case "append": {
+        const index =
+          isPositional && positions[i]?.isExact === true && loopsOf(entry).length === 0
+            ? positions[i].least
+            : undefined;
+        put(
+          index?.toString(),
+          isCertain,
+          inside(entry, entry.value, index === undefined ? undefined : terms.literal(index)),
+        );
+        break;
+      }
+      case "remove":
+        forget(name);
+        break;
+      case "spread":
+        for (const own of new Set(entry.source.objects.flatMap((source) => [...source.properties.keys()]))) {
+          if (entry.except.includes(own) || isOverwritten(entries, i, own)) continue;
+          const type = entry.source.objects.map((source) => heap.lookup(source, own)).reduce(union);
+          const key = run.constant(own);
+          put(
+            own,
+            isCertain && (type.bits & ABSENT) === 0,
+            inside(entry, copied(run, entry.source, key, { ...type, bits: type.bits & ~ABSENT }), key.term),
+          );
+        }
+        for (const source of entry.source.objects) {
+          if (source.flags.has("open")) heap.flag(site, "open");
+          if (source.elements !== NOTHING)
+            put(
+              undefined,
+              false,
+              inside(
+                entry,
+                copied(run, entry.source, run.data(terms.opaque("some key", []), NOTHING), source.elements),
+                undefined,
+              ),
+            );
+        }
+        break;
+      case "scramble":
+        forget(undefined);
+        heap.addKeys(site, entry.keys);
+        for (const value of entry.values) put(undefined, false, inside(entry, value, undefined));
+        break;
+      case "sort":
+    }
+  });
+  if (kind === "array" && mayHaveHoles(entries)) heap.add(site, undefined, primitive(ABSENT));
+  mergeProperties(run, site, properties);
+}
+
+function isOverwritten(entries: readonly Entry[], index: number, name: string): boolean {
+  return entries.some(
+    (later, i) => i > index && later.kind === "put" && later.conjuncts.length === 0 && nameOf(later.key) === name,
+  );
+}
+
+const described = new WeakSet<HeapObject>();
+
+/** A property is certainly present only if every object of the site has had it. */
+function mergeProperties({ heap }: Activation, site: HeapObject, properties: ReadonlyMap<string, Type>): void {
+  if (!described.has(site) && site.properties.size === 0) {
+    for (const [name, type] of properties) site.properties.set(name, type);
+    heap.version += 1;
+  } else {
+    for (const name of new Set([...site.properties.keys(), ...properties.keys()]))
+      heap.add(site, name, properties.get(name) ?? primitive(ABSENT));
+  }
+  described.add(site);
+}
+
+/** Prepares a site whose objects start empty and are only known through the heap. */
+export function describeAsEmpty(run: Activation, site: HeapObject): void {
+  if (described.has(site) || site.properties.size > 0)
+    for (const name of site.properties.keys()) run.heap.add(site, name, primitive(ABSENT));
+  described.add(site);
+}
+
+/** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
+export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
+  if (run.speculates) return;
+  const { heap, world } = run;
+  const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
+  const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
+  const typeOf = (value: Value): Type => visit({ run, mode: "escape", seen: new Set() }, value, undefined);
+  const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
+
+  function expose({ objects }: Type): void {
+    for (const object of reachable(objects.filter((one) => !isRole(one)))) {
+      const isCode = object.kind === "function" || object.kind === "accessor" || object.flags.has("hidden");
+      if (
+        !isCode &&
+        !object.flags.has("frozen") &&
+        object.kind !== "handle" &&
+        object.kind !== "instance" &&
+        object.origin !== "library"
+      ) {
+        heap.markEscaped(object, cause);
+        heap.markWritten(object, undefined);
+      }
+      if (called.has(object) || isRole(object)) continue;
+      called.add(object);
+      if (typeof object.prototype === "object") expose(object.prototype);
+      if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
+      if (object.callee?.kind !== "closure") continue;
+      const { code, bindings: captured } = object.callee.closure;
+      for (const slot of code().mentions)
+        exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), slot.mutable);
+    }
+  }
+
+  function exposeBinding(binding: Binding | undefined, mutable: boolean): void {
+    if (binding === undefined || visited.has(binding)) return;
+    visited.add(binding);
+    if (binding.value === undefined || mutable) binding.escape ??= cause;
+    if (binding.value !== undefined && !closuresOf(run, binding.value).some((one) => roles.has(one)))
+      expose(typeOf(binding.value));
+  }
+
+  for (const value of values) if (!closuresOf(run, value).some((one) => roles.has(one))) expose(typeOf(value));
+  for (const binding of bindings) exposeBinding(binding, false);
+}
+
+function closuresOf(run: Activation, value: Value | undefined): readonly Closure[] {
+  return leavesOf(run.terms, value ?? run.never).flatMap((leaf) =>
+    leaf.kind === "local"
+      ? (leaf.object.closure ?? [])
+      : leaf.objects.flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure] : [])),
+  );
+}
+
+export function globalBinding(run: Activation, slot: Parameters<Activation["world"]["globals"]["get"]>[0]): Binding {
+  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.guard, born: 0, read: 0 };
+  run.world.globals.set(slot, binding);
+  return binding;
+}
+
+/** Lists the values that an entry holds, including the objects that a spread shares. */
+export function partsOf(run: Activation, entry: Entry): readonly Value[] {
+  return entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
+}

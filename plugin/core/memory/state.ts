@@ -1,0 +1,384 @@
+/**
+ * Accesses to objects of the abstract heap. An object with a place is accessed as a cell. An object without one is immutable,
+ * and then its parts are functions of its term, or else the access makes the handler inexact.
+ *
+ * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
+ * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
+ */
+import type { WriteOperation } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import { leavesOf, samePath } from "../domain/choices.ts";
+import { assume, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
+import { isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { isUnstable, isWithin } from "../domain/terms.ts";
+import * as types from "../domain/types.ts";
+import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
+import { bitsOf, type Data, type Place, type Value } from "../domain/values.ts";
+import { iterationsOf, type Activation, type Event } from "./activation.ts";
+import { withGuard } from "./branches.ts";
+
+const ALIASED = "an object that is mutable and may be reachable in two ways";
+const UNTRACKED = "a mutable object whose place is not tracked";
+const DETACHED = "an object that is used after its entry may have been replaced";
+
+/** Returns the field that a place lies in, or undefined for `this`. */
+export function fieldOf({ path: [first] }: Pick<Place, "path">): string | undefined {
+  return first === undefined ? undefined : writtenKey(first);
+}
+
+export function isState(run: Activation, place: Pick<Place, "path"> | undefined): boolean {
+  const field = place === undefined ? undefined : fieldOf(place);
+  return field !== undefined && run.instance.state.has(field);
+}
+
+export function cellAt(path: readonly Term[], aspect: Aspect): Cell {
+  return { field: fieldOf({ path }) ?? "", keys: path.slice(1), aspect };
+}
+
+export function placeAt(run: Activation, path: readonly Term[]): Place {
+  return { path, after: run.effects, scope: run.scope };
+}
+
+/** Records a read of a cell, and returns its term. */
+export function readCell(run: Activation, cell: Cell, type: Type, span = run.span, after = run.effects): Term {
+  const isValue = cell.aspect === "value";
+  const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
+  const term = run.terms.read(cell, isValue ? primitiveOf(type) : undefined, isObject);
+  run.record({ kind: "read", access: { cell, span, after, ...iterationsOf(run.scope) }, term, scope: run.scope }, span);
+  return term;
+}
+
+const PRIMITIVES = [
+  ["string", types.STRING],
+  ["number", types.NUMBER],
+  ["bigint", types.BIGINT],
+  ["boolean", types.BOOLEAN],
+] as const;
+
+/** Returns the primitive type of a value when it is present, if it has only one. */
+export function primitiveOf({ bits, objects }: Type): Primitive | undefined {
+  const rest = bits & ~(NULLISH | ABSENT);
+  return rest === 0 || objects.length > 0 ? undefined : PRIMITIVES.find(([, all]) => (rest & ~all) === 0)?.[0];
+}
+
+/** What an access observes of a container. */
+export interface Query {
+  /** Absent for the container as a whole. */
+  readonly key?: Term;
+  /** The constant name of a record's property, which only writes to that property change. */
+  readonly name?: Name;
+  readonly aspect: Aspect;
+  readonly type: Type;
+  /** The result as a function of an immutable container. */
+  readonly pure: (container: Term) => Term;
+  /** The result depends on the objects inside the container too. */
+  readonly deep?: true;
+  readonly span?: Span;
+}
+
+/** Reads from a heap object. */
+export function query(run: Activation, container: Data, { key, name, aspect, type, pure, deep, span }: Query): Data {
+  const objects = deep === true ? [...reachable(container.objects)] : container.objects;
+  const mutable = inspect(run, objects, name, span);
+  const { place } = container;
+  const result = loaded(type);
+  if (place === undefined) {
+    if (mutable.length === 0) return run.data(pure(container.term), result);
+    touch(run, mutable, false, span);
+    return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
+  }
+  const path = key === undefined ? place.path : [...place.path, key];
+  const field = fieldOf({ path }) ?? "";
+  const aliased = mutable.filter(({ flags }) => flags.has("shared"));
+  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED);
+  if (!isState(run, { path })) {
+    const term = place.path.length === 0 ? run.terms.configuration(field) : pure(container.term);
+    const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
+    return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
+  }
+  const detached = detachedAt(run, place, false);
+  const inner = detached === undefined ? placeAt(run, path) : { ...place, path };
+  const cell = cellAt(path, aspect);
+  // Reaching a container that is never replaced observes nothing.
+  const isFixed =
+    aspect === "value" &&
+    deep !== true &&
+    mutable.length === 0 &&
+    type.bits === 0 &&
+    path.every(({ kind }) => kind === "literal");
+  const term =
+    isFixed && name !== undefined && container.objects.every(({ origin }) => origin === "constructor")
+      ? run.terms.read(cell, undefined, true)
+      : readCell(run, cell, type, span, detached);
+  const isKnown =
+    aspect === "value" && (result.bits & NULLISH) !== 0 && aliased.length === 0 && isPresent(run, path, type, term);
+  return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
+}
+
+/** Checks that objects may be accessed at all, and returns those that can change. */
+export function inspect(
+  run: Activation,
+  objects: readonly HeapObject[],
+  name: Name,
+  span = run.span,
+): readonly HeapObject[] {
+  for (const object of objects) {
+    if (object.escape !== undefined)
+      useEscaped(run, object.escape, object.origin === "module" && object.kind !== "foreign", span);
+    if (object.origin === "module" && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
+      run.instance.moduleObjects.set(object, span);
+  }
+  return objects.filter((object) => object.escape !== undefined || isWritten(object, name));
+}
+
+/** Handles a use of a value that unanalysed code has produced or may change. */
+export function useEscaped(run: Activation, escape: Escape, isModuleObject = false, span = run.span): Data {
+  if (run.phase !== "handler") return run.giveUp(escape.why, escape.span);
+  if (isModuleObject) return run.giveUp("a module object that is modified or escapes", span);
+  if (!escape.reported) return run.giveUp(escape.why, span);
+  // The role has an opaque handler for this reason, and that handler may touch all state.
+  run.inexact(escape.why, escape.span);
+  return run.foreign(escape);
+}
+
+function touch(
+  run: Activation,
+  objects: readonly HeapObject[],
+  writes: boolean,
+  span = run.span,
+  why = UNTRACKED,
+): void {
+  run.inexact(why, span);
+  run.record({ kind: "touch", objects, writes, guard: run.guard }, span);
+}
+
+export interface Update {
+  readonly key?: Term;
+  readonly name?: Name;
+  readonly operation: WriteOperation;
+  readonly term?: Term;
+  /** The value that replaces the entry. */
+  readonly value?: Value;
+}
+
+/** Writes to a heap object. The caller adds the written values to the heap. */
+export function update(run: Activation, container: Data, { key, name, operation, term, value }: Update): void {
+  const { heap, phase } = run;
+  const { place, objects } = container;
+  inspect(run, objects, name);
+  const frozen = objects.filter(({ flags }) => flags.has("frozen"));
+  if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
+  const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
+  if (isReceived) run.giveUp("a change to a received message");
+  for (const object of objects) {
+    const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");
+    if (isModuleState) {
+      const why = "a write to a module object, which every node in the process shares";
+      run.giveUp(why);
+      if (object.origin === "module" && !run.speculates)
+        heap.markEscaped(object, { why, span: run.span, reported: false });
+    } else if (!(object.origin === "message" && object.flags.has("frozen"))) heap.markWritten(object, name);
+  }
+  const inputs = [key, term, ...run.guard.conjuncts.map((one) => one.term)];
+  if (phase !== "handler" && inputs.some((input) => input !== undefined && isUnstable(input)))
+    markUnstable(run, objects);
+  if (place === undefined) return touch(run, objects, true);
+  const aliased = objects.filter((object) => object.flags.has("shared") && isWritten(object));
+  if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED);
+  detachedAt(run, place, true);
+  const path = key === undefined ? place.path : [...place.path, key];
+  writeCell(run, path, operation, term);
+  if (operation === "clear") replace(run, [...path, run.terms.opaque("any key", [])], undefined);
+  else if (operation === "delete") replace(run, path, undefined);
+  else if (operation === "add") replace(run, path, run.constant(true));
+  else if (value !== undefined && operation !== "append") replace(run, path, value);
+}
+
+export const UNSTABLE =
+  "a value that initialisation takes from outside the program, and that may differ between processes";
+
+/** Marks objects whose initial content depends on an input. */
+export function markUnstable(run: Activation, objects: readonly HeapObject[]): void {
+  for (const object of objects) run.heap.markEscaped(object, { why: UNSTABLE, span: run.span, reported: false });
+}
+
+function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
+  const cell = cellAt(path, "value");
+  if (!run.instance.state.has(cell.field)) {
+    run.instance.state.add(cell.field);
+    run.heap.version += 1;
+  }
+  run.perform({ kind: "write", operation, cell, value });
+}
+
+/** Notes the alternatives of a written value that differ from the object that is already there. */
+function replace(run: Activation, path: readonly Term[], value: Value | undefined): void {
+  if (value?.kind === "choice" && value.size > 0) {
+    run.supposing(value.on, false, () => replace(run, path, value.yes));
+    run.supposing(value.on, true, () => replace(run, path, value.no));
+  } else if (value?.kind !== "data" || !isAt(run, value, path)) {
+    run.record({ kind: "replace", path, value, guard: run.guard, id: run.effects - 1, scope: run.scope });
+  }
+}
+
+/** Tests whether a heap object is certainly the one that a path leads to now. */
+export function isAt(run: Activation, { place }: Data, path: readonly Term[] | undefined): boolean {
+  return (
+    place !== undefined && path !== undefined && samePath(place.path, path) && replacementOf(run, place) === undefined
+  );
+}
+
+type Replacement = Extract<Event, { readonly kind: "replace" }>;
+
+function mayLeadTo(prefix: readonly Term[], path: readonly Term[]): boolean {
+  return prefix.length <= path.length && prefix.every((key, i) => mayEqual(key, path[i]));
+}
+
+function mayEqual(a: Term, b: Term | undefined): boolean {
+  return a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
+}
+
+function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
+  return conjuncts.some((one) => holds(run.terms, run.guard, one) === false);
+}
+
+/** Finds the first write since a load that may have put another object at its place. */
+function replacementOf(run: Activation, { path, after }: Place): Replacement | undefined {
+  let first: Replacement | undefined;
+  for (let i = run.events.length - 1; i >= 0 && after < run.effects; i -= 1) {
+    const event = run.events[i];
+    if (event?.kind === "effect" && event.id < after) break;
+    if (event?.kind === "replace" && event.id >= after && mayLeadTo(event.path, path) && !isExcluded(run, event.guard))
+      first = event;
+  }
+  return first;
+}
+
+export function isDetached(run: Activation, place: Place): boolean {
+  return replacementOf(run, place) !== undefined;
+}
+
+/**
+ * Returns the version of the memory in which an object last was at its place, if it may have left. A read from such an
+ * object is exact at that version, provided that nothing has written to it since.
+ */
+function detachedAt(run: Activation, place: Place, writes: boolean): number | undefined {
+  if (place.scope !== run.scope && place.path.length > 1) run.record({ kind: "use", place });
+  const replaced = replacementOf(run, place);
+  if (replaced === undefined) return undefined;
+  const isChanged = run.events.some(
+    (event) =>
+      event.kind === "effect" &&
+      event.id >= replaced.id &&
+      event.action.kind === "write" &&
+      event.action.cell.field === fieldOf(place) &&
+      event.action.cell.keys.length >= place.path.length &&
+      event.action.cell.keys.length > 0 &&
+      !isExcluded(run, event.guard),
+  );
+  if (writes || isChanged) run.inexact(DETACHED);
+  return replaced.id;
+}
+
+/** Checks the objects that a loop has used by paths from outside it, which a later part of its body may replace. */
+export function checkCarriedPlaces(
+  run: Activation,
+  events: readonly Event[],
+  iteration: NonNullable<Place["scope"]>,
+): void {
+  const { element } = iteration;
+  const replacements = events.filter((event) => event.kind === "replace");
+  for (const event of events) {
+    if (event.kind !== "use" || isWithin(event.place.scope, iteration)) continue;
+    // Each iteration over the state has a key of its own.
+    const own = element?.of.kind === "read" ? event.place.path.indexOf(element) : -1;
+    const isReplaced = replacements.some(
+      ({ path }) => mayLeadTo(path, event.place.path) && (own < 0 || path[own] !== element),
+    );
+    if (isReplaced) run.inexact(DETACHED, event.span);
+  }
+}
+
+/** Tests whether earlier reads and writes of this iteration prove that a cell holds neither null nor undefined. */
+function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term): boolean {
+  const { terms } = run;
+  const cell = cellAt(path, "value");
+  const reads = (event: Event | undefined): event is Extract<Event, { kind: "read" }> =>
+    event?.kind === "read" &&
+    event.term !== own &&
+    event.access.cell.field === cell.field &&
+    samePath(event.access.cell.keys, cell.keys);
+  const proves = (guard: Guard, { term, access }: Extract<Event, { kind: "read" }>): boolean => {
+    const bits = guard.facts.get(term) ?? ANY;
+    if (access.cell.aspect === "has") return (bits & types.FALSY) === 0 && (present(type).bits & NULLISH) === 0;
+    return access.cell.aspect === "value" && (bits & (type.bits & types.NULL ? NULLISH : UNDEFINED)) === 0;
+  };
+  if (run.events.some(({ kind }) => kind === "inexact")) return false;
+  // Each guard describes paths on which no later write has stored the entry.
+  let guard = run.guard;
+  for (let i = run.events.length - 1; i >= 0; i -= 1) {
+    const event = run.events[i];
+    if (
+      reads(event) &&
+      event.scope === run.scope &&
+      event.access.after === effectsBefore(run, i) &&
+      proves(guard, event)
+    )
+      return true;
+    if (event?.kind !== "replace" || !mayLeadTo(event.path, path) || isExcluded(run, event.guard)) continue;
+    if (event.value === undefined || event.path.length < path.length || (bitsOf(event.value) & NULLISH) !== 0)
+      return false;
+    if (!samePath(event.path, path) || event.scope !== run.scope) continue;
+    const [only, other] = beyond(terms, event.guard, guard);
+    if (only === undefined) return true;
+    if (other === undefined) guard = assume(terms, guard, conjunct(terms, only.term, !only.negated, only.span));
+  }
+  return false;
+}
+
+function effectsBefore({ events }: Activation, index: number): number {
+  for (let i = index; i >= 0; i -= 1) {
+    const event = events[i];
+    if (event?.kind === "effect") return event.id + 1;
+  }
+  return 0;
+}
+
+/** Notes that the heap objects of a value are about to be known without their places. */
+export function losePlaces(run: Activation, value: Value): void {
+  for (const leaf of leavesOf(run.terms, value)) {
+    if (leaf.kind === "data" && leaf.place !== undefined)
+      run.record({ kind: "lose", place: leaf.place, objects: leaf.objects });
+  }
+}
+
+/**
+ * Lists, at the end of an activation, the cells behind its accesses to untracked objects: those at which the objects lost
+ * their places, and the whole fields that hold a shared initial object.
+ */
+export function accountForUntracked(run: Activation): void {
+  const { terms, events } = run;
+  const lost = events.flatMap((event) =>
+    event.kind === "lose" ? [{ path: event.place.path, objects: reachable(event.objects) }] : [],
+  );
+  const listed = new Set<string>();
+  for (const event of events.filter((one) => one.kind === "touch")) {
+    const homes = event.objects.flatMap(({ flags, homes: fields }) => (flags.has("shared") ? fields : []));
+    const paths = [
+      ...lost.filter(({ objects }) => event.objects.some((object) => objects.has(object))).map(({ path }) => path),
+      ...homes.map((field) => [terms.literal(field)]),
+    ];
+    terms.span = event.span;
+    run.stack = event.stack;
+    for (const path of paths) {
+      const name = `${String(event.writes)} ${path.map((key) => terms.idOf(key)).join()}`;
+      if (listed.has(name)) continue;
+      listed.add(name);
+      if (path.length === 0) run.giveUp("`this` as a value whose uses are not tracked");
+      else if (event.writes)
+        withGuard(run, event.guard, () => writeCell(run, path, "set", terms.opaque(UNTRACKED, [])));
+      else if (isState(run, { path })) readCell(run, cellAt(path, "order"), primitive(0));
+    }
+  }
+}

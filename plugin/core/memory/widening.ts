@@ -1,0 +1,179 @@
+/** Joins the values that a variable may have in any iteration of a loop, or at any point of a `try` block. */
+import type { Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import type { Iteration } from "../domain/terms.ts";
+import { ABSENT, isEmpty, NOTHING, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
+import {
+  isPrimitive,
+  type Binding,
+  type Data,
+  type Entry,
+  type Local,
+  type Reference,
+  type Value,
+} from "../domain/values.ts";
+import type { Activation, Event } from "./activation.ts";
+import { mayHaveHoles, nameOf, resolve } from "./locals.ts";
+import { partsOf, summarise } from "./publish.ts";
+
+/** A longer path belongs to a recursive structure, which a loop could follow without end. */
+const MAX_PATH = 7;
+
+/** Decides what may be kept as it is. */
+export interface Boundary {
+  /** Local objects that were created later are summarised. */
+  readonly born: number;
+  readonly varies: (term: Term) => boolean;
+  /** The version of the memory, and the iteration, to which a kept place is referred. */
+  readonly after: number;
+  readonly scope: Iteration | undefined;
+}
+
+/** An increasing set of values. It has no terms, so that it stops growing. */
+export class Widened {
+  #untracked: Type = NOTHING;
+  readonly #locals = new Map<Local, Reference>();
+  readonly #placed = new Map<string, { readonly path: readonly (Term | undefined)[]; type: Type; after: number }>();
+
+  /** Adds a value, and returns whether the set has grown. */
+  add(run: Activation, value: Value, boundary: Boundary): boolean {
+    const [untracked, size] = [this.#untracked, this.#locals.size];
+    let hasGrown = false;
+    for (const leaf of leavesOf(run.terms, value)) {
+      if (leaf.kind === "local" && leaf.object.born < boundary.born) this.#locals.set(leaf.object, leaf);
+      else if (leaf.kind === "data") hasGrown = this.#addData(run, leaf, boundary) || hasGrown;
+      else {
+        for (const inner of leavesOf(run.terms, resolve(run, leaf))) {
+          if (inner.kind === "data") hasGrown = this.#addData(run, inner, boundary) || hasGrown;
+          else this.#untracked = union(this.#untracked, summarise(run, inner));
+        }
+      }
+    }
+    return hasGrown || untracked !== this.#untracked || size !== this.#locals.size;
+  }
+
+  #addData(run: Activation, leaf: Data, { varies, after }: Boundary): boolean {
+    const { place, bits, objects } = leaf;
+    const isKept = place !== undefined && objects.length > 0 && place.path.length <= MAX_PATH;
+    this.#untracked = union(
+      this.#untracked,
+      isKept || (run.phase === "handler" && objects.length === 0) ? primitive(bits) : summarise(run, leaf),
+    );
+    if (!isKept) return false;
+    const name = place.path.map((key) => (key.kind === "literal" ? run.terms.idOf(key) : "?")).join();
+    const known = this.#placed.get(name);
+    const path = place.path.map((key, i) =>
+      varies(key) || (known !== undefined && known.path[i] !== key) ? undefined : key,
+    );
+    const type = union(known?.type ?? NOTHING, { bits: 0, objects });
+    this.#placed.set(name, { path, type, after: Math.min(place.after, after, known?.after ?? after) });
+    return type !== known?.type || path.some((key, i) => key !== known.path[i]);
+  }
+
+  /** Returns any of the values. `unknown` gives a new opaque term each time. */
+  value(run: Activation, unknown: () => Term, scope: Iteration | undefined): Value {
+    // Primitives need no alternative of their own beside an object with a place.
+    const bits = this.#untracked.objects.length === 0 && this.#placed.size > 0 ? this.#untracked.bits : 0;
+    const alternatives: Value[] = [
+      ...(isEmpty(this.#untracked) || bits !== 0 ? [] : [run.data(unknown(), this.#untracked)]),
+      ...this.#locals.values(),
+      ...[...this.#placed.values()].map(({ path, type, after }) =>
+        run.data(unknown(), { ...type, bits }, { path: path.map((key) => key ?? unknown()), after, scope }),
+      ),
+    ];
+    return alternatives.reduce<Value>(
+      (rest, value, i) => (i === 0 ? value : run.choose(unknown(), value, rest)),
+      run.never,
+    );
+  }
+}
+
+/** The changes to one local object: to each constant property of a record, and to everything else. */
+interface Changes {
+  readonly named: Map<string, { readonly key: Data; readonly values: Widened }>;
+  others: { keys: Type; readonly values: Widened; hasHoles: boolean } | undefined;
+}
+
+/** The variables and local objects from outside a region that the region changes. */
+export class Carried {
+  readonly variables = new Map<Binding, Widened>();
+  readonly #objects = new Map<Local, Changes>();
+
+  /** Adds the changes among `events`. Returns the variables and objects whose sets of values have grown. */
+  absorb(run: Activation, events: readonly Event[], boundary: Boundary): readonly (Binding | Local)[] {
+    const grown: (Binding | Local)[] = [];
+    for (const event of events) {
+      if (event.kind === "assign" && event.binding.born < boundary.born) {
+        const { binding, before, value } = event;
+        const known = this.variables.get(binding);
+        const values = known ?? new Widened();
+        this.variables.set(binding, values);
+        if (known === undefined && before !== undefined) values.add(run, before, boundary);
+        if (values.add(run, value, boundary) || known === undefined) grown.push(binding);
+      } else if (event.kind === "mutate" && event.object.born < boundary.born) {
+        if (this.#absorbEntry(run, event.object, event.entry, boundary)) grown.push(event.object);
+      }
+    }
+    return grown;
+  }
+
+  #absorbEntry(run: Activation, object: Local, entry: Entry, boundary: Boundary): boolean {
+    const changes: Changes = this.#objects.get(object) ?? { named: new Map(), others: undefined };
+    this.#objects.set(object, changes);
+    const name = entry.kind === "put" && object.kind === "record" ? nameOf(entry.key) : undefined;
+    if (name !== undefined && entry.kind === "put") {
+      const known = changes.named.get(name);
+      const { values } = known ?? { values: new Widened() };
+      changes.named.set(name, { key: entry.key, values });
+      return values.add(run, entry.value, boundary) || known === undefined;
+    }
+    const before = changes.others && { ...changes.others };
+    const others = (changes.others ??= { keys: NOTHING, values: new Widened(), hasHoles: false });
+    const isKeyed = object.kind === "map" || object.kind === "set";
+    if (entry.kind === "scramble") others.keys = union(others.keys, entry.keys);
+    else if (entry.kind === "put" && isKeyed)
+      others.keys = union(others.keys, isPrimitive(entry.key) ? primitive(entry.key.bits) : summarise(run, entry.key));
+    else if (!isKeyed) others.keys = union(others.keys, primitive(object.kind === "array" ? NUMBER : STRING));
+    others.hasHoles ||= object.kind === "array" && mayHaveHoles([entry]);
+    const spread =
+      entry.kind === "spread"
+        ? entry.source.objects.map((source) =>
+            run.data(entry.source.term, primitive(run.heap.lookup(source, undefined).bits & ~ABSENT)),
+          )
+        : [];
+    const added = [...partsOf(run, entry), ...spread].filter((value) =>
+      others.values.add(run, value.kind === "data" ? { ...value, bits: value.bits & ~ABSENT } : value, boundary),
+    );
+    return added.length > 0 || before?.keys !== others.keys || before.hasHoles !== others.hasHoles;
+  }
+
+  /** Gives each changed variable any of its values. */
+  widenVariables(run: Activation, unknown: () => Term, scope: Iteration | undefined): void {
+    for (const [binding, values] of this.variables) run.assign(binding, values.value(run, unknown, scope), false);
+  }
+
+  /** Applies any number of the changes to each object for which `filter` holds. */
+  widenObjects(
+    run: Activation,
+    unknown: () => Term,
+    scope: Iteration | undefined,
+    filter: (object: Local) => boolean,
+  ): void {
+    for (const [object, { named, others }] of this.#objects) {
+      if (!filter(object)) continue;
+      for (const { key, values } of named.values()) {
+        run.supposing(unknown(), false, () =>
+          run.mutate(object, { kind: "put", key, value: values.value(run, unknown, scope) }),
+        );
+      }
+      if (others === undefined) continue;
+      const holes = others.hasHoles ? [run.data(run.undefined.term, primitive(ABSENT))] : [];
+      run.mutate(object, {
+        kind: "scramble",
+        keys: others.keys,
+        values: [others.values.value(run, unknown, scope), ...holes],
+        by: unknown(),
+      });
+    }
+  }
+}

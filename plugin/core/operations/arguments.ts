@@ -1,0 +1,30 @@
+/** The arguments of a call. */
+import type { Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { allocate } from "./objects.ts";
+import { append, arrayOf, forEach } from "./iteration.ts";
+import { load, moveElements } from "./properties.ts";
+import { dispatch } from "../memory/dispatch.ts";
+
+/** A list of values, or an array of unknown length that holds them. */
+export type Given = readonly Value[] | { readonly spread: Value };
+
+export function argumentAt(run: Activation, args: Given, index: number): Value {
+  return "spread" in args ? load(run, args.spread, run.constant(index)) : run.refine(args[index] ?? run.undefined);
+}
+
+export function allArguments(args: Given): readonly Value[] {
+  return "spread" in args ? [args.spread] : args;
+}
+
+/** Returns a fresh array of the arguments from a position on. */
+export function restFrom(run: Activation, args: Given, index: number): Value {
+  if (!("spread" in args)) return arrayOf(run, args.slice(index), "rest");
+  if (index === 0) return args.spread;
+  const rest = allocate(run, "array", "rest");
+  forEach(run, args.spread, {}, (item) => append(run, rest, item));
+  return dispatch(run, rest, (array) => {
+    moveElements(run, array, [], [], false);
+    return array;
+  });
+}

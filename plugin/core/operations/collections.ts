@@ -1,0 +1,233 @@
+/** The methods of maps, sets and arrays that the analysis implements itself. */
+import type { Term } from "../../model/term.ts";
+import { flatten } from "../domain/choices.ts";
+import { ABSENT, BIGINT, BOOLEAN, NOTHING, NUMBER, primitive, union } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import type { RearrangeRow } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { liveEntries, lookup } from "../memory/locals.ts";
+import { repeat } from "../memory/loops.ts";
+import { observe, peek } from "../memory/observe.ts";
+import { publish } from "../memory/publish.ts";
+import { query, update } from "../memory/state.ts";
+import { allArguments, type Given } from "./arguments.ts";
+import { forEach, sample, withSource } from "./iteration.ts";
+import { allocate } from "./objects.ts";
+import { boolean, checkKnown, operand, unanalysed } from "./operators.ts";
+import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
+
+/** Converts a value to the key of a map or a set. An object is a key by its identity, which no term expresses. */
+export function entryKey(run: Activation, value: Value): Data {
+  if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
+  checkKnown(run, value);
+  run.record({ kind: "comparison" });
+  return run.data(run.terms.opaque("an object as a key", [peek(run, value)]), publish(run, value, undefined));
+}
+
+export function get(run: Activation, map: Case, key: Data): Value {
+  const pure = (term: Term): Term => run.terms.pure(".get", [term, key.term]);
+  if (map.kind === "data") {
+    const type = map.objects.map(({ elements }) => elements).reduce(union, primitive(ABSENT));
+    return query(run, map, { key: key.term, aspect: "value", type, pure });
+  }
+  const { value, isExact } = lookup(run, map.object, key, () => run.undefined);
+  return isExact || !isPrimitive(value) ? value : run.data(pure(peek(run, map)), primitive(bitsOf(value)));
+}
+
+export function includes(run: Activation, collection: Case, key: Data): Value {
+  const pure = (term: Term): Term => run.terms.pure(".has", [term, key.term]);
+  if (collection.kind === "data")
+    return query(run, collection, { key: key.term, aspect: "has", type: primitive(BOOLEAN), pure });
+  const { value, isExact } = lookup(
+    run,
+    collection.object,
+    key,
+    () => run.constant(false),
+    () => run.constant(true),
+  );
+  return isExact ? value : boolean(run, pure(peek(run, collection)));
+}
+
+export function size(run: Activation, collection: Case): Value {
+  const pure = (term: Term): Term => sizeTerm(run, term, "size");
+  if (collection.kind === "local") {
+    return liveEntries(run, collection.object).length === 0
+      ? run.constant(0)
+      : run.data(pure(peek(run, collection)), primitive(NUMBER));
+  }
+  return query(run, collection, { aspect: "size", type: primitive(NUMBER), pure });
+}
+
+/** Implements `map.set(key, value)`, and `set.add(key)` without a value. */
+export function insert(run: Activation, collection: Case, key: Data, value?: Value): void {
+  if (collection.kind === "local")
+    return run.mutate(collection.object, { kind: "put", key, value: value ?? run.constant(true) });
+  const term = value && peek(run, value);
+  const type = value && publish(run, value, collection.place && [...collection.place.path, key.term]);
+  for (const object of writable(run, collection)) {
+    run.heap.addKeys(object, key);
+    if (type !== undefined) run.heap.add(object, undefined, type);
+  }
+  update(
+    run,
+    collection,
+    value === undefined || term === undefined
+      ? { key: key.term, operation: "add" }
+      : { key: key.term, operation: "set", term, value },
+  );
+}
+
+export function deleteEntry(run: Activation, collection: Case, key: Data): Value {
+  const existed = run.discards ? run.undefined : includes(run, collection, key);
+  if (collection.kind === "local") run.mutate(collection.object, { kind: "remove", key });
+  else update(run, collection, { key: key.term, operation: "delete" });
+  return existed;
+}
+
+export function clear(run: Activation, collection: Case): void {
+  if (collection.kind === "data") update(run, collection, { operation: "clear" });
+  else run.mutate(collection.object, { kind: "scramble", keys: NOTHING, values: [], by: run.terms.literal(undefined) });
+}
+
+export function push(run: Activation, array: Case, args: Given): Value {
+  const { terms, discards } = run;
+  const lengthTerm = (one: Data): Term =>
+    query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, "length") }).term;
+  let length: Term | undefined;
+  const add = (value: Value): void => {
+    if (array.kind === "local") {
+      checkWritable(run, array.object);
+      return run.mutate(array.object, { kind: "append", value });
+    }
+    length = lengthTerm(array);
+    const key = terms.pure("end", [length]);
+    const term = peek(run, value);
+    const type = publish(run, value, array.place && [...array.place.path, key]);
+    for (const object of writable(run, array)) run.heap.add(object, undefined, type);
+    update(run, array, { key, operation: "append", term, value });
+  };
+  if ("spread" in args) forEach(run, args.spread, {}, add);
+  else for (const value of args) add(run.refine(value));
+  if (discards) return run.undefined;
+  if (array.kind === "local") return lengthOf(run, array.object);
+  return run.data(
+    "spread" in args || length === undefined ? lengthTerm(array) : terms.pure("+", [length, terms.literal(1)]),
+    primitive(NUMBER),
+  );
+}
+
+/** Returns any element of an array, and the terms that decide which elements it has. */
+function anyElement(
+  run: Activation,
+  array: Case,
+  inputs: readonly Term[],
+): { readonly element: Value; readonly inputs: readonly Term[] } {
+  let result = { element: run.never as Value, inputs };
+  withSource(run, array, run.span, (source) => {
+    result = { element: sample(run, source, inputs), inputs: [...inputs, source.over.term, ...source.inputs] };
+  });
+  return result;
+}
+
+export function rearrange(run: Activation, row: RearrangeRow, array: Case, args: Given): Value {
+  const { terms } = run;
+  const kind = kindOf(array);
+  const { inserts = Infinity, insertsUntil = Infinity } = row;
+  const isInserted = (i: number): boolean => i >= inserts && i < insertsUntil;
+  if (
+    (kind !== "array" && kind !== "bytes") ||
+    (array.kind === "data" && array.objects.some(({ flags }) => flags.has("exotic")))
+  ) {
+    return unanalysed(run, "an array method on a value that is not an array", [array, ...allArguments(args)]);
+  }
+  const any = "spread" in args ? dispatch(run, args.spread, (all) => anyElement(run, all, []).element) : undefined;
+  const inserted =
+    "spread" in args
+      ? row.inserts === undefined
+        ? []
+        : [any ?? run.never]
+      : args.length === 0 && row.repeats === true && inserts === 0
+        ? [run.undefined]
+        : args.filter((_, i) => isInserted(i));
+  const others =
+    "spread" in args
+      ? [peek(run, args.spread)]
+      : args
+          .filter((_, i) => !isInserted(i))
+          .map((arg) => (row.copies === true ? observe(run, arg) : operand(run, arg).term));
+  const mayFail =
+    row.copies === true || "spread" in args || args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
+  if (mayFail) run.mayThrow("this method throws for some arguments");
+  const { element, inputs } = anyElement(run, array, others);
+  moveElements(
+    run,
+    array,
+    inserted.map((value) => run.refine(value)),
+    inputs,
+    row.repeats === true || "spread" in args,
+  );
+  switch (row.result) {
+    case "receiver":
+      return array;
+    case "undefined":
+      return run.undefined;
+    case "number":
+      return run.data(terms.opaque("a length", inputs), primitive(NUMBER));
+    case "element":
+      return run.anyOf([element, run.undefined], inputs);
+    case "removed":
+      return dispatch(run, allocate(run, "array", "removed"), (removed) => {
+        moveElements(run, removed, bitsOf(element) === 0 ? [] : [element], inputs, false);
+        return removed;
+      });
+  }
+}
+
+/** Sorts in place. The comparison runs on any two elements, any number of times. */
+export function sort(run: Activation, array: Case, compare: Value): Value {
+  const { terms } = run;
+  if (kindOf(array) !== "array") return unanalysed(run, "sorting a value that is not an array", [array, compare]);
+  const mark = run.mark();
+  let by: Term | undefined;
+  let inputs: readonly Term[] = [];
+  withSource(run, array, run.siteOf(array), (source) => {
+    const { over } = source;
+    inputs = [over.term, ...source.inputs];
+    repeat(run, { target: {}, span: run.span, over: { ...over, isOwnRead: false } }, (element = over.term) => {
+      const [first, second] = [source.enter(element), source.enter(terms.element(run.loops++, over.term))];
+      const result = dispatch(run, compare, (one) =>
+        isPrimitive(one)
+          ? run.data(operand(run, first).term, NOTHING)
+          : operand(run, run.world.call(run, one, run.undefined, [first, second])),
+      );
+      by = isPrimitive(compare) ? undefined : peek(run, result);
+      inputs = [...inputs, peek(run, result)];
+    });
+  });
+  const acts = run
+    .since(mark)
+    .some(
+      (event) =>
+        event.kind === "effect" ||
+        (event.kind === "assign" && event.binding.born < mark.born) ||
+        (event.kind === "mutate" && event.object.born < mark.born),
+    );
+  if (acts) run.inexact("a comparison function with side effects");
+  if (array.kind === "data") moveElements(run, array, [], inputs, false);
+  else if (array.object.log.length > 0) {
+    checkWritable(run, array.object);
+    run.mutate(array.object, { kind: "sort", by });
+  }
+  return array;
+}
+
+/** Implements `iterator.next()`. */
+export function next(run: Activation, receiver: Value): { readonly value: Value; readonly done: Value } {
+  let [element, inputs]: [Value, readonly Term[]] = [run.never, []];
+  withSource(run, required(run, receiver), run.span, (source) => {
+    [element, inputs] = [sample(run, source, []), [source.over.term, ...source.inputs]];
+  });
+  const done = run.terms.opaque("the end of an iterator", inputs);
+  return { value: run.choose(done, run.undefined, element), done: boolean(run, done) };
+}

@@ -1,0 +1,514 @@
+/**
+ * Iterates over collections. A loop over a list that an earlier loop has built is fused with that loop: it ranges over the
+ * original collection, under the conditions on which the element was added.
+ */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { assume, beyond, conjunct, type Conjunct } from "../domain/guard.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import {
+  ABSENT,
+  isEmpty,
+  loaded,
+  NOTHING,
+  NUMBER,
+  present,
+  primitive,
+  STRING,
+  union,
+  type Type,
+} from "../domain/types.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  loopsOf,
+  valuesOf,
+  type Cursor,
+  type Data,
+  type Entry,
+  type Local,
+  type Value,
+} from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { withGuard } from "../memory/branches.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { pick, renaming } from "../memory/instantiate.ts";
+import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
+import { repeat, type Loop } from "../memory/loops.ts";
+import { peek } from "../memory/observe.ts";
+import { isState, query, useEscaped } from "../memory/state.ts";
+import { allocate, memberOf, peersTerm } from "./objects.ts";
+import { unanalysed } from "./operators.ts";
+import { define, kindOf, load, variantsOf } from "./properties.ts";
+
+/** What a loop needs to know about a collection. */
+export interface Source {
+  readonly over: NonNullable<Loop["over"]>;
+  readonly leading: readonly Conjunct[];
+  /** What decides the number and the order of the elements, besides `over`. */
+  readonly inputs: readonly Term[];
+  readonly mayHaveHoles: boolean;
+  /** Returns the item of the iteration that `element` names, and assumes the conditions under which it exists. */
+  enter(element: Term): Value;
+}
+
+type View = Pick<Cursor, "yields" | "mode"> | undefined;
+
+export function iterator(run: Activation, source: Value, yields: Cursor["yields"], mode: Cursor["mode"]): Value {
+  const reference = run.local("iterator", run.site("iterator"));
+  reference.object.cursor = { source, yields, mode };
+  return reference;
+}
+
+export function cursorOf(value: Value): Cursor | undefined {
+  return value.kind === "local" ? value.object.cursor : undefined;
+}
+
+export function append(run: Activation, array: Value, value: Value): void {
+  if (array.kind === "local") run.mutate(array.object, { kind: "append", value });
+  else run.world.call(run, load(run, array, run.constant("push")), array, [value]);
+}
+
+export function arrayOf(run: Activation, values: readonly Value[], tag: string): Value {
+  const array = allocate(run, "array", tag);
+  for (const value of values) append(run, array, value);
+  return array;
+}
+
+/** Lists the elements of an array whose length is known. */
+export function knownElements(run: Activation, given: Value): readonly Value[] | undefined {
+  const value = resolve(run, given);
+  if (value.kind === "local") {
+    const entries = value.object.kind === "array" ? liveEntries(run, value.object) : undefined;
+    return entries?.every(({ kind, conjuncts }) => kind === "append" && conjuncts.length === 0) === true
+      ? entries.flatMap(valuesOf)
+      : undefined;
+  }
+  const [tuple, other] = value.kind === "data" && value.bits === 0 ? value.objects : [];
+  if (tuple?.kind !== "array" || other !== undefined || tuple.origin !== "message" || tuple.elements !== NOTHING)
+    return undefined;
+  const isFixed = [...tuple.properties.values()].every(({ bits }) => (bits & ABSENT) === 0);
+  return isFixed ? [...tuple.properties.keys()].map((_, i) => load(run, value, run.constant(i))) : undefined;
+}
+
+/** Executes `for (item of iterable) body(item)`. */
+export function forEach(run: Activation, iterable: Value, target: object, body: (item: Value) => void): void {
+  const cursor = cursorOf(iterable);
+  const span = run.siteOf(iterable.site === undefined && cursor !== undefined ? cursor.source : iterable);
+  withSource(run, iterable, span, (source) => {
+    const { over, leading } = source;
+    const mark = run.mark();
+    const changing = leavesOf(run.terms, cursor?.source ?? iterable);
+    repeat(run, { target, span, over, leading }, (element = over.term) => {
+      const item = source.enter(element);
+      const index = (): Value =>
+        run.data(run.terms.opaque("an index", [element, over.term, ...source.inputs]), primitive(NUMBER));
+      if (cursor !== undefined) cursor.position = index;
+      if (run.reachable) body(item);
+    });
+    const isChanged = checkUnchanged(run, changing, run.since(mark), over.term);
+    if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
+  });
+}
+
+/** Handles a loop that changes the collection over which it runs. Returns whether it may. */
+function checkUnchanged(
+  run: Activation,
+  collections: readonly Case[],
+  events: ReturnType<Activation["since"]>,
+  over: Term,
+): boolean {
+  let isChanged = false;
+  for (const event of events) {
+    if (event.kind === "mutate" && collections.some((one) => one.kind === "local" && one.object === event.object)) {
+      run.heap.flag(event.object.site, "copied");
+      run.heap.markWritten(event.object.site, undefined);
+      isChanged = true;
+    }
+    isChanged ||= event.kind === "touch" && event.writes;
+    if (event.kind !== "effect" || event.action.kind !== "write" || over.kind !== "read") continue;
+    const { cell, operation } = event.action;
+    const key = cell.keys[over.cell.keys.length];
+    if (
+      cell.field !== over.cell.field ||
+      cell.keys.length > over.cell.keys.length + 1 ||
+      collections.every((one) => one.kind === "local")
+    )
+      continue;
+    isChanged = true;
+    const isOwn = key?.kind === "element" && key.of === over;
+    if (!isOwn && operation !== "increment")
+      run.inexact("a loop that changes other entries of its own collection", event.span);
+  }
+  return isChanged;
+}
+
+/** Calls `use` with the source of a loop, on the paths on which the collection may have elements. */
+export function withSource(run: Activation, iterable: Value, span: Span, use: (source: Source) => void): void {
+  const cursor = cursorOf(iterable);
+  if (cursor !== undefined && iterable.kind === "local") {
+    if (cursor.used === true || iterable.object.scope !== run.scope)
+      run.inexact("an iterator that is used more than once");
+    cursor.used = true;
+  }
+  const collection = resolve(run, required(run, cursor?.source ?? iterable));
+  const filled = leavesOf(run.terms, collection).filter(
+    (leaf) => leaf.kind === "data" || leaf.object.kind === "iterator" || liveEntries(run, leaf.object).length > 0,
+  );
+  const [only, other] = filled;
+  const kinds =
+    only?.kind === "data"
+      ? new Set(only.objects.map(({ kind, handle }) => handle ?? kind)).size + Math.sign(only.bits)
+      : 1;
+  if (other === undefined && kinds <= 1) {
+    dispatch(run, collection, (one) => {
+      if (cursorOf(one) !== undefined) withSource(run, one, span, use);
+      else {
+        const source = sourceOf(run, one, cursor, span);
+        if (source !== undefined) use(source);
+      }
+      return run.undefined;
+    });
+    return;
+  }
+  // The body runs once for all alternatives, so that each statement has one set of effects.
+  const sources: Source[] = [];
+  const content = dispatch(run, collection, (one) => {
+    const before = sources.length;
+    if (cursorOf(one) === undefined)
+      sources.push(...[sourceOf(run, one, cursor, span)].filter((source) => source !== undefined));
+    else withSource(run, one, span, (source) => sources.push(source));
+    return run.data(
+      run.terms.opaque(
+        "a collection",
+        sources.slice(before).flatMap(({ over, inputs }) => [over.term, ...inputs]),
+      ),
+      primitive(STRING),
+    );
+  });
+  const term = peek(run, content);
+  if (sources.length === 0 || !run.reachable) return;
+  use({
+    over: { term, fixed: false, ofArray: false, isOwnRead: false },
+    leading: [],
+    inputs: [],
+    mayHaveHoles: sources.some((source) => source.mayHaveHoles),
+    enter: (element) =>
+      run.anyOf(
+        sources.map((source) => sample(run, source, [element])),
+        [element],
+      ),
+  });
+}
+
+/** Returns some item of a source. `inputs` decide which. */
+export function sample(run: Activation, source: Source, inputs: readonly Term[]): Value {
+  const element = run.terms.opaque("some element", [source.over.term, ...source.inputs, ...inputs]);
+  return withGuard(run, run.guard, () => source.enter(element));
+}
+
+function pair(run: Activation, yields: Cursor["yields"], key: () => Value, value: () => Value): Value {
+  return yields === "keys" ? key() : yields === "values" ? value() : arrayOf(run, [key(), value()], "entry");
+}
+
+/** Returns undefined if the collection is certainly empty, or is none. */
+function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | undefined {
+  const kind = kindOf(one);
+  const [first] = one.kind === "data" ? one.objects : [];
+  const isText = one.kind === "data" && (one.bits & STRING) !== 0;
+  const hasElements =
+    isText || kind === "array" || kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
+  if (first?.escape !== undefined && kind === "foreign") return unknownSource(run, useEscaped(run, first.escape));
+  if (view?.mode === "own" && kind !== "record" && !hasElements) {
+    return kind === undefined || kind === "map" || kind === "set"
+      ? undefined
+      : unknownSource(run, unanalysed(run, "the properties of a value that is not plain data", [one]));
+  }
+  if (first?.handle?.kind === "peers" && view === undefined) return peersSource(run, first);
+  const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
+  if (view?.mode !== "own" && !isIterable) {
+    if (kind !== undefined || view !== undefined) {
+      const prototype = one.kind === "local" ? one.object.prototype : first?.prototype;
+      if (view !== undefined || prototype !== "Object")
+        return unknownSource(run, unanalysed(run, "a loop over something that is not a collection", [one]));
+    }
+    run.fail("the value may not be iterable, and then this throws");
+    return undefined;
+  }
+  if (one.kind === "data" && one.objects.some((object) => object === run.instance.root))
+    return unknownSource(run, unanalysed(run, "the properties of `this`", [one]));
+  const settled = {
+    yields: view?.yields ?? (kind === "map" ? "entries" : "values"),
+    mode: view?.mode ?? "iterable",
+  } as const;
+  return one.kind === "local" ? localSource(run, one.object, settled, span) : heapSource(run, one, settled, span);
+}
+
+function unknownSource(run: Activation, unknown: Data): Source {
+  return {
+    over: { term: unknown.term, fixed: false, ofArray: false, isOwnRead: false },
+    leading: [],
+    inputs: [],
+    mayHaveHoles: false,
+    enter: () => unknown,
+  };
+}
+
+function peersSource(run: Activation, peers: HeapObject): Source {
+  const over = { term: peersTerm(run, peers, "ids"), fixed: true, ofArray: false, isOwnRead: false };
+  return {
+    over,
+    leading: [],
+    inputs: [],
+    mayHaveHoles: false,
+    enter: (element) => memberOf(run, peers, element, element.kind === "element"),
+  };
+}
+
+function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<View>, span: Span): Source | undefined {
+  const { terms, heap } = run;
+  const container = { ...given, objects: variantsOf(run, given) };
+  const { objects, place } = container;
+  const kind = objects[0]?.kind;
+  const all = (type: (object: HeapObject) => Type): Type => objects.map(type).reduce(union, NOTHING);
+  const isKeyed = kind === "map" || kind === "set";
+  const keys = isKeyed ? all((object) => object.keys) : primitive(mode === "own" ? STRING : NUMBER);
+  const holes = kind === "array" && objects.some(({ elements }) => (elements.bits & ABSENT) !== 0);
+  const stored =
+    kind === undefined
+      ? primitive(STRING)
+      : kind === "set"
+        ? keys
+        : present(all((object) => heap.lookup(object, undefined)));
+  const values = holes && mode === "iterable" ? loaded({ ...stored, bits: stored.bits | ABSENT }) : stored;
+  if (values.objects.some((object) => object.kind === "accessor"))
+    return unknownSource(run, unanalysed(run, "the properties of an object with a getter", [container]));
+  const { term } =
+    kind === undefined
+      ? container
+      : query(run, container, { aspect: "order", type: container, pure: (whole) => whole, span });
+  if (isEmpty(values)) return undefined;
+  const isCell = isState(run, place);
+  const ofArray =
+    !isCell &&
+    kind === "array" &&
+    yields === "values" &&
+    mode !== "own" &&
+    !holes &&
+    objects.every(({ flags }) => !flags.has("exotic"));
+  const over = { term, fixed: term.kind === "configuration", ofArray, isOwnRead: isCell };
+  const enter = (element: Term): Value => {
+    if (holes && mode !== "iterable" && !isCell) run.assume(terms.opaque("a hole", [element]), true, span);
+    if (isCell) {
+      const key = (): Value =>
+        run.data(mode === "own" && kind !== "record" ? terms.pure("String", [element]) : element, keys);
+      const value = (): Value =>
+        kind === "set"
+          ? key()
+          : query(run, container, { key: element, aspect: "value", type: values, pure: (whole) => whole, span });
+      return pair(run, yields, key, value);
+    }
+    const isPair = kind === "map" || kind === "record";
+    const own = isPair
+      ? terms.pure(".0", [element])
+      : kind === "set"
+        ? element
+        : terms.opaque("an index", [element, term]);
+    const key = (): Value => run.data(own, keys);
+    return pair(run, yields, key, () =>
+      run.data(
+        isPair ? terms.pure(".1", [element]) : element,
+        values,
+        place && { ...place, path: [...place.path, own] },
+      ),
+    );
+  };
+  return { over, leading: [], inputs: [], mayHaveHoles: holes, enter };
+}
+
+function localSource(run: Activation, object: Local, view: NonNullable<View>, span: Span): Source | undefined {
+  const { terms } = run;
+  const entries = liveEntries(run, object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
+  if (entries.length === 0) return undefined;
+  const reference = { kind: "local", object } as const;
+  if (
+    entries.some((entry) => valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"))
+  ) {
+    return unknownSource(run, unanalysed(run, "the properties of an object with a getter", [reference]));
+  }
+  const fused = fuse(run, object, entries, view, span);
+  if (fused !== undefined) return fused;
+  const term = peek(run, reference);
+  const holes = object.kind === "array" && mayHaveHoles(entries);
+  const isPair = object.kind === "map" || object.kind === "record";
+  const enter = (element: Term): Value => {
+    if (holes && view.mode !== "iterable") run.assume(terms.opaque("a hole", [element]), true, span);
+    const keyTerm = isPair
+      ? terms.pure(".0", [element])
+      : object.kind === "set"
+        ? element
+        : terms.opaque("an index", [element, term]);
+    const key = (): Value => run.data(keyTerm, keysOf(object, entries, view));
+    const value = (): Value => {
+      if (object.kind === "set") return key();
+      const inputs = [element, ...layoutOf(entries)];
+      const all = entries.flatMap((entry) => heldBy(run, entry).map((held) => pick(run, loopsOf(entry), held, inputs)));
+      const leaves = [...all, ...(holes && view.mode === "iterable" ? [run.undefined] : [])].flatMap((one) =>
+        leavesOf(terms, one),
+      );
+      // An immutable value is the element itself, whichever entry it comes from.
+      const plain = leaves.filter((leaf): leaf is Data => leaf.kind === "data" && leaf.place === undefined);
+      const merged = run.data(
+        isPair ? terms.pure(".1", [element]) : element,
+        present(plain.reduce<Type>(union, NOTHING)),
+      );
+      return run.anyOf([merged, ...leaves.filter((leaf) => !plain.includes(leaf as Data))], inputs);
+    };
+    return pair(run, view.yields, key, value);
+  };
+  const isPlainList =
+    object.kind === "array" &&
+    view.yields === "values" &&
+    view.mode !== "own" &&
+    !holes &&
+    entries.every((entry) => valuesOf(entry).every(isPrimitive));
+  return {
+    over: { term, fixed: false, ofArray: isPlainList, isOwnRead: false },
+    leading: [],
+    inputs: [],
+    mayHaveHoles: holes,
+    enter,
+  };
+}
+
+function keysOf({ kind }: Local, entries: readonly Entry[], { mode }: NonNullable<View>): Type {
+  if (kind !== "map" && kind !== "set") return primitive(mode === "own" ? STRING : NUMBER);
+  return entries
+    .map((entry) => (entry.kind === "put" ? entry.key : entry.kind === "scramble" ? entry.keys : NOTHING))
+    .reduce(union, NOTHING);
+}
+
+function heldBy(run: Activation, entry: Entry): readonly Value[] {
+  if (entry.kind !== "spread") return valuesOf(entry);
+  const type = present(entry.source.objects.map((object) => run.heap.lookup(object, undefined)).reduce(union, NOTHING));
+  return [copied(run, entry.source, run.data(run.terms.opaque("some key", [entry.source.term]), NOTHING), type)];
+}
+
+/** Returns the source of the loop that has built a collection, if a single loop over another collection has. */
+function fuse(
+  run: Activation,
+  object: Local,
+  entries: readonly Entry[],
+  view: NonNullable<View>,
+  span: Span,
+): Source | undefined {
+  const { terms } = run;
+  const [entry, sort, other] = entries;
+  const [loop, nested] = entry === undefined ? [] : loopsOf(entry);
+  if (
+    entry === undefined ||
+    loop?.element === undefined ||
+    nested !== undefined ||
+    loop.stopped !== undefined ||
+    other !== undefined
+  )
+    return undefined;
+  if (sort !== undefined && (sort.kind !== "sort" || sort.conjuncts.length > 0)) return undefined;
+  // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate.
+  const isDistinct =
+    entry.kind === "put" &&
+    object.kind !== "array" &&
+    entry.key.term === loop.element &&
+    loop.element.of.kind === "read";
+  if (!(entry.kind === "append" && view.mode !== "own") && !isDistinct) return undefined;
+  const position = entry.conjuncts.findIndex(({ iteration }) => iteration === loop);
+  const sorted =
+    sort === undefined
+      ? []
+      : [{ ...conjunct(terms, peek(run, { kind: "local", object }), false, span), ofLoop: true as const }];
+  const inputs = layoutOf(entries);
+  return {
+    over: { term: loop.element.of, fixed: loop.fixed, ofArray: loop.ofArray, isOwnRead: false },
+    leading: [...sorted, ...entry.conjuncts.slice(0, position).map((one) => ({ ...one, span }))],
+    inputs,
+    mayHaveHoles: false,
+    enter(element) {
+      const rename = renaming(run, loop, element, [element]);
+      run.guard = assume(
+        terms,
+        run.guard,
+        ...entry.conjuncts.slice(position + 1).map((one) => rename.conjunct(one, span)),
+      );
+      const key = (): Value =>
+        entry.kind === "put"
+          ? rename.value(entry.key)
+          : run.data(terms.opaque("an index", [element, ...inputs]), primitive(NUMBER));
+      return pair(run, view.yields, key, () =>
+        object.kind === "set" ? key() : rename.value(valuesOf(entry)[0] ?? run.never),
+      );
+    },
+  };
+}
+
+/** Copies the own enumerable properties of a value into a new record. */
+export function spread(run: Activation, target: Value, source: Value, except: readonly Value[]): void {
+  const names = except
+    .map((key) => (key.kind === "data" ? nameOf(key) : undefined))
+    .filter((name) => name !== undefined);
+  const isDirect = target.kind === "local" && names.length === except.length;
+  dispatch(run, source, (one) => {
+    if (isPrimitive(one) && (bitsOf(one) & STRING) === 0) return run.undefined;
+    if (isDirect && kindOf(one) === "record" && copyDirectly(run, target.object, one, names)) return run.undefined;
+    forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {
+      const [key, value] = [load(run, entry, run.constant(0)), load(run, entry, run.constant(1))];
+      if (except.length > 0)
+        run.assume(
+          run.terms.opaque(
+            "an omitted property",
+            [key, ...except].map((part) => peek(run, part)),
+          ),
+          true,
+        );
+      define(run, target, key, value);
+    });
+    return run.undefined;
+  });
+}
+
+function copyDirectly(run: Activation, target: Local, source: Case, except: readonly string[]): boolean {
+  if (source.kind === "data") {
+    const objects = variantsOf(run, source);
+    const isPlain = objects.every(
+      (object) =>
+        object !== run.instance.root &&
+        !object.flags.has("hidden") &&
+        run.heap.lookup(object, undefined).objects.every(({ kind }) => kind !== "accessor"),
+    );
+    if (!isPlain) return false;
+    const aspect = objects.every(({ elements }) => elements === NOTHING) ? "value" : "order";
+    const copy = query(
+      run,
+      { ...source, objects },
+      { aspect, type: { bits: 0, objects }, pure: (term) => term, span: run.siteOf(source) },
+    );
+    run.mutate(target, { kind: "spread", source: copy, except });
+    return true;
+  }
+  const entries = liveEntries(run, source.object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
+  const isSimple = (entry: Entry): boolean =>
+    entry.kind === "spread" ||
+    (entry.kind === "put" &&
+      (except.length === 0 || nameOf(entry.key) !== undefined) &&
+      (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
+  if (!entries.every(isSimple)) return false;
+  const own = beyond(run.terms, run.guard, target.guard);
+  for (const entry of entries) {
+    if (entry.kind === "put" && except.includes(nameOf(entry.key) ?? "")) continue;
+    run.mutate(target, entry.kind === "spread" ? { ...entry, except: [...entry.except, ...except] } : entry, [
+      ...own,
+      ...entry.conjuncts,
+    ]);
+  }
+  return true;
+}

@@ -1,0 +1,215 @@
+/** Calls of the library's members, except those that have a model. */
+import { leavesOf } from "../domain/choices.ts";
+import type { ObjectKind } from "../domain/heap.ts";
+import { ABSENT, NULL, primitive, STRING } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import type { ModelRow, Primitive, Row } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { contentsOf, observe } from "../memory/observe.ts";
+import { allArguments, argumentAt, type Given } from "./arguments.ts";
+import * as collections from "./collections.ts";
+import { cursorOf, iterator } from "./iteration.ts";
+import { allocate } from "./objects.ts";
+import { boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
+import { define, has, kindOf, load, moveElements } from "./properties.ts";
+import { callPure } from "./pureCalls.ts";
+import { callRiven } from "./rivenCalls.ts";
+
+/** @param prototype The prototype of the result, if a subclass calls the member as its base constructor. */
+export function callLibrary(
+  run: Activation,
+  name: string,
+  row: Exclude<Row, ModelRow>,
+  receiver: Value,
+  args: Given,
+  prototype?: Value,
+): Value {
+  switch (row.class) {
+    case "pure":
+      return callPure(run, name, row, receiver, args);
+    case "rearrange":
+      return dispatch(run, required(run, receiver), (array) => collections.rearrange(run, row, array, args), true);
+    case "memory":
+      return callPrimitive(run, name, row.primitive, receiver, args, prototype);
+    case "input":
+      return run.giveUp(`\`${name}\`, which is not a function of the message and the state`);
+    case "sink":
+      for (const value of allArguments(args)) {
+        const hasAccessor = [...contentsOf(run, value).inner].some(({ kind }) => kind === "accessor");
+        if (hasAccessor) unanalysed(run, "a log of an object with a getter", [value]);
+        else observe(run, value);
+      }
+      return run.undefined;
+    case "namespace":
+    case "constant":
+      return unanalysed(run, `a call of \`${name}\``, allArguments(args));
+  }
+}
+
+function callPrimitive(
+  run: Activation,
+  name: string,
+  operation: Primitive,
+  receiver: Value,
+  args: Given,
+  prototype: Value | undefined,
+): Value {
+  const arg = (index: number): Value => argumentAt(run, args, index);
+  const key = (): ReturnType<typeof collections.entryKey> => collections.entryKey(run, arg(0));
+  const on = (
+    kinds: readonly ObjectKind[],
+    writes: boolean,
+    apply: (one: Case) => Value | void,
+    target = receiver,
+  ): Value =>
+    dispatch(
+      run,
+      required(run, target),
+      (one) => {
+        const kind = kindOf(one);
+        if (kind === undefined || !kinds.includes(kind) || !isOwnMethod(name, one))
+          return unanalysed(run, `\`${name}\` on an object of another kind`, [one, ...allArguments(args)]);
+        return apply(one) ?? run.undefined;
+      },
+      writes,
+    );
+  switch (operation) {
+    case "get":
+      return on(["map"], false, (map) => collections.get(run, map, key()));
+    case "has":
+      return on(["map", "set"], false, (collection) => collections.includes(run, collection, key()));
+    case "size":
+      return on(["map", "set"], false, (collection) => collections.size(run, collection));
+    case "set":
+      on(["map"], true, (map) => collections.insert(run, map, key(), arg(1)));
+      return receiver;
+    case "add":
+      on(["set"], true, (set) => collections.insert(run, set, key()));
+      return receiver;
+    case "delete":
+      return on(["map", "set"], true, (collection) => collections.deleteEntry(run, collection, key()));
+    case "clear":
+      return on(["map", "set"], true, (collection) => collections.clear(run, collection));
+    case "push":
+      return on(["array"], true, (array) => collections.push(run, array, args));
+    case "sort":
+      on(["array"], true, (array) => collections.sort(run, array, arg(1)), arg(0));
+      return arg(0);
+    case "keys":
+    case "values":
+    case "entries":
+      return iterator(run, receiver, operation, "iterable");
+    case "elements":
+      return iterator(run, arg(0), "values", "dense");
+    case "slots":
+      return iterator(run, arg(0), "values", "iterable");
+    case "ownKeys":
+      return iterator(run, required(run, arg(0)), "keys", "own");
+    case "ownValues":
+      return iterator(run, required(run, arg(0)), "values", "own");
+    case "ownEntries":
+      return iterator(run, required(run, arg(0)), "entries", "own");
+    case "allKeys": {
+      const inherits = prototypesOf(run, arg(0)).some((one) => typeof one === "object");
+      return inherits
+        ? unanalysed(run, "`for...in` over an object that inherits properties", [arg(0)])
+        : iterator(run, arg(0), "keys", "own");
+    }
+    case "backwards":
+      // No term describes the order of a loop that only leaves or accumulates, which is all that uses this iterator.
+      return arg(0);
+    case "position":
+      return cursorOf(arg(0))?.position?.() ?? run.never;
+    case "align":
+      if (cursorOf(arg(1))?.skipped !== true) return run.undefined;
+      return on(["array"], true, (array) => moveElements(run, array, [hole(run)], [], false), arg(0));
+    case "next": {
+      const result = allocate(run, "record", "step");
+      for (const [property, value] of Object.entries(collections.next(run, receiver)))
+        define(run, result, run.constant(property), value);
+      return result;
+    }
+    case "newMap":
+      return allocate(run, "map");
+    case "newSet":
+      return allocate(run, "set");
+    case "holes": {
+      const { term } = operand(run, arg(0));
+      const isLength = term.kind === "literal" && typeof term.value === "number" && term.value >>> 0 === term.value;
+      if (!isLength) run.mayThrow("creating an array throws for some lengths");
+      const array = allocate(run, "array");
+      on(["array"], true, (one) => moveElements(run, one, [hole(run)], [term], false), array);
+      return array;
+    }
+    case "define":
+      define(run, arg(0), arg(1), arg(2));
+      return run.undefined;
+    case "create":
+      return bitsOf(arg(0)) === NULL
+        ? allocate(run, "record", "", null)
+        : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
+    case "freeze":
+      return freeze(run, arg(0));
+    case "hasOwn":
+      return has(run, arg(0), arg(1), true);
+    case "isArray":
+      return boolean(run, isArray(run, arg(0)));
+    case "isIterable":
+    case "isMapOrSet":
+      checkKnown(run, arg(0));
+      return dispatch(run, arg(0), (one) =>
+        run.constant(operation === "isIterable" ? isIterable(one) : kindOf(one) === "map" || kindOf(one) === "set"),
+      );
+    case "error": {
+      const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
+      define(
+        run,
+        error,
+        run.constant("message"),
+        bitsOf(arg(0)) === run.undefined.bits ? run.constant("") : toText(run, arg(0)),
+        true,
+      );
+      if (!isPrimitive(arg(1)))
+        define(run, error, run.constant("cause"), load(run, arg(1), run.constant("cause")), true);
+      return error;
+    }
+    case "call":
+      throw new Error("The interpreter implements `call` itself.");
+    default:
+      return callRiven(run, name, operation, receiver, args);
+  }
+}
+
+function hole(run: Activation): Value {
+  return run.data(run.undefined.term, primitive(ABSENT));
+}
+
+/** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */
+function isOwnMethod(name: string, one: Case): boolean {
+  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+  return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
+}
+
+function prototypesOf(run: Activation, value: Value): readonly unknown[] {
+  return leavesOf(run.terms, value)
+    .flatMap((leaf): readonly Pick<Local, "kind">[] => (leaf.kind === "local" ? [leaf.object] : leaf.objects))
+    .map((object) => Reflect.get(object, "prototype") as unknown);
+}
+
+function isIterable(one: Case): boolean {
+  return isPrimitive(one) ? (bitsOf(one) & STRING) !== 0 : kindOf(one) !== "record" && kindOf(one) !== "function";
+}
+
+function freeze(run: Activation, value: Value): Value {
+  for (const leaf of leavesOf(run.terms, run.refine(value))) {
+    if (leaf.kind === "data" && leaf.place !== undefined)
+      return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
+    // Freezing a map or a set leaves its entries writable.
+    for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
+      if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");
+      else if (object.kind === "bytes") run.mayThrow("freezing a typed array throws");
+    }
+  }
+  return value;
+}

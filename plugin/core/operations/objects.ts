@@ -1,0 +1,163 @@
+/** Creates objects, and finds the members of the library and of the runtime's handles. */
+import type { Term } from "../../model/term.ts";
+import {
+  defaultPrototype,
+  isWritten,
+  type Callee,
+  type Handle,
+  type HeapObject,
+  type ObjectKind,
+} from "../domain/heap.ts";
+import { NUMBER, pointerTo, primitive, STRING, union } from "../domain/types.ts";
+import type { Data, Local, Value } from "../domain/values.ts";
+import { findRow } from "../library/table.ts";
+import type { Activation } from "../memory/activation.ts";
+import { describeAsEmpty, summarise } from "../memory/publish.ts";
+
+/**
+ * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
+ * its description was duplicated. Only the heap describes it then.
+ */
+export function allocate(
+  run: Activation,
+  kind: ObjectKind,
+  tag = "",
+  prototype: Local["prototype"] | null = defaultPrototype(kind),
+): Value {
+  const site = run.site(kind, tag);
+  if (!site.flags.has("copied") || !isWritten(site)) {
+    const reference = run.local(kind, site);
+    reference.object.prototype = prototype ?? undefined;
+    return reference;
+  }
+  const type =
+    typeof prototype === "object" && prototype !== null ? summarise(run, prototype) : (prototype ?? undefined);
+  site.prototype = typeof type === "object" && typeof site.prototype === "object" ? union(site.prototype, type) : type;
+  describeAsEmpty(run, site);
+  run.heap.flag(site, "shared");
+  return run.data(run.terms.opaque("an object that is only summarised", []), pointerTo(site));
+}
+
+function functionObject(run: Activation, key: string, callee: Callee): Data {
+  const object = run.heap.object(key, "function", "library", (created) => (created.callee = callee));
+  return run.data(run.terms.pure(key, []), pointerTo(object));
+}
+
+/** Returns the value of a name from outside the program. */
+export function libraryValue(run: Activation, name: string): Data {
+  const row = findRow(name);
+  if (row?.class === "constant") return run.constant(row.value);
+  if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
+  const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".");
+  const why = name.includes("#")
+    ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\``
+    : `\`${own}\`, which is not known to be a function of the message and the state`;
+  return run.foreign({ why, span: run.span, reported: false });
+}
+
+/** The classes of the library that this process knows, which tell a missing member from one without a row. */
+function prototypeOf(name: string): object | undefined {
+  const value: unknown = Reflect.get(globalThis, name);
+  return typeof value === "function" ? (value.prototype as object) : undefined;
+}
+
+/** Returns a member that an object inherits from a class of the library. Returns undefined if it has no such member. */
+export function libraryMember(run: Activation, owner: string, name: string): Data | undefined {
+  const real = prototypeOf(owner);
+  const isError = real === Error.prototype || real instanceof Error;
+  if (isError && name === "name") return run.constant(owner);
+  const own = `${owner}.prototype.${name}`;
+  if (findRow(own) !== undefined || (isError && name === "stack")) return libraryValue(run, own);
+  if (real !== undefined && !(name in real)) return undefined;
+  const isInherited =
+    name in Object.prototype &&
+    (real === undefined || (name !== "__proto__" && Reflect.get(real, name) === Reflect.get(Object.prototype, name)));
+  return libraryValue(run, isInherited ? `Object.prototype.${name}` : own);
+}
+
+export function handleValue(run: Activation, object: HeapObject, term?: Term): Data {
+  return run.data(term ?? run.terms.pure(`handle ${String(object.id)}`, []), pointerTo(object));
+}
+
+/** Returns a handle that belongs to another one. */
+export function derivedHandle(run: Activation, of: HeapObject, name: string, handle: Handle): HeapObject {
+  return run.heap.object(`${String(of.id)} ${name}`, "handle", of.origin, (created) => (created.handle = handle));
+}
+
+/** Returns the field under which terms and effects name a handle, and whether the handle is the `others` of that field. */
+export function homeOf({ homes, handle, id }: HeapObject): { readonly field: string; readonly others: boolean } {
+  const others = handle?.kind === "peers" && handle.of !== undefined;
+  const base = handle !== undefined && "of" in handle ? handle.of : undefined;
+  return { field: base?.homes[0] ?? homes[0] ?? `#${String(id)}`, others };
+}
+
+/** Returns the term of a property of a set of peers. */
+export function peersTerm(run: Activation, peers: HeapObject, name: "ids" | "size"): Term {
+  const { field, others } = homeOf(peers);
+  const term = run.terms.configuration(field, `${others ? ".others" : ""}.${name}`);
+  return name === "size" ? run.terms.typed(term, "number", true) : term;
+}
+
+/** Returns a member of a set of peers. `each` marks the variable of a loop over all of them. */
+export function memberOf(run: Activation, peers: HeapObject, id: Term, each: boolean): Data {
+  const role = peers.handle?.kind === "peers" ? peers.handle.role : "";
+  return handleValue(
+    run,
+    derivedHandle(run, peers, "member", { kind: "member", role, of: peers }),
+    run.terms.pure(each ? EACH_NODE : NODE, [id]),
+  );
+}
+
+export const NODE = "node";
+export const EACH_NODE = "each node";
+
+/** Returns the id of a node, given the term of a reference to it. */
+export function idOf(run: Activation, term: Term): Term {
+  const [id] = term.kind === "pure" && (term.name === NODE || term.name === EACH_NODE) ? term.args : [];
+  return id ?? run.terms.pure(".id", [term]);
+}
+
+/** Reads a property of a handle. */
+export function handleMember(
+  run: Activation,
+  { term }: Data,
+  object: HeapObject,
+  handle: Handle,
+  name: string,
+): Data | undefined {
+  const { terms } = run;
+  const text = (value: Term): Data => run.data(value, primitive(STRING));
+  switch (handle.kind) {
+    case "peers":
+      if (name === "size") return run.data(peersTerm(run, object, name), primitive(NUMBER));
+      if (name === "others")
+        return handleValue(
+          run,
+          handle.of === undefined ? derivedHandle(run, object, name, { ...handle, of: object }) : object,
+        );
+      if (name !== "ids") return libraryMember(run, "Peers", name);
+      return run.data(
+        peersTerm(run, object, name),
+        pointerTo(run.heap.object("ids", "array", "library", (ids) => (ids.elements = primitive(STRING)))),
+      );
+    case "member":
+    case "sender":
+    case "only":
+      if (name !== "id") return functionObject(run, `send ${name}`, { kind: "send", message: name });
+      return text(
+        handle.kind === "only"
+          ? terms.configuration(homeOf(object).field, ".id")
+          : handle.kind === "sender"
+            ? terms.named("sender")
+            : idOf(run, term),
+      );
+    case "self":
+      return name === "id" ? text(terms.named("self")) : undefined;
+    case "journal":
+      return libraryMember(run, "Journal", name);
+    case "timers":
+      return handleValue(run, derivedHandle(run, object, `timer ${name}`, { kind: "timer", name, of: object }));
+    case "timer":
+      return libraryMember(run, "Timer", name);
+  }
+}

@@ -1,0 +1,216 @@
+/** Tests, conversions and the operators of the language. */
+import type { Term } from "../../model/term.ts";
+import { flatten, leavesOf } from "../domain/choices.ts";
+import { constantOf } from "../domain/terms.ts";
+import * as types from "../domain/types.ts";
+import {
+  ANY,
+  BIGINT,
+  BOOLEAN,
+  NULLISH,
+  NUMBER,
+  PRIMITIVE,
+  primitive,
+  STRING,
+  TRUTHY,
+  TYPEOF,
+} from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
+import type { Activation } from "../memory/activation.ts";
+import { nullishTest } from "../memory/dispatch.ts";
+import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { escape } from "../memory/publish.ts";
+import { inspect } from "../memory/state.ts";
+
+/** Makes a handler opaque if a value may come from unanalysed code. */
+export function checkKnown(run: Activation, value: Value): void {
+  if ((bitsOf(value) & ANY) !== ANY) return;
+  const objects = leavesOf(run.terms, value).flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : []));
+  inspect(
+    run,
+    objects.filter(({ kind }) => kind === "foreign"),
+    undefined,
+  );
+}
+
+/** Gives up on a construct that may do anything with these values. */
+export function unanalysed(run: Activation, why: string, values: readonly Value[]): Data {
+  escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
+  return run.giveUp(why);
+}
+
+/** Returns the condition that a value lies within `bits`. `ofLeaf` gives it for an alternative that its type does not decide. */
+export function test(run: Activation, given: Value, bits: number, ofLeaf: (leaf: Data) => Term): Term {
+  const { terms } = run;
+  const value = run.refine(given);
+  checkKnown(run, value);
+  const own = bitsOf(value);
+  if ((own & bits) === 0 || (own & ~bits) === 0) return terms.literal((own & bits) !== 0);
+  if (value.kind === "local") return terms.literal(true);
+  const narrowing = { whenTrue: bits, whenFalse: ANY & ~bits };
+  if (value.kind === "data" || value.size === 0) {
+    const leaf = flatten(terms, value);
+    const result = ofLeaf(leaf);
+    terms.imply(result, { subject: leaf.term, ...narrowing });
+    return result;
+  }
+  const [yes, no] = [value.yes, value.no].map((side, i) =>
+    run.supposing(value.on, i === 1, () => test(run, side, bits, ofLeaf)),
+  );
+  const result = terms.select(value.on, yes ?? value.on, no ?? value.on);
+  terms.imply(result, { subject: value.identity, ...narrowing, given: run.guard.conjuncts });
+  return result;
+}
+
+/** Returns a term that is truthy exactly if the value is. */
+export function truth(run: Activation, value: Value): Term {
+  return test(run, value, TRUTHY, ({ term }) => term);
+}
+
+export function boolean(run: Activation, term: Term): Data {
+  return term.kind === "literal" ? run.constant(constantOf(term)) : run.data(term, primitive(BOOLEAN));
+}
+
+/** Returns a value as an operand: an object is read as a whole, and counts as the string that it converts to. */
+export function operand(run: Activation, given: Value): Data {
+  const value = run.refine(given);
+  if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
+  const contents = contentsOf(run, value);
+  const code = codeWithin(contents);
+  const term = code === undefined ? observe(run, value) : unanalysed(run, `a conversion of ${code}`, [value]).term;
+  // A record may have its own `toString` property, or no prototype.
+  if ([...contents.locals, ...contents.objects].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
+    run.mayThrow("converting an object to a primitive may throw");
+  }
+  return run.data(term, primitive((bitsOf(value) & PRIMITIVE) | STRING));
+}
+
+export function toText(run: Activation, value: Value): Data {
+  const data = operand(run, value);
+  if (isPrimitive(value) && (data.bits & ~STRING) === 0) return data;
+  return run.data(run.terms.pure("String", [data.term]), primitive(STRING));
+}
+
+export function unary(run: Activation, operator: UnaryOperator, value: Value): Data {
+  const { terms } = run;
+  if (operator === "!") return boolean(run, terms.not(truth(run, value)));
+  if (operator === "string") return toText(run, value);
+  if (operator === "typeof") {
+    checkKnown(run, value);
+    const names = [...TYPEOF].filter(([, bits]) => (bitsOf(value) & bits) !== 0).map(([name]) => name);
+    if (names.length === 1) return run.constant(names[0]);
+    return { ...run.data(terms.pure("typeof", [peek(run, value)]), primitive(STRING & TRUTHY)), typeOf: value };
+  }
+  const data = operand(run, value);
+  const { term } = data;
+  const bits = (data.bits & BIGINT ? BIGINT : 0) | (data.bits & ~BIGINT ? NUMBER : 0);
+  switch (operator) {
+    case "numeric":
+      return (data.bits & ~(NUMBER | BIGINT)) === 0
+        ? data
+        : run.data(bits === NUMBER ? terms.pure("+", [term]) : terms.opaque("a conversion", [term]), primitive(bits));
+    case "++":
+    case "--": {
+      const step = operator === "++" ? 1 : -1;
+      const next =
+        bits === (NUMBER | BIGINT)
+          ? terms.opaque("a step", [term])
+          : terms.pure("+", [term, terms.literal(bits === BIGINT ? BigInt(step) : step)]);
+      return run.data(next, primitive(bits));
+    }
+    case "-":
+      if (term.kind === "literal" && typeof term.value === "number") return run.constant(-term.value);
+      return run.data(terms.pure("-", [term]), primitive(bits));
+    case "+":
+      if (bits & BIGINT) run.mayThrow("unary `+` throws for a bigint");
+      return run.data(terms.pure("+", [term]), primitive(NUMBER));
+    case "~":
+      return run.data(terms.pure("~", [term]), primitive(bits));
+  }
+}
+
+export function binary(run: Activation, operator: BinaryOperator, left: Value, right: Value): Data {
+  const { terms } = run;
+  switch (operator) {
+    case "===":
+    case "==":
+      return boolean(run, equality(run, operator, left, right));
+    case "!==":
+    case "!=":
+      return boolean(run, terms.not(equality(run, operator === "!==" ? "===" : "==", left, right)));
+    case "instanceof":
+      return boolean(run, instanceTest(run, left, right));
+    default:
+  }
+  const [a, b] = [operand(run, left), operand(run, right)];
+  const term = terms.pure(operator, [a.term, b.term]);
+  if (operator === "<" || operator === ">" || operator === "<=" || operator === ">=") {
+    const [x, y] = [a.term, b.term].map((one) =>
+      one.kind === "literal" && typeof one.value === "number" ? one.value : undefined,
+    );
+    if (x === undefined || y === undefined) return boolean(run, term);
+    return run.constant({ "<": x < y, ">": x > y, "<=": x <= y, ">=": x >= y }[operator]);
+  }
+  const isText = operator === "+" && ((a.bits | b.bits) & STRING) !== 0;
+  const [x, y] = operator === "+" ? [a.bits & ~STRING, b.bits & ~STRING] : [a.bits, b.bits];
+  const areBigints = (x & BIGINT) !== 0 && (y & BIGINT) !== 0;
+  const areMixed = ((x & BIGINT) !== 0 && (y & ~BIGINT) !== 0) || ((y & BIGINT) !== 0 && (x & ~BIGINT) !== 0);
+  const isDivisor = (operator === "/" || operator === "%") && b.term.kind === "literal" && Boolean(constantOf(b.term));
+  if (areMixed) run.mayThrow(`\`${operator}\` throws for a bigint and a number`);
+  else if (areBigints && !isDivisor && ["/", "%", "**", ">>>"].includes(operator))
+    run.mayThrow(`\`${operator}\` on bigints throws for some operands`);
+  const bits =
+    (isText ? STRING : 0) | (areBigints ? BIGINT : 0) | ((x & ~BIGINT) !== 0 && (y & ~BIGINT) !== 0 ? NUMBER : 0);
+  return bits === 0 ? run.fail(`\`${operator}\` throws for these operands`) : run.data(term, primitive(bits));
+}
+
+function equality(run: Activation, operator: "===" | "==", left: Value, right: Value): Term {
+  const { terms } = run;
+  const isConstant = (value: Value): value is Data =>
+    value.kind === "data" && value.term.kind === "literal" && value.objects.length === 0;
+  const [subject, other] = isConstant(left) && !isConstant(right) ? [right, left] : [left, right];
+  const constant = isConstant(other) && other.term.kind === "literal" ? constantOf(other.term) : NaN;
+  const compare = (term: Term): Term => terms.pure(operator, [term, peek(run, other)]);
+  if (constant === undefined || constant === null) {
+    return operator === "=="
+      ? test(run, subject, NULLISH, (leaf) => nullishTest(run, leaf))
+      : test(run, subject, bitsOf(other), ({ term }) => compare(term));
+  }
+  if (typeof constant === "string" && subject.kind === "data" && subject.typeOf !== undefined) {
+    return test(run, subject.typeOf, TYPEOF.get(constant) ?? 0, ({ term }) => compare(terms.pure("typeof", [term])));
+  }
+  checkKnown(run, left);
+  checkKnown(run, right);
+  const areObjects = !isPrimitive(left) && !isPrimitive(right);
+  if (areObjects) run.record({ kind: "comparison" });
+  if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
+  if (operator === "===" && isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
+    return terms.literal(constantOf(subject.term) === constant);
+  }
+  const [a, b] = [subject, other].map((value) => (operator === "==" ? operand(run, value).term : peek(run, value)));
+  if (a === undefined || b === undefined || areObjects)
+    return terms.opaque(
+      "a comparison of objects",
+      [a, b].filter((term) => term !== undefined),
+    );
+  const result = terms.pure(operator, [a, b]);
+  if (operator === "===" && isConstant(other) && isPrimitive(subject))
+    terms.imply(result, { subject: a, whenTrue: other.bits, whenFalse: ANY });
+  return result;
+}
+
+function instanceTest(run: Activation, value: Value, type: Value): Term {
+  checkKnown(run, value);
+  checkKnown(run, type);
+  const [only] = type.kind === "data" && type.objects.length === 1 ? type.objects : [];
+  if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
+  if (bitsOf(type) !== types.FUNCTION) run.mayThrow("`instanceof` throws unless its right side is a class");
+  return isPrimitive(value)
+    ? run.terms.literal(false)
+    : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
+}
+
+export function isArray(run: Activation, value: Value): Term {
+  return test(run, value, types.ARRAY, ({ term }) => run.terms.pure("Array.isArray", [term]));
+}

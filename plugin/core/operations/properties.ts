@@ -1,0 +1,471 @@
+/** Loads, stores, tests and deletes properties. */
+import type { Term } from "../../model/term.ts";
+import { leavesOf, samePath } from "../domain/choices.ts";
+import { INDEX, type HeapObject, type Name } from "../domain/heap.ts";
+import {
+  ABSENT,
+  BIGINT,
+  BOOLEAN,
+  isEmpty,
+  NOTHING,
+  NUMBER,
+  present,
+  primitive,
+  STRING,
+  UNDEFINED,
+  union,
+  type Type,
+} from "../domain/types.ts";
+import { bitsOf, isPrimitive, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
+import { peek } from "../memory/observe.ts";
+import { escape, publish, share } from "../memory/publish.ts";
+import { inspect, query, update, useEscaped } from "../memory/state.ts";
+import { handleMember, libraryMember, libraryValue } from "./objects.ts";
+import { boolean, operand, toText, unanalysed } from "./operators.ts";
+
+export function kindOf(one: Case): HeapObject["kind"] | undefined {
+  return one.kind === "local" ? one.object.kind : one.objects[0]?.kind;
+}
+
+function isIndexed(one: Case): boolean {
+  const kind = kindOf(one);
+  return kind === undefined || kind === "array" || kind === "bytes" || kind === "instance";
+}
+
+/** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number. */
+function propertyKey(run: Activation, container: Case, given: Value): Data {
+  const key = operand(run, given);
+  const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
+  if (key.term.kind === "literal") return isNumber ? key : run.constant(nameOf(key));
+  if (isNumber && isIndexed(container)) return key;
+  if (kindOf(container) !== "record")
+    return unanalysed(run, "a computed property name on a value that is not a record", [container]);
+  return isRoot(run, container)
+    ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
+    : toText(run, given);
+}
+
+function isRoot(run: Activation, one: Case): boolean {
+  return one.kind === "data" && one.objects.some((object) => object === run.instance.root);
+}
+
+/** Gives `this` its place again, after it has passed through the heap. */
+function located(run: Activation, one: Case): Case {
+  if (one.kind !== "data" || !isRoot(run, one)) return one;
+  return one.objects.length === 1
+    ? { ...one, place: { path: [], after: run.effects, scope: run.scope } }
+    : unanalysed(run, "a value that may be `this` or another object", [one]);
+}
+
+/** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
+function access(
+  run: Activation,
+  object: Value,
+  key: Value,
+  operands: readonly Value[],
+  writes: boolean,
+  operation: (one: Case, key: Data) => Value,
+): Value {
+  return dispatch(
+    run,
+    required(run, object),
+    (given) => {
+      const one = located(run, given);
+      const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
+      const name = cause === undefined ? propertyKey(run, one, key) : undefined;
+      if (name?.objects.length === 0) return operation(one, name);
+      const result = cause === undefined ? name : useEscaped(run, cause);
+      if (operands.length > 0) unanalysedQuietly(run, operands, result);
+      return result ?? run.never;
+    },
+    writes,
+  );
+}
+
+/** Lets values escape into an unknown value that has already been reported. */
+export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
+  const cause = unknown?.objects[0]?.escape;
+  if (cause !== undefined) escape(run, values, [], cause);
+}
+
+export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {
+  return access(run, object, key, [], false, (one, name) => {
+    const found = find(run, one, name);
+    if (!leavesOf(run.terms, found).some(isGetter)) return found;
+    return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
+  });
+}
+
+function isGetter(leaf: Case): boolean {
+  if (leaf.kind === "local") return leaf.object.kind === "accessor";
+  return leaf.objects.some(({ kind, callee }) => {
+    const row = callee?.kind === "library" ? callee.row : undefined;
+    return (
+      kind === "accessor" ||
+      (row?.class === "pure" && row.getter === true) ||
+      (row?.class === "memory" && GETTERS.has(row.primitive))
+    );
+  });
+}
+
+const GETTERS: ReadonlySet<string> = new Set(["size", "counterValue"]);
+
+function runGetter(run: Activation, member: Case, receiver: Value): Value {
+  const getter = kindOf(member) === "accessor" ? find(run, withoutPlace(member), run.constant("get")) : member;
+  return isPrimitive(getter) ? run.undefined : run.world.call(run, getter, receiver, []);
+}
+
+function withoutPlace(one: Case): Case {
+  return one.kind === "local" ? one : { kind: "data", term: one.term, bits: one.bits, objects: one.objects };
+}
+
+/** Finds a property on an object or its prototypes, without running getters. */
+function find(run: Activation, one: Case, key: Data): Value {
+  const name = nameOf(key);
+  if (one.kind === "local") return findInLocal(run, one.object, key);
+  const [first] = one.objects;
+  if (first === undefined) return findInPrimitive(run, one, key);
+  if (first.kind === "foreign") return first.escape === undefined ? one : useEscaped(run, first.escape);
+  if (first.handle !== undefined) return handleMember(run, one, first, first.handle, name ?? "") ?? run.undefined;
+  if (first.callee?.kind === "library") {
+    const own = first.callee.name;
+    return name !== undefined && ["call", "apply", "bind"].includes(name)
+      ? (inherited(run, first.prototype, key) ?? run.undefined)
+      : libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
+  }
+  if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");
+  const hasElements =
+    first.kind === "array" || first.kind === "bytes" || (first.kind === "instance" && first.elements !== NOTHING);
+  if (hasElements && name === "length")
+    return query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, name) });
+  const hasProperties =
+    hasElements || first.kind === "record" || first.kind === "function" || first.kind === "accessor";
+  const objects = variantsOf(run, one);
+  const type = hasProperties
+    ? objects.map((object) => run.heap.lookup(object, name)).reduce(union, NOTHING)
+    : primitive(ABSENT);
+  const base = type.bits & ABSENT ? inherited(run, first.prototype, key) : undefined;
+  if (isEmpty(present(type)) && (base !== undefined || one.place === undefined)) {
+    inspect(run, objects, name);
+    return base ?? run.undefined;
+  }
+  const pure = (term: Term): Term =>
+    name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);
+  const own = query(
+    run,
+    { ...one, objects },
+    { key: key.term, name, aspect: "value", type: base === undefined ? type : present(type), pure },
+  );
+  return base === undefined ? own : run.anyOf([own, base], [own.term]);
+}
+
+/** Excludes the variants of a message whose discriminants contradict the guard. */
+export function variantsOf(run: Activation, { term, objects }: Data): readonly HeapObject[] {
+  if (objects.length < 2) return objects;
+  const { terms } = run;
+  const is = (name: string, value: string | number | boolean): boolean | undefined => {
+    const tag = terms.project(term, name);
+    return (
+      run.decide(terms.pure("===", [tag, terms.literal(value)])) ??
+      (typeof value === "boolean" ? mapDefined(run.decide(tag), (truth) => truth === value) : undefined)
+    );
+  };
+  const all = objects.flatMap(({ tags }) => [...(tags ?? [])]);
+  return objects.filter(
+    ({ tags, written }) =>
+      written.size > 0 ||
+      [...(tags ?? [])].every(
+        ([name, values]) =>
+          values.some((value) => is(name, value) !== false) &&
+          !all.some(
+            ([other, theirs]) =>
+              other === name &&
+              theirs.some((value) => typeof value !== "boolean" && !values.includes(value) && is(name, value) === true),
+          ),
+      ),
+  );
+}
+
+function mapDefined<T, U>(value: T | undefined, map: (value: T) => U): U | undefined {
+  return value === undefined ? undefined : map(value);
+}
+
+/** Returns the length or size of an immutable collection. */
+export function sizeTerm({ terms }: Activation, collection: Term, name: "length" | "size"): Term {
+  return collection.kind === "configuration" ? terms.project(collection, name) : terms.pure(`.${name}`, [collection]);
+}
+
+function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Value {
+  const name = nameOf(key);
+  if (bits & STRING && name === "length") return run.data(sizeTerm(run, term, name), primitive(NUMBER));
+  if (name === undefined || INDEX.test(name)) {
+    if ((bits & STRING) === 0) return run.undefined;
+    return run.data(
+      name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name),
+      primitive(STRING | UNDEFINED),
+    );
+  }
+  return (
+    libraryMember(
+      run,
+      bits & STRING ? "String" : bits & NUMBER ? "Number" : bits & BIGINT ? "BigInt" : "Boolean",
+      name,
+    ) ?? run.undefined
+  );
+}
+
+function findInLocal(run: Activation, object: Local, key: Data): Value {
+  const name = nameOf(key);
+  const absent = (): Value => inherited(run, object.prototype, key) ?? run.undefined;
+  if (object.kind === "array" && name === "length") return lengthOf(run, object);
+  const hasProperties =
+    object.kind === "array"
+      ? name === undefined || INDEX.test(name)
+      : ["record", "function", "accessor"].includes(object.kind);
+  if (!hasProperties) return absent();
+  const { value, isExact } = lookup(run, object, key, absent);
+  if (isExact || !isPrimitive(value)) return value;
+  const whole = peek(run, { kind: "local", object });
+  return run.data(
+    name === undefined ? run.terms.pure("[]", [whole, key.term]) : run.terms.project(whole, name),
+    primitive(bitsOf(value)),
+  );
+}
+
+export function lengthOf(run: Activation, object: Local): Data {
+  // A model that numbers the elements of its own result need not lose what it knows about them.
+  if (run.frame.isModel && object.born > run.frame.born && object.scope !== run.scope) {
+    return run.data(
+      run.terms.opaque(
+        "an index",
+        run.guard.conjuncts.map(({ term }) => term),
+      ),
+      primitive(NUMBER),
+    );
+  }
+  const end = positionsOf(liveEntries(run, object)).at(-1);
+  return end?.isExact === true
+    ? run.constant(end.least)
+    : run.data(sizeTerm(run, peek(run, { kind: "local", object }), "length"), primitive(NUMBER));
+}
+
+/** Finds a property on a prototype. A computed key is assumed to miss the members of the library's classes. */
+function inherited(run: Activation, prototype: Local["prototype"] | Type, key: Data): Value | undefined {
+  const name = nameOf(key);
+  if (prototype === undefined) return undefined;
+  if (typeof prototype === "string")
+    return name === undefined || INDEX.test(name) ? undefined : libraryMember(run, prototype, name);
+  const value =
+    "kind" in prototype
+      ? prototype
+      : run.data(run.terms.pure(`prototype ${prototype.objects.map(({ id }) => id).join()}`, []), prototype);
+  const found = dispatch(run, value, (one) => find(run, one, key));
+  return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
+}
+
+/** Finds the accessors that a store to a key may meet. */
+function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
+  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+  const mayHaveOwn =
+    one.kind === "local"
+      ? one.object.log.some((entry) =>
+          valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"),
+        )
+      : one.objects.some((object) =>
+          run.heap.lookup(object, nameOf(key)).objects.some(({ kind }) => kind === "accessor"),
+        );
+  const found = mayHaveOwn
+    ? find(run, one, key)
+    : typeof prototype === "object"
+      ? inherited(run, prototype, key)
+      : undefined;
+  return found !== undefined && leavesOf(run.terms, found).some((leaf) => isAccessor(leaf)) ? found : undefined;
+}
+
+function isAccessor(leaf: Case): boolean {
+  return leaf.kind === "local" ? leaf.object.kind === "accessor" : leaf.objects.some(({ kind }) => kind === "accessor");
+}
+
+export function store(run: Activation, object: Value, key: Value, value: Value, hint?: "update" | "default"): void {
+  access(run, object, key, [value], true, (one, name) => {
+    if (nameOf(name) === "__proto__") return unanalysed(run, "a change of a prototype", [one, value]);
+    const accessors = accessorsOf(run, one, name);
+    if (accessors === undefined) return put(run, one, name, run.refine(value), { hint });
+    return dispatch(run, accessors, (member) => {
+      if (!isAccessor(member)) return put(run, one, name, run.refine(value), { hint });
+      const setter = find(run, withoutPlace(member), run.constant("set"));
+      return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, one, [value]);
+    });
+  });
+}
+
+export function define(run: Activation, object: Value, key: Value, value: Value, hidden?: true): void {
+  access(run, object, key, [value], true, (one, name) => put(run, one, name, run.refine(value), { hidden }));
+}
+
+function put(
+  run: Activation,
+  one: Case,
+  key: Data,
+  value: Value,
+  { hint, hidden }: { readonly hint?: "update" | "default" | undefined; readonly hidden?: true | undefined },
+): Value {
+  const [kind, name] = [kindOf(one), nameOf(key)];
+  if (kind === undefined) return run.fail("a primitive has no properties to assign");
+  if (kind === "array" && name === "length") return setLength(run, one, value);
+  const isElement = (kind === "array" || kind === "bytes") && (name === undefined || INDEX.test(name));
+  if (!isElement && kind !== "record" && kind !== "function" && kind !== "accessor") {
+    return unanalysed(run, "an assignment to a property of a value that is not a record", [one, value]);
+  }
+  if (one.kind === "local") {
+    checkWritable(run, one.object);
+    run.mutate(one.object, { kind: "put", key, value, ...(hidden && { hidden }) });
+    return run.undefined;
+  }
+  const path = one.place && [...one.place.path, key.term];
+  const stored =
+    kind === "bytes" ? run.data(run.terms.opaque("a byte", [operand(run, value).term]), primitive(NUMBER)) : value;
+  if (kind === "bytes" && bitsOf(value) !== (bitsOf(value) & NUMBER))
+    run.mayThrow("a typed array throws for a value of another type");
+  const term = peek(run, stored);
+  const type = publish(run, stored, path);
+  for (const object of writable(run, one)) {
+    const isHole =
+      kind === "array" && (name === undefined || ((object.properties.get(name)?.bits ?? ABSENT) & ABSENT) !== 0);
+    run.heap.add(object, name, type);
+    if (isHole) run.heap.add(object, undefined, primitive(ABSENT));
+  }
+  const amount =
+    hint === "update" && path !== undefined && (bitsOf(value) & ~NUMBER) === 0
+      ? incrementOf(run, term, path)
+      : undefined;
+  const operation = amount === undefined ? (hint === "default" ? "putIfAbsent" : "set") : "increment";
+  update(run, one, { key: key.term, name, operation, term: amount ?? term, value: stored });
+  return run.undefined;
+}
+
+/** Lists the heap objects whose description a write extends. A write to any other throws, or is opaque. */
+export function writable(run: Activation, { objects }: Data): readonly HeapObject[] {
+  return objects.filter(
+    ({ origin, flags }) =>
+      origin !== "library" &&
+      (origin !== "module" || run.phase === "module") &&
+      !(origin === "message" && flags.has("frozen")),
+  );
+}
+
+/** Recognises `cell += amount` whose result is unused. The read is then no observation, and is dropped. */
+function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
+  const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
+  if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
+  const event = run.events.findLast((one) => one.kind === "read" && one.term === old);
+  if (event?.kind !== "read" || event.access.after !== run.effects || !samePath(old.cell.keys, path.slice(1)))
+    return undefined;
+  event.dropped = true;
+  if (term.name === "+") return amount;
+  return amount.kind === "literal" && typeof amount.value === "number"
+    ? run.terms.literal(-amount.value)
+    : run.terms.pure("-", [amount]);
+}
+
+export function checkWritable(run: Activation, { site }: Local): void {
+  if (site.flags.has("frozen")) run.mayThrow("the object may be frozen, and then this write throws");
+}
+
+function setLength(run: Activation, array: Case, value: Value): Value {
+  const { term } = operand(run, value);
+  const isCleared = term === run.terms.literal(0);
+  if (!isCleared) run.mayThrow("`length` throws for a value that is no length");
+  moveElements(run, array, isCleared ? [] : [run.data(run.undefined.term, primitive(ABSENT))], [term], false);
+  return run.undefined;
+}
+
+/** Lets the elements of an array move or disappear, and adds `inserted`, in a way that `inputs` and the array determine. */
+export function moveElements(
+  run: Activation,
+  array: Case,
+  inserted: readonly Value[],
+  inputs: readonly Term[],
+  repeats: boolean,
+): void {
+  const { terms, heap } = run;
+  if (array.kind === "local") {
+    const { object } = array;
+    checkWritable(run, object);
+    // An object at several positions has several paths once the array is stored.
+    const copies = repeats
+      ? [...inserted, ...(inserted.length === 0 ? object.log.flatMap(valuesOf) : inserted)]
+      : inserted;
+    run.mutate(object, {
+      kind: "scramble",
+      keys: primitive(NUMBER),
+      values: copies,
+      by: terms.opaque("a rearrangement", [...inputs, ...layoutOf(object.log)]),
+    });
+    return;
+  }
+  const by = terms.opaque("a rearrangement", [...inputs, ...inserted.map((value) => peek(run, value))]);
+  const added = inserted.map((value) =>
+    publish(run, value, array.place && [...array.place.path, terms.opaque("some index", [by])], repeats),
+  );
+  for (const object of writable(run, array)) {
+    const all = present(heap.lookup(object, undefined));
+    if (repeats && inserted.length === 0) share(run, all);
+    if (object.kind === "array") heap.add(object, undefined, added.reduce(union, all));
+    for (const name of object.properties.keys()) heap.add(object, name, primitive(ABSENT));
+  }
+  update(run, array, { operation: "clear", term: by });
+}
+
+export function remove(run: Activation, object: Value, key: Value): Value {
+  return access(run, object, key, [], true, (one, name) => {
+    const kind = kindOf(one);
+    if ((kind !== "record" && kind !== "array") || (kind === "array" && nameOf(name) === "length"))
+      return unanalysed(run, "`delete` on a value that is not a record", [one]);
+    if (one.kind === "local") {
+      checkWritable(run, one.object);
+      run.mutate(one.object, { kind: "remove", key: name });
+    } else {
+      for (const target of writable(run, one)) markAbsent(run, target, nameOf(name));
+      update(run, one, { key: name.term, name: nameOf(name), operation: "delete" });
+    }
+    return run.constant(true);
+  });
+}
+
+export function markAbsent({ heap }: Activation, object: HeapObject, name: Name): void {
+  for (const own of object.properties.keys())
+    if (name === undefined || own === name) heap.add(object, own, primitive(ABSENT));
+  if (object.kind === "array") heap.add(object, undefined, primitive(ABSENT));
+}
+
+/** Implements `key in object`, and `Object.hasOwn` if `own` is set. */
+export function has(run: Activation, object: Value, key: Value, own: boolean): Value {
+  return access(run, object, key, [], false, (one, name) => {
+    const kind = kindOf(one);
+    if (kind === undefined && !own) return run.fail("`in` throws for a primitive");
+    if (kind !== "record" && kind !== "array")
+      return unanalysed(run, "a test for a property of a value that is not a record", [one]);
+    const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+    if (!own && typeof prototype === "object") return unanalysed(run, "`in` on an instance of a class", [one]);
+    if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, prototype, name) !== undefined))
+      return run.constant(true);
+    if (one.kind === "local")
+      return lookup(
+        run,
+        one.object,
+        name,
+        () => run.constant(false),
+        () => run.constant(true),
+      ).value;
+    const pure = (term: Term): Term =>
+      run.terms.pure(own ? "Object.hasOwn" : "in", own ? [term, name.term] : [name.term, term]);
+    return boolean(
+      run,
+      query(run, one, { key: name.term, name: nameOf(name), aspect: "has", type: primitive(BOOLEAN), pure }).term,
+    );
+  });
+}

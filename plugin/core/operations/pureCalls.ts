@@ -1,0 +1,158 @@
+/** Calls of the library's pure members. */
+import type { Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { constantOf } from "../domain/terms.ts";
+import * as types from "../domain/types.ts";
+import {
+  ABSENT,
+  NOTHING,
+  NUMBER,
+  pointerTo,
+  primitive,
+  STRING,
+  TYPEOF,
+  UNDEFINED,
+  union,
+  type Type,
+} from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import type { Operand, PureRow, Result } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch } from "../memory/dispatch.ts";
+import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { allArguments, type Given } from "./arguments.ts";
+import { allocate } from "./objects.ts";
+import { unanalysed } from "./operators.ts";
+import { moveElements } from "./properties.ts";
+
+export function callPure(run: Activation, name: string, row: PureRow, receiver: Value, args: Given): Value {
+  const { terms } = run;
+  const isMethod = name.includes(".prototype.");
+  const short = isMethod ? name.slice(name.lastIndexOf(".") + 1) : name;
+  const operands = [...(isMethod ? [receiver] : []), ...allArguments(args)].map((value) => run.refine(value));
+  const self = describe(run, isMethod ? receiver : run.undefined);
+  const listed = "spread" in args ? undefined : args.map((arg) => describe(run, arg));
+  const each = "spread" in args ? { types: describe(run, args.spread).contents ?? new Set<string>() } : undefined;
+  const objects = operands.filter((value) => !isPrimitive(value));
+  const contents = objects.map((value) => contentsOf(run, value));
+  const code = row.compares === true ? undefined : contents.map(codeWithin).find((found) => found !== undefined);
+  const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
+  if (code !== undefined) return unanalysed(run, `\`${short}\` applied to ${code}`, operands);
+  if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
+  const stateful = patterns.filter(
+    ({ regexp }) =>
+      regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
+  );
+  if (stateful.some(({ origin, regexp }) => origin !== run.phase || regexp?.flags.includes("y") === true)) {
+    return run.giveUp("a regular expression that remembers its last match between activations");
+  }
+  // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
+  for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
+  if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
+  const comparesObjects = row.compares === true && objects.length > 1;
+  if (comparesObjects) run.record({ kind: "comparison" });
+  const observed = operands.map((value, i) => {
+    const term = observe(run, value);
+    return "spread" in args && i === operands.length - 1 ? terms.pure("...", [term]) : term;
+  });
+  const [only] = observed;
+  if (name === "Math.trunc" && only?.kind === "literal" && typeof only.value === "number")
+    return run.constant(Math.trunc(only.value));
+  const term = comparesObjects
+    ? terms.opaque("a comparison of objects", observed)
+    : terms.pure(row.term ?? (isMethod ? `.${short}` : name), observed);
+  return resultOf(run, row.narrow?.(self, listed) ?? row.result, term);
+}
+
+/** Returns a value of one of the given kinds. */
+export function resultOf(run: Activation, results: readonly Result[], term: Term): Value {
+  const [only, other] = results;
+  if (only !== "strings" || other !== undefined)
+    return run.data(term, results.map((result) => typeOf(run, result)).reduce(union, NOTHING));
+  return dispatch(run, allocate(run, "array", "strings"), (array) => {
+    moveElements(run, array, [run.data(run.terms.opaque("some element", [term]), primitive(STRING))], [term], false);
+    if (array.kind === "local") array.object.whole = { term, length: array.object.log.length };
+    return array;
+  });
+}
+
+function typeOf(run: Activation, result: Result): Type {
+  const array = (tag: string, elements: Type, initialize?: (object: HeapObject) => void): Type =>
+    pointerTo(
+      run.site("array", tag, (object) => {
+        object.elements = elements;
+        if (tag !== "texts") object.flags.add("exotic");
+        initialize?.(object);
+      }),
+    );
+  if (typeof result === "object") {
+    return pointerTo(
+      run.site("instance", result.instance, (object) => {
+        object.prototype = result.instance;
+        if (result.indexed !== undefined)
+          object.elements = primitive(result.indexed === "number" ? NUMBER : types.BIGINT);
+      }),
+    );
+  }
+  switch (result) {
+    case "null":
+      return primitive(types.NULL);
+    case "strings":
+      return array("texts", primitive(STRING));
+    case "bytes":
+      return pointerTo(run.site("bytes"));
+    case "data":
+      return run.heap.anyData(String(run.site("record", "data").id), run.phase);
+    case "match":
+      return array("match", primitive(STRING | UNDEFINED), ({ properties }) => {
+        const groups = run.site("record", "groups", (object) => {
+          object.prototype = undefined;
+          object.elements = primitive(STRING | UNDEFINED);
+        });
+        properties
+          .set("0", primitive(STRING))
+          .set("index", primitive(NUMBER | ABSENT))
+          .set("input", primitive(STRING | ABSENT));
+        properties.set("groups", { bits: UNDEFINED | ABSENT, objects: [groups] });
+      });
+    case "matches":
+      return array("matches", typeOf(run, "match"));
+    default:
+      return primitive(TYPEOF.get(result) ?? 0);
+  }
+}
+
+/** Describes a value for the tests of a row. */
+function describe(run: Activation, given: Value): Operand {
+  const value = run.refine(given);
+  const leaves = leavesOf(run.terms, value);
+  const names = (bits: number, objects: readonly (Local | HeapObject)[]): Set<string> =>
+    new Set([
+      ...[...TYPEOF].flatMap(([name, all]) =>
+        bits & all & types.PRIMITIVE ? [name === "object" ? "null" : name] : [],
+      ),
+      ...objects.map(typeName),
+    ]);
+  const objects = leaves.flatMap((leaf): readonly (Local | HeapObject)[] =>
+    leaf.kind === "local" ? [leaf.object] : leaf.objects,
+  );
+  const own = names(bitsOf(value), objects);
+  if (objects.length === 0) {
+    const term = peek(run, value);
+    return {
+      types: own,
+      contents: new Set(),
+      ...(term.kind === "literal" && { constant: { value: constantOf(term) } }),
+    };
+  }
+  const { bits, inner, mayBeCyclic, hasHoles } = contentsOf(run, value);
+  const contents = names(bits | (hasHoles ? UNDEFINED : 0), inner);
+  const [only] = value.kind === "data" && value.bits === 0 && value.objects.length === 1 ? value.objects : [];
+  return { types: own, contents: mayBeCyclic ? contents.add("cycle") : contents, ...only?.regexp };
+}
+
+function typeName({ kind, prototype }: Local | HeapObject): string {
+  if (kind === "instance" && typeof prototype === "string") return prototype;
+  return kind === "array" || kind === "bytes" || kind === "regexp" || kind === "function" ? kind : "object";
+}

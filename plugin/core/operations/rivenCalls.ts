@@ -1,0 +1,280 @@
+/** Sends, timers, journals and lattices: the calls that the runtime implements. */
+import type { Destination } from "../../model/effect.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
+import type { Handle, HeapObject } from "../domain/heap.ts";
+import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { LATTICES } from "../library/riven.ts";
+import type { RivenPrimitive } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { contentsOf, encodingFailure, observe, peek } from "../memory/observe.ts";
+import { publish, summarise } from "../memory/publish.ts";
+import { placeAt, query, update } from "../memory/state.ts";
+import { allArguments, argumentAt, type Given } from "./arguments.ts";
+import { entryKey, get, includes, insert, size } from "./collections.ts";
+import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
+import { operand, unanalysed } from "./operators.ts";
+import { define, load, writable } from "./properties.ts";
+
+/** Sends a message to a node. */
+export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
+  const [given] = allArguments(args);
+  const payload = given && encoded(run, argumentAt(run, args, 0));
+  return dispatch(run, required(run, receiver), (node) => {
+    const [object] = node.kind === "data" ? node.objects : [];
+    const target = object?.handle && node.kind === "data" ? targetOf(run, node, object, object.handle) : undefined;
+    if (target === undefined || run.phase !== "handler")
+      return run.giveUp("a message that is not sent by a handler to a node");
+    const isProven =
+      !run.traces || run.probe(() => run.world.conforms(run, target.roles, message, argumentAt(run, args, 0)));
+    run.perform({ kind: "send", ...target, message, ordinal: 0, payload, ...(!isProven && { unproven: true }) });
+    return run.undefined;
+  });
+}
+
+function targetOf(
+  run: Activation,
+  { term }: Data,
+  object: HeapObject,
+  handle: Handle,
+): { readonly destination: Destination; readonly roles: readonly string[] } | undefined {
+  if (handle.kind === "sender") return { destination: { kind: "reply" }, roles: handle.roles };
+  if (handle.kind === "only")
+    return { destination: { kind: "only", field: homeOf(object).field }, roles: [handle.role] };
+  if (handle.kind !== "member") return undefined;
+  const { field, others } = homeOf(handle.of);
+  const id = idOf(run, term);
+  const isEach =
+    term.kind === "pure" && term.name === EACH_NODE && id.kind === "element" && run.terms.scopeOf(id)?.closed === false;
+  return { destination: isEach ? { kind: "all", field, others } : { kind: "one", field, id }, roles: [handle.role] };
+}
+
+/** Reads a value as the codec does. */
+function encoded(run: Activation, value: Value): Term {
+  const failure = isPrimitive(value) ? undefined : encodingFailure(contentsOf(run, value));
+  if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
+  return observe(run, value);
+}
+
+export function callRiven(
+  run: Activation,
+  name: string,
+  primitiveName: RivenPrimitive,
+  receiver: Value,
+  args: Given,
+): Value {
+  const arg = (index: number): Value => argumentAt(run, args, index);
+  switch (primitiveName) {
+    case "peers":
+    case "peer":
+    case "component":
+    case "self":
+    case "journal":
+    case "timers":
+      return bind(run, primitiveName, arg(0));
+    case "pure":
+    case "injective": {
+      if (run.phase === "handler") return run.giveUp(`\`${primitiveName}\` inside a handler`);
+      const site = run.site("function");
+      const inner = run.data(peek(run, arg(0)), publish(run, arg(0), undefined));
+      site.callee = {
+        kind: "trusted",
+        inner,
+        injective: primitiveName === "injective",
+        result: run.world.trustedResult(run.span),
+      };
+      return run.data(run.terms.pure(`trusted ${String(site.id)}`, []), pointerTo(site));
+    }
+    case "inert":
+      return run.undefined;
+    case "lattice":
+      return createLattice(run, name.slice(name.indexOf("#") + 1), args);
+    case "at":
+    case "append":
+    case "setTimer":
+    case "clearTimer":
+      return dispatch(run, receiver, (one) => {
+        const [object] = one.kind === "data" ? one.objects : [];
+        return (
+          (object && callHandle(run, primitiveName, object, args)) ??
+          unanalysed(run, "a method of the runtime on another object", [one])
+        );
+      });
+    default:
+      return dispatch(run, receiver, (one) => callLattice(run, primitiveName, one, args), true);
+  }
+}
+
+function bind(
+  run: Activation,
+  kind: "peers" | "peer" | "component" | "self" | "journal" | "timers",
+  argument: Value,
+): Value {
+  if (run.phase !== "constructor" || run.scope !== undefined)
+    return run.giveUp(`${kind}() outside a field initialiser`);
+  const site = run.site("handle");
+  if (kind === "self" || kind === "journal" || kind === "timers") site.handle = { kind };
+  else {
+    const named = kind === "component" ? argument : run.world.call(run, argument, run.undefined, []);
+    const [only] = named.kind === "data" && named.objects.length === 1 ? named.objects : [];
+    const role =
+      only?.callee?.kind === "closure"
+        ? only.callee.closure.code().name
+        : named.kind === "data" && named.term.kind === "literal"
+          ? named.term.value
+          : undefined;
+    if (typeof role !== "string") return run.giveUp(`${kind}() of a role that is not known`);
+    site.handle = { kind: kind === "peers" ? "peers" : "only", role };
+  }
+  return handleValue(run, site);
+}
+
+function callHandle(
+  run: Activation,
+  method: "at" | "append" | "setTimer" | "clearTimer",
+  object: HeapObject,
+  args: Given,
+): Value | undefined {
+  const { handle } = object;
+  const { field } = homeOf(object);
+  if (method === "at")
+    return handle?.kind === "peers"
+      ? memberOf(run, object, operand(run, argumentAt(run, args, 0)).term, false)
+      : undefined;
+  if (run.phase !== "handler" || "spread" in args) return undefined;
+  if (method === "append") {
+    if (handle?.kind !== "journal") return undefined;
+    run.perform({ kind: "append", journal: field, value: encoded(run, argumentAt(run, args, 0)) });
+    return run.undefined;
+  }
+  if (handle?.kind !== "timer") return undefined;
+  const given = argumentAt(run, args, method === "setTimer" ? 1 : 0);
+  const isKeyless = (bitsOf(given) & ~run.undefined.bits) === 0;
+  if (!isKeyless && (bitsOf(given) & ~STRING) !== 0) {
+    const problem =
+      bitsOf(given) & NULLISH ? "may be missing, which would select a different timer" : "may not be a string";
+    run.giveUp(`a key of the timer \`${handle.name}\` that ${problem}`);
+  }
+  const milliseconds = method === "setTimer" ? operand(run, argumentAt(run, args, 0)).term : undefined;
+  // A delay that depends only on configuration fails in every activation or in none, which a first run shows.
+  const isFixed =
+    milliseconds === undefined ||
+    termsWithin(milliseconds).every(({ kind }) => kind === "literal" || kind === "configuration" || kind === "pure");
+  if (!isFixed) run.mayThrow("a timer throws for a negative or infinite delay");
+  const key = isKeyless ? undefined : peek(run, given);
+  run.perform({
+    kind: "timer",
+    operation: method === "setTimer" ? "set" : "clear",
+    field,
+    timer: handle.name,
+    key,
+    milliseconds,
+  });
+  return run.undefined;
+}
+
+function createLattice(run: Activation, name: string, args: Given): Value {
+  const kind = Object.entries(LATTICES).find(([own]) => own === name)?.[1];
+  if (kind === undefined || run.phase === "handler") return run.giveUp("a lattice that a handler creates");
+  const lattice = allocate(run, kind, "lattice", name);
+  const first = argumentAt(run, args, 0);
+  const site = run.site(kind, "lattice");
+  if (name === "MaxReg") define(run, lattice, run.constant("value"), first);
+  else if (name === "GrowSet" && bitsOf(first) !== run.undefined.bits)
+    run.world.call(run, load(run, lattice, run.constant("merge")), lattice, [first]);
+  else if (name === "Counter") run.heap.add(site, undefined, primitive(NUMBER));
+  else if (name === "Tally") run.heap.add(site, undefined, pointerTo(run.site("set", "sources")));
+  else if (name === "GrowMap") {
+    // The factory runs in handlers, so it must do nothing but create a lattice.
+    const mark = run.mark();
+    const created = run.world.call(run, first, run.undefined, []);
+    const isPure = run
+      .since(mark)
+      .every(
+        (event) =>
+          event.kind !== "opaque" &&
+          event.kind !== "touch" &&
+          !(event.kind === "assign" && event.binding.born < mark.born) &&
+          !(event.kind === "mutate" && event.object.born < mark.born),
+      );
+    if (!isPure || created.kind !== "local" || created.object.born < mark.born)
+      return run.giveUp("a factory that does more than create a lattice");
+    run.heap.add(site, undefined, publish(run, created, undefined));
+  }
+  return lattice;
+}
+
+/** The joins and queries of the lattices. None of them observes more than its result tells. */
+function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, args: Given): Value {
+  if (lattice.kind !== "data" || lattice.place === undefined)
+    return unanalysed(run, "a lattice that is used outside the state", [lattice]);
+  const { terms, heap } = run;
+  const { path } = lattice.place;
+  const key = (index: number): Data => entryKey(run, argumentAt(run, args, index));
+  const elements = lattice.objects.map((object) => object.elements).reduce(union, NOTHING);
+  const entry = ({ term }: Data): Data =>
+    run.data(terms.opaque("an entry of a lattice", [term]), elements, placeAt(run, [...path, term]));
+  const addKey = (added: Data): Data => {
+    for (const object of writable(run, lattice)) {
+      heap.addKeys(object, added);
+      heap.markWritten(object, undefined);
+    }
+    return added;
+  };
+  switch (method) {
+    case "growMapAt": {
+      const own = addKey(key(0));
+      const kind = elements.objects[0]?.kind;
+      const empty =
+        kind === "record" ? terms.record([], [["value", terms.pure("the start", [])]]) : terms.pure(kind ?? "set", []);
+      update(run, lattice, { key: own.term, operation: "putIfAbsent", term: empty });
+      return entry(own);
+    }
+    case "maxMerge": {
+      const given = argumentAt(run, args, 0);
+      const isRegister = given.kind === "data" && given.objects.some(({ prototype }) => prototype === "MaxReg");
+      const value = isRegister ? load(run, given, run.constant("value")) : given;
+      const term = observe(run, value);
+      const type: Type = isPrimitive(value) ? primitive(bitsOf(value)) : summarise(run, value);
+      for (const object of writable(run, lattice)) heap.add(object, "value", type);
+      update(run, lattice, { key: terms.literal("value"), name: "value", operation: "max", term });
+      return run.undefined;
+    }
+    case "counterAdd": {
+      const amount = operand(run, argumentAt(run, args, 1));
+      const term =
+        amount.bits === run.undefined.bits
+          ? terms.literal(1)
+          : amount.bits & run.undefined.bits
+            ? terms.pure("??", [amount.term, terms.literal(1)])
+            : amount.term;
+      update(run, lattice, { key: addKey(key(0)).term, operation: "max", term });
+      return run.undefined;
+    }
+    case "counterOf":
+      return run.data(terms.pure("??", [peek(run, get(run, lattice, key(0))), terms.literal(0)]), primitive(NUMBER));
+    case "counterValue":
+      return run.data(
+        terms.pure("sum", [query(run, lattice, { aspect: "entries", type: NOTHING, pure: (term) => term }).term]),
+        primitive(NUMBER),
+      );
+    case "tallyAdd":
+      insert(run, entry(addKey(key(0))), key(1));
+      return run.undefined;
+    case "tallyHas": {
+      const source = argumentAt(run, args, 1);
+      if (bitsOf(source) === run.undefined.bits) return includes(run, lattice, key(0));
+      const own = includes(run, entry(key(0)), key(1));
+      if ((bitsOf(source) & run.undefined.bits) === 0) return own;
+      return run.data(
+        terms.opaque("a test of a tally", [peek(run, own), peek(run, includes(run, lattice, key(0)))]),
+        primitive(BOOLEAN),
+      );
+    }
+    case "tallyCount":
+      return size(run, entry(key(0)));
+    default:
+      return run.giveUp(`the method \`${method}\``);
+  }
+}

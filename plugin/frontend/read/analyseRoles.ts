@@ -1,0 +1,210 @@
+/** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
+import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
+import type { Schema } from "../../../decorators/schema.ts";
+import {
+  analyse,
+  type Analysed,
+  type AnalysedKey,
+  type AnalysedRole,
+  type HandlerDeclaration,
+  type RoleDeclaration,
+} from "../../core/analyse.ts";
+import type { HandlerBody, Region } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import { desugarProgram } from "../desugar/desugarProgram.ts";
+import type { OpenProject } from "../project/project.ts";
+import { describeRegions } from "../regions/describeRegions.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
+import { createTypeDescriber, named } from "../types/describeType.ts";
+import { fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
+import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
+
+/** A class to analyse. */
+export interface Subject {
+  readonly name: string;
+  readonly node: ClassDeclaration;
+  readonly methods: readonly HandlerMethod[];
+  /** The fields that count as state even if the class does not write them. @defaultValue none */
+  readonly state?: readonly string[];
+}
+
+export interface ProjectAnalysis {
+  role(node: ClassDeclaration): AnalysedRole | undefined;
+  /** Completes the result for a handler with its regions. */
+  body(owner: ClassDeclaration, method: MethodDeclaration, result: Analysed): Omit<HandlerBody, "members">;
+  /** Analyses a function that the plan gives as a routing key. */
+  key(node: ts.ArrowFunction | ts.FunctionExpression): AnalysedKey;
+}
+
+const analyses = new WeakMap<OpenProject, { readonly program: ts.Program; readonly analysis: ProjectAnalysis }>();
+
+/** Analyses the internal roles of a project. The result is cached until the project's program changes. */
+export function analyseProject(open: OpenProject): ProjectAnalysis {
+  const program = open.project.getProgram().compilerObject;
+  const known = analyses.get(open);
+  if (known?.program === program) return known.analysis;
+  const subjects = roleDeclarations(open.sources)
+    .filter(({ external }) => !external)
+    .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
+  const analysis = analyseClasses(open, subjects);
+  analyses.set(open, { program, analysis });
+  return analysis;
+}
+
+/** Analyses classes in the program of a project, whether or not they are roles. */
+export function analyseClasses(open: OpenProject, subjects: readonly Subject[]): ProjectAnalysis {
+  const { root } = open;
+  const program = open.project.getProgram().compilerObject;
+  const checker = program.getTypeChecker();
+  const files = [
+    ...open.sources,
+    ...subjects.map(({ node }) => node.getSourceFile()),
+    ...(open.plan === undefined ? [] : [open.plan]),
+  ];
+  const desugared = desugarProgram(program, [...new Set(files.map((file) => file.compilerNode))], root);
+  const { describe, definitions } = createTypeDescriber(checker);
+  const roles = roleDeclarations(open.sources);
+  const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
+  const memberType = (owner: ts.ClassDeclaration, name: string): ts.Type | undefined => {
+    const symbol = checker.getTypeAtLocation(owner).getProperty(name);
+    return symbol && checker.getTypeOfSymbol(symbol);
+  };
+  const payloadOf = (owner: ts.ClassDeclaration, name: string): Schema | undefined => {
+    const parameter = memberType(owner, name)?.getCallSignatures()[0]?.parameters[0];
+    return parameter && describe(checker.getTypeOfSymbol(parameter));
+  };
+
+  function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {
+    const name = method.getName();
+    const from = trigger.kind === "message" ? method.getParameters()[1] : undefined;
+    const senders = from === undefined ? [] : rolesOf(from.getType());
+    const input =
+      trigger.kind === "after"
+        ? "timerKey"
+        : trigger.kind === "message"
+          ? payloadOf(owner.compilerNode, name)
+          : undefined;
+    const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
+    return { name, span: spanOf(method.getNameNode(), root), input, senders, open };
+  }
+
+  function declareRole({ name, node, methods, state = [] }: Subject): RoleDeclaration {
+    const instance = checker.getTypeAtLocation(node.compilerNode);
+    const parameters = (checker.getTypeOfSymbol(instance.symbol).getConstructSignatures()[0]?.parameters ?? []).flatMap(
+      (symbol) => {
+        const declaration = symbol.valueDeclaration;
+        return declaration !== undefined && ts.isParameter(declaration) ? [{ symbol, declaration }] : [];
+      },
+    );
+    const listed = parameters.filter(({ declaration }) => declaration.dotDotDotToken === undefined);
+    return {
+      name,
+      slot: desugared.classSlot(node.compilerNode),
+      span: spanOf(node.getNameNode() ?? node, root),
+      parameters: listed.map(({ symbol, declaration }) =>
+        named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
+      ),
+      hasRest: listed.length < parameters.length,
+      fields: fieldDeclarations(node).map((field) => {
+        const type = memberType(node.compilerNode, field.getName());
+        return {
+          name: field.getName(),
+          schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
+          timers: () => timerNames(field),
+          ...(state.includes(field.getName()) && { isState: true }),
+        };
+      }),
+      handlers: methods.map((method) => declareHandler(node, method)),
+      forgets: [...readForgetConditions(node)].map(([field, condition]) => ({
+        field,
+        code: desugared.expression(condition.compilerNode),
+        span: spanOf(condition, root),
+        body: spanOf(condition.getBody(), root),
+      })),
+    };
+  }
+
+  const analysis = analyse(
+    desugared,
+    {
+      roles: subjects.map(declareRole),
+      definitions,
+      payloadOf: (role, message) => {
+        const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
+        return owner && payloadOf(owner, message);
+      },
+      trustedResult: (call) => {
+        const node = desugared.nodeOf(call);
+        const [signature] = node === undefined ? [] : checker.getTypeAtLocation(node).getCallSignatures();
+        return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
+      },
+    },
+    placeIn({ text: "" }, 0, 0, ""),
+  );
+  return {
+    role: (node) => analysis.roles[subjects.findIndex((subject) => subject.node === node)],
+    body: (owner, method, { trace, ...rest }) => {
+      const [first] = method.compilerNode.parameters;
+      const payload =
+        first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
+      const context = {
+        nodeOf: desugared.nodeOf,
+        slotOf: desugared.slotOf,
+        checker,
+        owner: owner.compilerNode,
+        root,
+        payload,
+      };
+      const isOwn = trace !== undefined && desugared.nodeOf(trace.span) === method.compilerNode;
+      return {
+        ...rest,
+        root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),
+      };
+    },
+    key: (node) => {
+      const [message] = node.parameters;
+      const input = message && describe(checker.getTypeAtLocation(message));
+      return analysis.key(desugared.expression(node), { input, senders: [], open: false });
+    },
+  };
+}
+
+/** The region of a handler that could not be entered, and of which nothing can be sliced. */
+function emptyRegion(span: Span): Region {
+  const lists = {
+    effects: [],
+    children: [],
+    declares: [],
+    uses: [],
+    operands: [],
+    assigns: [],
+    changes: [],
+    comparisons: [],
+  };
+  return {
+    kind: "block",
+    span,
+    helper: undefined,
+    position: undefined,
+    exits: false,
+    ...lists,
+    reads: [],
+    throws: [],
+    provides: [],
+    names: [],
+    mutations: [],
+  };
+}
+
+/** Lists the roles in `Ref<A | B>`. */
+export function rolesOf(type: Type): readonly string[] {
+  const argument = type.getAliasTypeArguments()[0];
+  const refs =
+    argument === undefined && type.isUnion()
+      ? type.getUnionTypes().flatMap((one) => one.getAliasTypeArguments())
+      : [argument];
+  return refs
+    .flatMap((one) => (one === undefined ? [] : one.isUnion() ? one.getUnionTypes() : [one]))
+    .flatMap((one) => one.getSymbol()?.getName() ?? []);
+}

@@ -260,7 +260,9 @@ function emit(
     const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
     const errors = skipsCheck
       ? []
-      : timed("checkEmitted", () => checkEmitted(open, files, { protocol, rewrite, folder }));
+      : timed("checkEmitted", () =>
+          checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) }),
+        );
     return { files: errors.length === 0 ? files : [], diagnostics: errors.map(describeEmittedError) };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;

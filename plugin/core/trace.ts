@@ -44,6 +44,6 @@ export type TraceEvent = {
   | { readonly kind: "read"; readonly access: Access }
   | { readonly kind: "throw"; readonly site: ThrowSite }
   | { readonly kind: "comparison"; readonly span: Span }
-  /** A mutation of a local object, or an assignment to a variable, that was created outside the innermost call. */
-  | { readonly kind: "mutation" }
+  /** A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call. */
+  | { readonly kind: "mutation"; readonly isOuter: boolean }
 );

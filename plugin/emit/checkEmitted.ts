@@ -10,9 +10,11 @@ import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 import type { Rewrite } from "../model/component.ts";
-import type { Protocol } from "../model/protocol.ts";
+import { findRole, type Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { checkNames } from "./checkNames.ts";
+import { checkSummaries, type GeneratedClass } from "./checkSummaries.ts";
+import { rangeOf } from "./text/ranges.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
@@ -31,6 +33,8 @@ export interface Translation {
   readonly rewrite: Rewrite;
   /** The output folder, relative to the project root. */
   readonly folder: string;
+  /** False for a forced rewrite, which has no proof to fit. @defaultValue true */
+  readonly isProven?: boolean;
 }
 
 type Problem = Pick<EmittedError, "code" | "message"> & { readonly start: number; readonly end: number };
@@ -62,7 +66,23 @@ export function checkEmitted(
       });
     const errors = check((file) => typeErrorsIn(file, program));
     if (errors.length > 0) return errors;
-    return check((file, path, map) => (map === undefined ? [] : faultsIn(file, path, map, changed, translation)));
+    const classes = generatedClasses(translation);
+    const misbound = check((file, path, map) => {
+      const forwards = classes.find(({ output }) => output.path === path)?.component.forwards;
+      const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
+      return found.map(({ identifier, message }) => ({ code: undefined, message, ...rangeOf(identifier) }));
+    });
+    if (misbound.length > 0 || translation.isProven === false || classes.length === 0) return misbound;
+    const mismatches = checkSummaries(changed, classes);
+    return check((_, path) =>
+      mismatches
+        .filter((mismatch) => mismatch.path === path)
+        .map(({ message, span }) => ({
+          code: undefined,
+          message,
+          ...(span.file === path ? span : { start: 0, end: 0 }),
+        })),
+    );
   });
 }
 
@@ -76,20 +96,12 @@ function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Proble
   });
 }
 
-function faultsIn(
-  file: ts.SourceFile,
-  path: string,
-  map: TraceMap,
-  open: OpenProject,
-  { protocol, rewrite, folder }: Translation,
-): readonly Problem[] {
-  const output = outputClasses(protocol, rewrite, folder).find((one) => one.path === path);
-  const rewritten = rewrite.roles.find(({ role }) => role === output?.role);
-  const component = rewritten?.components.find(({ name }) => name === output?.component);
-  if (component === undefined) throw new Error(`${path} belongs to no component.`);
-  const program = open.project.getProgram().compilerObject;
-  return checkNames(file, map, component.forwards, program, open.root).map(({ identifier, message }) => {
-    return { code: undefined, message, start: identifier.getStart(), end: identifier.end };
+function generatedClasses({ protocol, rewrite, folder }: Translation): readonly GeneratedClass[] {
+  return outputClasses(protocol, rewrite, folder).flatMap((output) => {
+    const role = findRole(protocol, output.role);
+    const rewritten = rewrite.roles.find((one) => one.role === output.role);
+    const component = rewritten?.components.find(({ name }) => name === output.component);
+    return role && rewritten && component ? [{ output, role, rewritten, component }] : [];
   });
 }
 

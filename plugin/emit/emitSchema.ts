@@ -12,9 +12,15 @@ export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: s
     'import type { ProtocolSchema } from "riven/runtime";',
     "",
     "// prettier-ignore",
-    `export const schema: ProtocolSchema = ${printJson(schema, "", LINE_WIDTH / 2)};`,
+    `export const schema: ProtocolSchema = ${printJson(schema, "", LINE_WIDTH / 2)}${hasObjectMember(schema) ? " as const" : ""};`,
   ];
   return { path: `${folder}/schema${outputExtension(protocol)}`, text: `${header}${lines.join("\n")}\n` };
+}
+
+/** Tests for a key such as `toString`, under which TypeScript would not infer the literal types of a schema. */
+function hasObjectMember(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return Object.entries(value).some(([name, item]) => name in Object.prototype || hasObjectMember(item));
 }
 
 /** Prints JSON with every value on one line if it fits in `width` columns. */

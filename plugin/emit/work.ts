@@ -12,6 +12,8 @@ export interface Work {
   readonly effects: readonly Effect[];
   /** The state fields and timers that it reads or writes. */
   readonly fields: ReadonlySet<string>;
+  /** The fields that the `@Forget` conditions of its writes access. */
+  readonly forgetting: ReadonlySet<string>;
   /** The forwards that it sends. */
   readonly forwards: readonly Forward[];
   /** False if the analysis does not know all that the handler does. */
@@ -38,7 +40,15 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
       forwards.flatMap((one) => readsOf(body, one)),
     );
     const written = effects.filter((effect) => effect.kind !== "write" || effect.forgets !== true);
-    return [{ name, effects, fields: fieldsOf(written, reads), forwards, isUnderstood: body.opaque.length === 0 }];
+    const fields = fieldsOf(written, reads);
+    const forgets = body.effects.filter(
+      (one) => one.kind === "write" && one.forgets === true && fields.has(one.cell.field),
+    );
+    const forgetting = fieldsOf(
+      [],
+      forgets.flatMap((one) => one.reads),
+    );
+    return [{ name, effects, fields, forgetting, forwards, isUnderstood: body.opaque.length === 0 }];
   });
 }
 

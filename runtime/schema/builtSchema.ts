@@ -18,7 +18,7 @@ export function readBuiltSchema(modulePath: string): ProtocolSchema | undefined 
   const text = readFileSync(file, "utf8");
   try {
     return JSON.parse(
-      text.slice(text.indexOf(DECLARATION) + DECLARATION.length, text.lastIndexOf(";")),
+      text.slice(text.indexOf(DECLARATION) + DECLARATION.length, text.lastIndexOf("}") + 1),
     ) as ProtocolSchema;
   } catch {
     throw new Error(`${file} was changed after Riven wrote it. Delete it, and run riven build.`);

@@ -82,7 +82,7 @@ export class Workbench {
     const { rewrite, diagnostics } = applyPlans(this.#protocol, requested.plans, { force });
     const errors = [...this.errors, ...requested.diagnostics, ...diagnostics].filter(isError);
     if (errors.length > 0 && !force) return { errors, files: [], rules: [] };
-    const emitted = emit(open, this.#protocol, rewrite);
+    const emitted = emit(open, this.#protocol, rewrite, !force);
     return { errors: [...errors, ...emitted.errors], files: emitted.files, rules: rulesOf(rewrite) };
   }
 }
@@ -91,6 +91,7 @@ function emit(
   open: OpenProject,
   protocol: Protocol,
   rewrite: Rewrite,
+  isProven: boolean,
 ): { readonly files: readonly EmittedFile[]; readonly errors: readonly Diagnostic[] } {
   try {
     const schema = deriveSchema(open, protocol);
@@ -99,8 +100,8 @@ function emit(
       schema,
       messages: digestMessageTypes(schema),
     });
-    const errors = checkEmitted(open, files, { protocol, rewrite, folder: OUTPUT_FOLDER }).map(({ message, emitted }) =>
-      createDiagnostic("RVN430", message, emitted),
+    const errors = checkEmitted(open, files, { protocol, rewrite, folder: OUTPUT_FOLDER, isProven }).map(
+      ({ message, emitted }) => createDiagnostic("RVN430", message, emitted),
     );
     return { files: errors.length > 0 ? [] : files, errors };
   } catch (error) {

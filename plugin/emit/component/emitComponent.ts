@@ -134,7 +134,7 @@ function outputOf({ classes, role }: ComponentToEmit, component: string): Output
 
 function findNeighbours(input: ComponentToEmit): readonly Neighbour[] {
   const { role, selected } = input;
-  const taken = new Set([...role.members, ...role.fields].map(({ name }) => name));
+  const taken = new Set(["constructor", ...[...role.members, ...role.fields].map(({ name }) => name)]);
   for (const { shape } of selected.incoming) taken.add(shape.forward.name);
   return [...new Set(selected.outgoing.map(({ target }) => target))].sort().map((component) => {
     const field = freshName(camelCase(component), taken);

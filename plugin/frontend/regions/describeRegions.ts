@@ -168,9 +168,11 @@ function describe(
     exits: false,
     assigns: assignedIn(node, seen.context.checker),
     changes: [],
-    mutations: events.flatMap((event) =>
-      event.kind === "mutation" ? [event.stack.findLast((site) => contains(span, site)) ?? span] : [],
-    ),
+    mutations: events.flatMap((event) => {
+      // What a called function does to its own objects does not concern the caller.
+      if (event.kind !== "mutation" || !(event.isOuter || contains(span, event.stack.at(-1) ?? span))) return [];
+      return [event.stack.findLast((site) => contains(span, site)) ?? span];
+    }),
     comparisons: events.flatMap((event) => (event.kind === "comparison" ? [event.span] : [])),
   };
 }

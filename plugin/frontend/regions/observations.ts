@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 import { joinValues, type Access, type ThrowSite, type ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
-import { isAssignmentOperator, isWrapper } from "../syntax/references.ts";
+import { isWrapper } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { isScalar, typeQueries, type TypeQueries } from "./types.ts";
@@ -61,32 +61,62 @@ export class Observations {
 
   /** Returns the facts about the value of an expression. An object that the trace omits is unknown. */
   valueOf(node: ts.Expression): ValueFacts {
-    const traced = this.tracedValue(node);
-    return traced.primitive && !isScalar(this.types.at(node)) && !this.isTraced(node) ? UNKNOWN : traced;
+    return this.derive(node, (leaf) => (isScalar(this.types.at(leaf)) ? PRIMITIVE : UNKNOWN));
   }
 
   /** Like {@link valueOf}, but without a type query, and therefore only for choosing between safe alternatives. */
   tracedValue(node: ts.Expression): ValueFacts {
-    return this.values.get(keyOf(this.span(node))) ?? joinValues(sourcesOf(node).map((one) => this.tracedValue(one)));
+    return this.derive(node, () => PRIMITIVE);
   }
 
-  private isTraced(node: ts.Expression): boolean {
-    return this.values.has(keyOf(this.span(node))) || (isWrapper(node) && this.isTraced(node.expression));
+  /** An iterator cannot be serialized, but the primitives that it yields can. */
+  private isSpreadOfPrimitives(node: ts.Expression | undefined): boolean {
+    return node !== undefined && ts.isSpreadElement(node.parent) && isScalar(this.types.at(node.parent));
   }
+
+  /** A choice has no instruction of its own, and the instruction of a literal yields the object before it is filled. */
+  private derive(node: ts.Expression, untraced: (leaf: ts.Expression) => ValueFacts): ValueFacts {
+    const join = (nodes: readonly (ts.Expression | undefined)[]): ValueFacts =>
+      joinValues(nodes.map((one) => (one === undefined ? UNKNOWN : this.derive(one, untraced))));
+    const traced = this.values.get(keyOf(this.span(node)));
+    if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) {
+      const contents = join(contentsOf(node).filter((one) => !this.isSpreadOfPrimitives(one)));
+      return joinValues([contents, { primitive: false, received: false, flat: contents.primitive }]);
+    }
+    const sources = sourcesOf(node);
+    if (sources.length === 0) return traced ?? untraced(node);
+    return sources.length === 1 && sources[0] !== undefined ? this.derive(sources[0], untraced) : join(sources);
+  }
+}
+
+const PRIMITIVE: ValueFacts = { primitive: true, received: true, flat: true };
+
+/** Lists the values that a literal holds or spreads. Undefined stands for a method, an accessor or a hole. */
+function contentsOf(
+  node: ts.ObjectLiteralExpression | ts.ArrayLiteralExpression,
+): readonly (ts.Expression | undefined)[] {
+  if (ts.isArrayLiteralExpression(node))
+    return node.elements.map((one) =>
+      ts.isOmittedExpression(one) ? undefined : ts.isSpreadElement(one) ? one.expression : one,
+    );
+  return node.properties.map((one) => {
+    if (ts.isPropertyAssignment(one)) return one.initializer;
+    return ts.isShorthandPropertyAssignment(one) ? one.name : ts.isSpreadAssignment(one) ? one.expression : undefined;
+  });
 }
 
 function keyOf({ file, start, end }: Span): string {
   return `${String(start)}:${String(end)}:${file}`;
 }
 
-/** Lists the subexpressions of which an expression yields one. Such an expression may have no instruction of its own. */
+/** Lists the subexpressions of which an expression yields one. */
 function sourcesOf(node: ts.Expression): readonly ts.Expression[] {
   if (isWrapper(node)) return [node.expression];
   if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse];
   if (!ts.isBinaryExpression(node)) return [];
   const { kind } = node.operatorToken;
   if (isShortCircuit(kind)) return [node.left, node.right];
-  return kind === ts.SyntaxKind.CommaToken || isAssignmentOperator(kind) ? [node.right] : [];
+  return kind === ts.SyntaxKind.CommaToken || kind === ts.SyntaxKind.EqualsToken ? [node.right] : [];
 }
 
 export function isShortCircuit(operator: ts.SyntaxKind): boolean {

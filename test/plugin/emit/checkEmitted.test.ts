@@ -68,3 +68,28 @@ it.each<[fault: string, seeded: Fault, name: string]>([
 ])("catches %s", (_, seeded, name) => {
   expect(faultsOf(seeded)).toContain(`\`${name}\` refers to another declaration than in the source`);
 });
+
+it.each<[fault: string, seeded: Fault, message: string]>([
+  [
+    "a read of another component's state",
+    [
+      "sender",
+      ["  sendCompared(", "  private price = 10; sendCompared("],
+      ["  }\n}\n//#", "  if (this.price > 0) return; }\n}\n//#"],
+    ],
+    "`sendCompared` accesses `price`, which its component does not own",
+  ],
+  [
+    "an additional send",
+    ["sender", ["  }\n}\n//#", "  from.repriced({ theirs: 0, ours: 0 }); }\n}\n//#"]],
+    "`sendCompared` sends `repriced`, which its proof does not allow",
+  ],
+  [
+    "a lost forward",
+    ["main", ["this.sender.sendCompared(", "void                    ("]],
+    "`compare` no longer sends `sendCompared`",
+  ],
+  ["a lost decorator", ["main", ["@On() reprice", "      reprice"]], "the handler `reprice` is missing"],
+])("catches %s", (_, seeded, message) => {
+  expect(faultsOf(seeded)).toContain(message);
+});

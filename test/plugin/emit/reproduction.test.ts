@@ -173,7 +173,7 @@ afterAll(removeScratchFolder);
 it.each(Object.entries(CASES).map(([name, one], i) => [name, one, i] as const))("reproduces %s", async (_, one, i) => {
   const files = sourcesOf(one);
   const { open, protocol, schema, rewrite, emitted } = translate(files);
-  expect(checkEmitted(open, emitted, { protocol, rewrite, folder })).toEqual([]);
+  expect(checkEmitted(open, emitted, { protocol, rewrite, folder, isProven: false })).toEqual([]);
   const checked = { protocol, schema, errors: [], files: emitted };
   const { counterexample, brokenOutput, runs } = await verifyGenerated(
     { name: `case-${String(i)}`, files },

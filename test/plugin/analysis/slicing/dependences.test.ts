@@ -23,6 +23,17 @@ const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
     "const all = [m.id]; this.next += all.length; from.size({ n: 1 }); const same = all; same.push(m.id); from.list({ all: same }); this.next += all.length;",
     ["from.size({ n: 1 });", "from.list({ all: same });"],
   ],
+  [
+    "from.size({ n: 1 }); from.list({ all: (this.next > 0 ? this.queue.slice() : []).sort(), n: 1 });",
+    ["from.size({ n: 1 }); from.list({ all: (this.next > 0 ? this.queue.slice() : []).sort(), n: 1 });"],
+  ],
+  // The alternatives of a hoisted choice must be serializable.
+  ["for (const one of this.next > 0 ? [{ at: () => 1 }] : []) from.size({ n: one.at() });", ["no-data"]],
+  // An exception in a pattern cannot be hoisted, and one in an access can.
+  [
+    "from.size({ n: 1 }); const [[c]] = this.queue as [string]; from.list({ all: [c!] });",
+    ["from.size({ n: 1 });", "from.list({ all: [c!] });"],
+  ],
   // A shorthand property is an operand too.
   ["const all = this.queue; this.next += all.length; from.list({ all });", ["from.list({ all });"]],
   // The rest of the handler needs what the statement declares.

@@ -133,7 +133,7 @@ describe("projectComponent", () => {
       upstream: { effects: ["increment epoch 1"], reads: [], throws: [], root: "block(0){ statement(0) statement() }" },
       downstream: [
         {
-          effects: ["add done[m.id] if !(has done[m.id])", "send reply: { id: m.id } if !(has done[m.id])"],
+          effects: ["add done[m.id] unless has done[m.id]", "send reply: { id: m.id } unless has done[m.id]"],
           reads: ["has done[m.id]"],
           throws: [],
           root: "branch(1, 2, !this.done.has(m.id)){ statement(1) statement(2) }",
@@ -144,20 +144,20 @@ describe("projectComponent", () => {
 
   it("attributes a possible exception to the component that evaluates the expression", () => {
     const { upstream, downstream } = decoupleComponent(
-      "if (BigInt(m.id) > 3n) return; this.timers.expire.set(this.epoch, m.id); this.journal.append({ id: m.id + String(BigInt(m.n)) }); this.epoch += 1;",
+      "if (BigInt(m.id) > 3n) return; this.timers.expire.set(10, String(this.epoch)); this.journal.append({ id: m.id + String(BigInt(m.n)) }); this.epoch += 1;",
     );
     expect(upstream).toMatchObject({
       effects: ["increment epoch 1 unless >(BigInt(m.id), 3n)"],
       reads: ["epoch"],
       throws: ["BigInt(m.id)", "BigInt(m.n)"],
-      root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(this.epoch, m.id + String(BigInt(m.n))) statement(2) }",
+      root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(String(this.epoch), m.id + String(BigInt(m.n))) statement(2) }",
     });
     expect(downstream).toMatchObject([
       {
-        effects: [`timer m.id ${forwarded("epoch", 0)}`, "append { id: +(m.id, String(BigInt(m.n))) }"],
+        effects: [`timer String(${forwarded("epoch", 0)}) 10`, "append { id: +(m.id, String(BigInt(m.n))) }"],
         reads: [],
         throws: [],
-        root: "block(0, 1){ statement(0, this.epoch) statement(1, m.id + String(BigInt(m.n))) }",
+        root: "block(0, 1){ statement(0, String(this.epoch)) statement(1, m.id + String(BigInt(m.n))) }",
       },
     ]);
   });
@@ -172,7 +172,7 @@ describe("projectComponent", () => {
       "for (const p of this.members) { this.open.set(p.id, 1); this.done.add(m.id); p.tell({ id: p.id, n: m.n }); }",
     );
     expect(upstream.effects).toEqual(["set open[each this.members.ids] 1"]);
-    const node = forwarded("element", 4);
+    const node = forwarded("element", 0);
     expect(downstream.map(({ effects }) => effects)).toEqual([
       ["add done[m.id]", `send one ${node}: { id: ${node}, n: m.n }`],
     ]);
@@ -189,7 +189,7 @@ describe("projectComponent", () => {
     ],
     [
       "const x = String(this.epoch); this.epoch += 1; if (!this.done.has(x)) this.done.add(x);",
-      [`add done[String(${forwarded("epoch", 0)})] if !(has done[String(${forwarded("epoch", 0)})])`],
+      [`add done[String(${forwarded("epoch", 0)})] unless has done[String(${forwarded("epoch", 0)})]`],
       [`has done[String(${forwarded("epoch", 0)})]`],
     ],
     [

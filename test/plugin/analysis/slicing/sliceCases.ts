@@ -73,7 +73,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
   ],
   [
     "this.epoch += 1; this.done.add([...this.open].filter((x) => this.done.has(x)).join());",
-    ["mixes done and open: [...this.open].filter((x) => this.done.has(x))"],
+    ["this.done.add([...this.open].filter((x) => this.done.has(x)).join()); after open = this.open"],
   ],
   [
     "this.epoch += 1; this.done.add([...this.done].filter((x) => this.open.has(x)).join() + String(this.next));",

@@ -1,0 +1,101 @@
+/**
+ * Analyses the generated classes like roles, and checks that each fits its proof: a component accesses only the state that
+ * its share of the original handlers accessed, and each method sends the messages of its share and its forwards.
+ */
+import { posix } from "node:path";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { analyseClasses } from "../frontend/read/analyseRoles.ts";
+import { handlerMethods } from "../frontend/read/readHandlers.ts";
+import { instanceMethods } from "../frontend/syntax/lineage.ts";
+import type { Component, RewrittenRole } from "../model/component.ts";
+import type { Effect, HandlerBody } from "../model/effect.ts";
+import type { Role } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
+import { spanOf } from "../frontend/syntax/source/spanOf.ts";
+import type { OutputClass } from "./outputClasses.ts";
+import { fieldsOf, workOf, type Work } from "./work.ts";
+
+export interface GeneratedClass {
+  readonly output: OutputClass;
+  readonly role: Role;
+  readonly rewritten: RewrittenRole;
+  readonly component: Component;
+}
+
+export interface Mismatch {
+  /** The generated file. */
+  readonly path: string;
+  readonly message: string;
+  /** In the generated file, or in code that it imports. */
+  readonly span: Span;
+}
+
+/** @param open The project, including the generated files. */
+export function checkSummaries(open: OpenProject, classes: readonly GeneratedClass[]): readonly Mismatch[] {
+  const subjects = classes.map((generated) => {
+    const { output, role, component } = generated;
+    const node = open.project.getSourceFile(posix.join(open.root, output.path))?.getClass(output.name);
+    if (node === undefined) throw new Error(`${output.path} has no class ${output.name}.`);
+    const forwards = component.forwards
+      .flatMap(({ name }) => instanceMethods(node).get(name) ?? [])
+      .map((method) => ({ method, trigger: { kind: "message", fifo: false } as const }));
+    const methods = [...handlerMethods({ node, external: false }, open.root), ...forwards];
+    const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);
+    return { name: output.name, node, methods, state, generated };
+  });
+  const analysis = analyseClasses(open, subjects);
+  return subjects.flatMap(({ node, generated: { output, role, rewritten, component } }) => {
+    const work = workOf(role, rewritten, component);
+    const found = analysis.role(node)?.handlers ?? new Map<string, never>();
+    const at = spanOf(node.getNameNode() ?? node, open.root);
+    const owned = new Set(work.flatMap(({ fields, forgetting }) => [...fields, ...forgetting]));
+    const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
+    return [
+      ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),
+      ...work.flatMap((one) => {
+        const body = found.get(one.name);
+        if (body === undefined) return [{ message: `the handler \`${one.name}\` is missing`, span: at }];
+        return one.isUnderstood ? compare(one, body, owned, at) : [];
+      }),
+    ].map((mismatch) => ({ ...mismatch, path: output.path }));
+  });
+}
+
+function compare(
+  work: Work,
+  { effects, reads, opaque }: Pick<HandlerBody, "effects" | "reads" | "opaque">,
+  owned: ReadonlySet<string>,
+  at: Span,
+): readonly Omit<Mismatch, "path">[] {
+  const subject = `\`${work.name}\``;
+  const accesses = [
+    ...effects.map((effect) => ({ fields: fieldsOf([effect], []), span: effect.span })),
+    ...reads.map((read) => ({ fields: fieldsOf([], [read]), span: read.span })),
+  ];
+  const expected = new Set([...work.effects.flatMap(outputOf), ...work.forwards.map(({ name }) => name)]);
+  const actual = new Set(effects.flatMap(outputOf));
+  return [
+    ...accesses.flatMap(({ fields, span }) =>
+      [...fields]
+        .filter((field) => !owned.has(field))
+        .map((field) => ({ message: `${subject} accesses \`${field}\`, which its component does not own`, span })),
+    ),
+    ...effects.flatMap((effect) =>
+      outputOf(effect)
+        .filter((name) => !expected.has(name))
+        .map((name) => ({
+          message: `${subject} sends \`${name}\`, which its proof does not allow`,
+          span: effect.span,
+        })),
+    ),
+    // The type of a forward may say less about a value than the analysis knew, and then hides a part of the method.
+    ...(opaque.length === 0 ? [...expected] : [])
+      .filter((name) => !actual.has(name))
+      .map((name) => ({ message: `${subject} no longer sends \`${name}\``, span: at })),
+  ];
+}
+
+/** Names the message or the journal of an effect. */
+function outputOf(effect: Effect): readonly string[] {
+  return effect.kind === "send" ? [effect.message] : effect.kind === "append" ? [effect.journal] : [];
+}

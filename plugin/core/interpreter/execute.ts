@@ -118,6 +118,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
     run.instruction = instruction;
   };
   locate();
+  if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
   if (run.steps > MAX_STEPS) {
     run.giveUp("more code than the analysis can follow");

@@ -52,8 +52,8 @@ export function resultsOf({ events }: Activation): Analysed {
     } else if (event.kind === "throw")
       traced.set(event, [{ kind: "throw", site: { ...event.site, guard: guardOf(event.guard) }, stack }]);
     else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
-    else if ((event.kind === "assign" || event.kind === "mutate") && event.isOuter)
-      traced.set(event, [{ kind: "mutation", stack }]);
+    else if ((event.kind === "assign" && event.isOuter) || (event.kind === "mutate" && (event.isOuter || event.existed)))
+      traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, stack }]);
   }
   return {
     effects,

@@ -79,7 +79,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly guard: Guard;
       readonly isOuter: boolean;
     }
-  | { readonly kind: "mutate"; readonly object: Local; readonly entry: Entry; readonly isOuter: boolean }
+  | { readonly kind: "mutate"; readonly object: Local; readonly entry: Entry; readonly isOuter: boolean; readonly existed: boolean }
   /** A write has put `value` at `path`, or has removed what was there. */
   | {
       readonly kind: "replace";
@@ -143,6 +143,8 @@ export class Activation {
   /** Identifies the call string and the instruction, for allocation sites. */
   context: string;
   instruction: object = this;
+  /** The clock at the start of the current instruction of user code, or 0 if that instruction builds a literal. */
+  began = 0;
   /** The time at which the innermost call began, and whether it runs a library model. */
   frame = { born: 0, isModel: false };
   /** Nothing uses the result of the current call. */
@@ -336,7 +338,7 @@ export class Activation {
     const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.guard, object.guard) };
     if (object.sealed === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
-    this.record({ kind: "mutate", object, entry, isOuter: object.born < this.frame.born });
+    this.record({ kind: "mutate", object, entry, isOuter: object.born < this.frame.born, existed: !this.frame.isModel && object.born <= this.began });
   }
 
   /** Notes that a variable or a local object has been read. */

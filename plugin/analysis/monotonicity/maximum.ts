@@ -190,11 +190,11 @@ function isEnclosingEntry(term: Term, stored: Component["stored"]): boolean {
  * not null, undefined or NaN.
  */
 function isConstant(term: Term): boolean {
-  if (term.kind === "literal") return !isUndefined(term);
+  if (term.kind === "literal") return !isUndefined(term) && !Number.isNaN(term.value);
   if (term.kind !== "pure") return term.kind === "configuration";
   const { name, args } = term;
   const isNumber = args.length === 0 || (args.length === 1 && (name === "-" || name.startsWith(".")));
-  return isNumber && !name.endsWith("NaN") && args.every(isConstant);
+  return isNumber && args.every(isConstant);
 }
 
 /** Collects the constants that stand in for missing stored components. */

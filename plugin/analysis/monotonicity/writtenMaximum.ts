@@ -38,7 +38,7 @@ export function writtenMaximum(
     const [start] = defaultsIn(value, parts);
     if (start === undefined && isOptional(role, cell)) return undefined;
     // No number is below minus infinity, so any first value is accepted.
-    const isLowest = start !== undefined && nameTerm(start, []) === "-(Infinity())";
+    const isLowest = start?.kind === "literal" && start.value === -Infinity;
     const first = start === undefined ? "nothing" : isLowest ? "anything" : "larger";
     return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), comparisons: [] };
   }

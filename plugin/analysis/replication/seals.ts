@@ -81,7 +81,13 @@ function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
 
 function wholeField(cell: Cell, { role }: ExactState): Omit<Seal, "column"> | undefined {
   const shape = shapeOf(role, cell.field);
-  if (!isWhole(cell) || cell.aspect !== "value" || shape === undefined || "lattice" in shape) return undefined;
+  if (
+    !isWhole(cell) ||
+    (cell.aspect !== "value" && cell.aspect !== "order") ||
+    shape === undefined ||
+    "lattice" in shape
+  )
+    return undefined;
   return shape.kind === "set" ? SET : shape.kind === "map" ? MAP : undefined;
 }
 

@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { decide, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";
-import { ANY, bitsOfKind, union } from "./types.ts";
+import { ABSENT, ANY, bitsOfKind, FALSY, TRUTHY, union } from "./types.ts";
 import { bitsOf, isPrimitive, type Choice, type Data, type Place, type Reference, type Value } from "./values.ts";
 
 export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
@@ -17,8 +17,8 @@ function samePlace(a: Place | undefined, b: Place | undefined): boolean {
 export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value): Value {
   const { term: on, negated } = terms.positive(test);
   if (on.kind === "literal") return Boolean(on.value) !== negated ? ifTrue : ifFalse;
-  const yes = restrict(negated ? ifFalse : ifTrue, on, true);
-  const no = restrict(negated ? ifTrue : ifFalse, on, false);
+  const yes = given(terms, restrict(negated ? ifFalse : ifTrue, on, true), on, true);
+  const no = given(terms, restrict(negated ? ifTrue : ifFalse, on, false), on, false);
   if (bitsOf(no) === 0 || yes === no) return yes;
   if (bitsOf(yes) === 0) return no;
   if (yes.kind === "local" && no.kind === "local" && yes.object === no.object) return yes;
@@ -50,6 +50,14 @@ export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value
 
 function restrict(value: Value, on: Term, truth: boolean): Value {
   return value.kind === "choice" && value.on === on ? (truth ? value.yes : value.no) : value;
+}
+
+/** Narrows an alternative by the test that selects it. */
+function given(terms: Terms, value: Value, on: Term, truth: boolean): Value {
+  if (value.kind !== "data" || value.bits & ABSENT) return value;
+  const implied = terms.implications(on).find((one) => one.subject === value.term && one.given === undefined);
+  if (implied !== undefined) return narrow(value, truth ? implied.whenTrue : implied.whenFalse);
+  return value.term === on ? narrow(value, truth ? TRUTHY : FALSY) : value;
 }
 
 function sizeOf(value: Value): number {

@@ -249,7 +249,8 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
       ? pureForm(term.name, term.args.length) !== undefined && term.args.every(isExpressible)
       : term.kind !== "opaque" && term.kind !== "element" && term.kind !== "record";
   if (!isExpressible(result)) return false;
-  if (result.kind !== "pure") return true;
+  // A constant result may hold only for the types at this call, and another call of the function would not compare.
+  if (result.kind !== "pure") return result.kind !== "literal" || terms.every(({ kind }) => kind === "literal");
   const form = pureForm(result.name, result.args.length)?.kind;
   const isWhole = (term: Term, i: number): boolean =>
     args[i]?.kind === "local" || (term.kind === "payload" && term.path.length === 0);

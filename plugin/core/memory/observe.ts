@@ -5,7 +5,7 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { defaultPrototype, isNode, reachable, type HeapObject } from "../domain/heap.ts";
-import { ABSENT, NOTHING, union, type Type } from "../domain/types.ts";
+import { ABSENT, NOTHING, NUMBER, union, type Type } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
@@ -28,14 +28,14 @@ interface Walk {
 }
 
 /** @param within The expression to which reads are attributed. Undefined if the walk does not read. */
-function describe(walk: Walk, given: Value, within: Span | undefined): Term {
+function describe(walk: Walk, given: Value, within: Span | undefined, isResolved = false): Term {
   const { run } = walk;
-  const value = resolve(run, given);
+  const value = isResolved ? given : resolve(run, given);
   const span = within && run.siteOf(value, within);
   switch (value.kind) {
     case "choice":
       if (value.size === 0) return flatten(run.terms, value).term;
-      return run.terms.select(value.on, describe(walk, value.yes, span), describe(walk, value.no, span));
+      return run.terms.select(value.on, describe(walk, value.yes, span, true), describe(walk, value.no, span, true));
     case "data": {
       if (span === undefined || value.objects.length === 0) return value.term;
       if (value.objects.some((object) => object === run.instance.root))
@@ -82,7 +82,11 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
       items.map((entry) => {
         const value = entry.kind === "put" || entry.kind === "append" ? termOf(entry.value) : terms.literal(undefined);
         const item =
-          entry.kind !== "put" ? value : name === "set" ? entry.key.term : terms.pure("entry", [entry.key.term, value]);
+          entry.kind !== "put"
+            ? value
+            : name === "set"
+              ? entry.key.term
+              : terms.pure("entry", [keyOf(entry.key), value]);
         return entry.conjuncts.length === 0
           ? item
           : terms.pure("when", [item, ...entry.conjuncts.flatMap((one) => conditionsOf(run, one))]);
@@ -110,6 +114,11 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
     default:
       return inexpressible();
   }
+}
+
+/** A record converts its keys anyway, and distinct numbers remain distinct. */
+function keyOf({ term, bits }: Data): Term {
+  return (bits & ~NUMBER) === 0 && term.kind === "pure" && term.name === "String" ? (term.args[0] ?? term) : term;
 }
 
 /** Returns the array that a log copies element by element. */

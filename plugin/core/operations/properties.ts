@@ -35,7 +35,7 @@ function isIndexed(one: Case): boolean {
   return kind === undefined || kind === "array" || kind === "bytes" || kind === "instance";
 }
 
-/** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number. */
+/** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
 function propertyKey(run: Activation, container: Case, given: Value): Data {
   const key = operand(run, given);
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
@@ -45,7 +45,7 @@ function propertyKey(run: Activation, container: Case, given: Value): Data {
     return unanalysed(run, "a computed property name on a value that is not a record", [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
-    : toText(run, given);
+    : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
 }
 
 function isRoot(run: Activation, one: Case): boolean {

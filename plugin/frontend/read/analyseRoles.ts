@@ -58,8 +58,8 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
   const program = open.project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
   const files = [
-    ...open.sources,
     ...subjects.map(({ node }) => node.getSourceFile()),
+    ...open.sources,
     ...(open.plan === undefined ? [] : [open.plan]),
   ];
   const desugared = desugarProgram(program, [...new Set(files.map((file) => file.compilerNode))], root);
@@ -125,10 +125,11 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
     };
   }
 
+  const declared = subjects.map(declareRole);
   const analysis = analyse(
     desugared,
     {
-      roles: subjects.map(declareRole),
+      roles: declared,
       definitions,
       payloadOf: (role, message) => {
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
@@ -164,9 +165,26 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
     },
     key: (node) => {
       const [message] = node.parameters;
-      const input = message && describe(checker.getTypeAtLocation(message));
+      const input = message && withOptionalColumns(describe(checker.getTypeAtLocation(message)), declared);
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
+  };
+}
+
+/** The message type of a key function merges those of all handlers, and does not say which columns may be missing. */
+function withOptionalColumns(message: Schema, roles: readonly RoleDeclaration[]): Schema {
+  if (message.kind !== "object") return message;
+  const inputs = roles.flatMap(({ handlers }) => handlers.map(({ input }) => input));
+  const columns = inputs.flatMap((input) =>
+    typeof input === "object" && input.kind === "object" ? input.properties : [],
+  );
+  const isOptional = (name: string): boolean =>
+    columns.some((column) => column.name === name && column.optional === true);
+  return {
+    ...message,
+    properties: message.properties.map(({ name, schema, optional }) =>
+      named(name, schema, optional === true || isOptional(name)),
+    ),
   };
 }
 

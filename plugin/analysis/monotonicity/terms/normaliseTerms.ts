@@ -121,7 +121,11 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
     switch (one.kind) {
       case "literal":
         if (typeof one.value === "object" && one.value !== null) return `${one.value.bigint}n`;
-        return one.value === undefined ? "undefined" : Object.is(one.value, -0) ? "-0" : JSON.stringify(one.value);
+        return typeof one.value === "string"
+          ? JSON.stringify(one.value)
+          : Object.is(one.value, -0)
+            ? "-0"
+            : String(one.value);
       case "payload":
         return `payload${JSON.stringify(one.path)}`;
       case "sender":

@@ -11,6 +11,7 @@ import type { Term } from "../../../model/term.ts";
 export function isNeverNaN(term: Term): boolean {
   switch (term.kind) {
     case "literal":
+      return !Number.isNaN(term.value);
     case "payload":
     case "sender":
     case "timerKey":

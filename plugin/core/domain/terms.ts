@@ -213,6 +213,11 @@ export class Terms {
     if (yes === FALSE || yes === opposite) return no === TRUE ? opposite : this.pure("&&", [opposite, no]);
     if (no === TRUE || no === opposite) return this.pure("||", [opposite, yes]);
     if (on === this.pure("==", [no, this.literal(undefined)])) return this.pure("??", [no, yes]);
+    // A column below a missing object is undefined, as in `m.article?.sku`.
+    const [parent, missing] = on.kind === "pure" && on.name === "==" ? on.args : [];
+    const isBelow =
+      parent?.kind === "payload" && no.kind === "payload" && parent.path.every((name, i) => name === no.path[i]);
+    if (isBelow && missing === yes && yes === this.literal(undefined)) return no;
     const [inner, innerYes, innerNo] = yes.kind === "pure" && yes.name === "?:" ? yes.args : [];
     if (inner !== undefined && innerYes !== undefined && innerNo === no)
       return this.select(this.all([on, inner]), innerYes, no);

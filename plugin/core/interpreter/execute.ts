@@ -229,7 +229,9 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         const binding = slot.mutable ? bindingOf(run, frame, slot) : undefined;
         if (binding !== undefined) binding.escape ??= cause;
       }
-      return run.giveUp(instruction.why);
+      // A function that is opaque as a whole is reported where it is called.
+      const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;
+      return run.giveUp(instruction.why, isWhole ? run.stack.at(-1) : run.span);
     }
     case "block":
       return block(run, targetOf(frame, instruction.label), () => region(run, frame, instruction.region));

@@ -116,6 +116,22 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
 }
 
+/** Finds the read of an entry that is an object, if it is the latest access to the state. */
+export function currentRead(run: Activation, { place }: Data, key: Term): Term | undefined {
+  if (place === undefined || isDetached(run, place)) return undefined;
+  const { field, keys } = cellAt([...place.path, key], "value");
+  const last = run.events.findLast(({ kind }) => kind === "read" || kind === "effect" || kind === "touch");
+  if (
+    last?.kind !== "read" ||
+    last.scope !== run.scope ||
+    last.access.after !== run.effects ||
+    last.copyOf !== undefined
+  )
+    return undefined;
+  const { cell } = last.access;
+  return cell.field === field && samePath(cell.keys, keys) && run.terms.isObjectRead(last.term) ? last.term : undefined;
+}
+
 /** Checks that objects may be accessed at all, and returns those that can change. */
 export function inspect(
   run: Activation,

@@ -10,7 +10,7 @@ import { liveEntries, lookup } from "../memory/locals.ts";
 import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
-import { query, update } from "../memory/state.ts";
+import { currentRead, query, update } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { forEach, sample, withSource } from "./iteration.ts";
 import { allocate } from "./objects.ts";
@@ -37,8 +37,13 @@ export function get(run: Activation, map: Case, key: Data): Value {
 
 export function includes(run: Activation, collection: Case, key: Data): Value {
   const pure = (term: Term): Term => run.terms.pure(".has", [term, key.term]);
-  if (collection.kind === "data")
+  if (collection.kind === "data") {
+    const holdsObjects = collection.objects.every(({ elements }) => (elements.bits & ~ABSENT) === 0);
+    const found = holdsObjects ? currentRead(run, collection, key.term) : undefined;
+    // An object that has just been looked up is there exactly if the key is, and one term shows that to the rules.
+    if (found !== undefined) return boolean(run, run.terms.not(run.terms.not(found)));
     return query(run, collection, { key: key.term, aspect: "has", type: primitive(BOOLEAN), pure });
+  }
   const { value, isExact } = lookup(
     run,
     collection.object,

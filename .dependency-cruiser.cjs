@@ -26,12 +26,25 @@ const entries = {
 
 /** The subfolders of a folder, lowest layer first. A layer may import only the layers before it. */
 const layers = {
-  plugin: ["model", "analysis", "diagnostics", "frontend", "rules", "emit", "fixes", "planner", "describe", "editor"],
+  plugin: [
+    "model",
+    "core",
+    "analysis",
+    "diagnostics",
+    "frontend",
+    "rules",
+    "emit",
+    "fixes",
+    "planner",
+    "describe",
+    "editor",
+  ],
   "plugin/frontend": [
     "syntax",
     "config",
+    "types",
+    "desugar",
     "regions",
-    "lower",
     "incremental",
     "project",
     "disabling",
@@ -39,6 +52,7 @@ const layers = {
     "validate",
     "schema",
   ],
+  "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter"],
   "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "slicing"],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],

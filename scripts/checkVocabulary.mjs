@@ -33,12 +33,7 @@ const RETIRED = {
 };
 
 /** Files that are not checked. The compiler files predate the glossary and will be replaced, not edited. */
-const EXEMPT = [
-  /^(package-lock\.json|scripts\/checkVocabulary\.mjs|test\/scripts\/checkVocabulary\.test\.ts)$/,
-  /^(test\/)?plugin\/frontend\/lower\//,
-  /^(test\/)?plugin\/frontend\/(read\/initialValues|syntax\/(\w+\/)?mutat(ions|edDeclarations)|validate\/(\w+\/)?origins)\./,
-  /^(test\/)?plugin\/(analysis\/(footprints\/startingEntries|slicing\/travel)|emit\/text\/tokens)\./,
-];
+const EXEMPT = [/^(package-lock\.json|scripts\/checkVocabulary\.mjs|test\/scripts\/checkVocabulary\.test\.ts)$/];
 
 /** Text in which a retired word has another sense, with the files where that sense occurs. */
 const ALLOWED = [
@@ -52,8 +47,6 @@ const ALLOWED = [
   { files: /^test\/(fixtures\/|verdicts\/caught\.json)|^docs\/internals\/fixture-results\.md$/, text: /doors?/gi },
   // A key in generated protocols. Changing it would change what a recorded seed generates.
   { files: /^test\/fuzz\/generate\/body\.ts$/, text: /"nobody"/g },
-  // References to an exempt file.
-  { files: /./, text: /\btravel\.ts\b/g },
   // The table of renamed exports.
   { files: /^CHANGELOG\.md$/, text: /^ *\|.*/gm },
 ];

@@ -102,6 +102,8 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
     const changing = leavesOf(run.terms, cursor?.source ?? iterable);
     repeat(run, { target, span, over, leading }, (element = over.term) => {
       const item = source.enter(element);
+      // A comprehension keeps the order of its source, so the reversal must show in whatever this loop builds.
+      if (cursor?.backwards === true) run.assume(run.terms.opaque("a reversed order", [element, over.term]), false);
       const index = (): Value =>
         run.data(run.terms.opaque("an index", [element, over.term, ...source.inputs]), primitive(NUMBER));
       if (cursor !== undefined) cursor.position = index;

@@ -116,9 +116,11 @@ function callPrimitive(
         ? unanalysed(run, "`for...in` over an object that inherits properties", [arg(0)])
         : iterator(run, arg(0), "keys", "own");
     }
-    case "backwards":
-      // No term describes the order of a loop that only leaves or accumulates, which is all that uses this iterator.
+    case "backwards": {
+      const cursor = cursorOf(arg(0));
+      if (cursor !== undefined) cursor.backwards = true;
       return arg(0);
+    }
     case "position":
       return cursorOf(arg(0))?.position?.() ?? run.never;
     case "align":

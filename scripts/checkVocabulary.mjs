@@ -32,7 +32,7 @@ const RETIRED = {
   "somebody|anybody|nobody|whoever|what stays": "a named subject",
 };
 
-/** Files that are not checked. The compiler files predate the glossary and will be replaced, not edited. */
+/** Files that are not checked. */
 const EXEMPT = [/^(package-lock\.json|scripts\/checkVocabulary\.mjs|test\/scripts\/checkVocabulary\.test\.ts)$/];
 
 /** Text in which a retired word has another sense, with the files where that sense occurs. */

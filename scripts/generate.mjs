@@ -11,6 +11,7 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
     about: "docs/internals/fixture-results.md; measures new fixtures, and those that match --only <pattern>",
     command: tsx("test/verdicts/writeResults.ts"),
   },
+  "trusted-base": { about: "the sizes in ARCHITECTURE.md", command: ["scripts/countTrustedBase.mjs"] },
   vscode: {
     about: "the VS Code extension, followed by a smoke test of its language server",
     before: [["plugin/editor/vscode/package.mjs"]],

@@ -119,6 +119,8 @@ export function constructRole(
   const { span } = role;
   const { run, result } = untilStable(world, "constructor", () => {
     const own = new Activation(world, instance, "constructor", "new", span);
+    // Each pass must allocate at the same sites, or the heap would never stop growing.
+    own.instruction = role;
     const listed = role.parameters.map(({ name, schema, optional }) => {
       const type = declaredType(schema, {
         heap,

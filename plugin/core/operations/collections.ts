@@ -112,6 +112,12 @@ export function push(run: Activation, array: Case, args: Given): Value {
     for (const object of writable(run, array)) run.heap.add(object, undefined, type);
     update(run, array, { key, operation: "append", term, value });
   };
+  // Even without elements, the call assigns the length.
+  if ("spread" in args || args.length === 0) {
+    if (array.kind === "local") checkWritable(run, array.object);
+    else if (array.objects.some(({ flags }) => flags.has("frozen")))
+      run.mayThrow("the object may be frozen, and then this write throws");
+  }
   if ("spread" in args) forEach(run, args.spread, {}, add);
   else for (const value of args) add(run.refine(value));
   if (discards) return run.undefined;

@@ -112,15 +112,20 @@ function breakOrContinue(b: Builder, node: ts.BreakOrContinueStatement): void {
 
 function loop(b: Builder, node: ts.ForStatement | ts.WhileStatement | ts.DoStatement): void {
   const condition = ts.isForStatement(node) ? node.condition : node.expression;
-  const captured = ts.isForStatement(node) ? startLoop(b, node) : [];
-  const renew = (): void => {
-    for (const slot of captured) {
-      const value = b.get(node, slot);
-      b.declare(node, slot);
-      b.initialize(node, slot, value);
-    }
+  const incrementor = ts.isForStatement(node) ? node.incrementor : undefined;
+  const variable = (name: string, value: Temp): Slot => {
+    const slot = { name, mutable: true };
+    b.declare(node, slot);
+    b.initialize(node, slot, value);
+    return slot;
   };
-  renew();
+  // A binding that a loop declares must not reach its next iteration, so a variable outside the loop carries the value. The
+  // incrementor belongs to the new binding, and therefore begins each iteration but the first.
+  const captured = (ts.isForStatement(node) ? startLoop(b, node) : []).map((slot) => ({
+    slot,
+    carrier: variable(slot.name, b.get(node, slot)),
+  }));
+  const started = captured.length > 0 ? variable("started", b.constant(node, false)) : undefined;
   breakable(b, node, (exit) => {
     const check = (): void => {
       if (condition === undefined) return;
@@ -129,16 +134,26 @@ function loop(b: Builder, node: ts.ForStatement | ts.WhileStatement | ts.DoState
       // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
       b.compute(condition, { op: "if", test, then: { body: [] }, otherwise, ofLoop: true });
     };
+    const increment = (): void => void (incrementor && b.value(incrementor));
     const label = b.label();
     const region = b.region(() => {
+      for (const { slot, carrier } of captured) {
+        b.declare(node, slot);
+        b.initialize(node, slot, b.get(node, carrier));
+      }
+      if (started !== undefined) {
+        // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
+        b.compute(node, { op: "if", test: b.get(node, started), then: b.region(increment), otherwise: { body: [] } });
+        b.emit(node, { op: "set", slot: started, value: b.constant(node, true) });
+      }
       if (!ts.isDoStatement(node)) check();
       b.block(node.statement, (next) => {
         b.continues.set(node, next);
         body(b, node.statement);
       });
-      renew();
+      for (const { slot, carrier } of captured) b.emit(node, { op: "set", slot: carrier, value: b.get(node, slot) });
       if (ts.isDoStatement(node)) check();
-      if (ts.isForStatement(node) && node.incrementor !== undefined) b.value(node.incrementor);
+      if (started === undefined) increment();
     });
     b.emit(node, { op: "loop", label, region, terminates: ts.isForStatement(node) && terminates(b.bindings, node) });
   });

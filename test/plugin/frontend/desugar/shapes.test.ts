@@ -36,7 +36,13 @@ test("a store is hinted as an update only if its result is unused", () => {
 
 test("a loop's variable is copied for each iteration only if a closure mentions it", () => {
   const { steps } = open("for (let i = 0, j = 0; ; ) () => j;");
-  expect(steps.flatMap((step) => (step.op === "declare" ? step.slot.name : []))).toEqual(["i", "j", "j", "j"]);
+  expect(steps.flatMap((step) => (step.op === "declare" ? step.slot.name : []))).toEqual([
+    "i",
+    "j",
+    "j",
+    "started",
+    "j",
+  ]);
 });
 
 test("a loop is marked as terminating only if it counts to a bound", () => {

@@ -53,7 +53,7 @@ export interface ForwardShape {
  * @param key The forward's routing key, in terms of the handler's payload.
  * @throws EmissionError when a routing column is not in scope at the moved statement.
  */
-export function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): ForwardShape {
+function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): ForwardShape {
   const nodes = captureNodes(handler, forward);
   const uses = forward.live.filter(
     ({ binding, name }) => binding !== "sender" && !nodes.some((node) => node.name === name),

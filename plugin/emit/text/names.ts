@@ -1,7 +1,7 @@
 /** Names generated files, classes and properties. */
 
 /** Converts `voteCollector` and `VoteCollector` to `vote-collector`. */
-export function kebabCase(name: string): string {
+function kebabCase(name: string): string {
   return words(name).join("-").toLowerCase();
 }
 

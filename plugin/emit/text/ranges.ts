@@ -52,6 +52,6 @@ export function findNodes<T extends ts.Node>(
 
 /** Lists the largest nodes in a range: the statements of a slice, or an expression. */
 export function largestNodes(range: Range): readonly ts.Node[] {
-  const all = new Set(findNodes([range], (node): node is ts.Node => true));
+  const all = new Set(findNodes([range], (node): node is ts.Node => !ts.isSourceFile(node)));
   return [...all].filter(({ parent }) => !all.has(parent));
 }

@@ -202,7 +202,7 @@ function usesOf(
     const { term, value = UNKNOWN, isSender = false } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
     const type = isTyped ? seen.types.ofVariable(identifiers[0], declaration) : "unknown";
-    // A node travels by its id, and is a node again on the other side.
+    // A forward carries the id of a node, from which the receiver recovers the node.
     const isWhole = !isTyped || value.primitive || isSender || value.node?.field !== undefined;
     const columns = isWhole ? undefined : columnsOf(identifiers, type, seen);
     return {

@@ -14,8 +14,12 @@ const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
 
 /** The compiler's output for these is correct, so a build must pass. */
 const CORRECT = new Set([
+  "checksum-with-a-table-made-in-a-loop",
+  "list-sent-before-it-grows",
   "maximum-lowered-in-the-same-forward",
   "maximum-of-two-kinds",
+  "number-drawn-by-another-field",
+  "price-named-like-a-parameter",
   "shares-that-add-up-to-one",
   "slot-that-is-no-number",
   "typed-array-in-a-forward",

@@ -31,7 +31,7 @@ const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
     ["this.done.add(m.id);", "no-data"],
   ],
   [
-    "const put = (one: Entry): string[] => { this.log.set(m.n, one); return []; }; for (const x of put(entry)) this.done.add(x);",
+    "const put = (one: Entry): string[] => { this.log.set(m.n, one); return [m.id]; }; for (const x of put(entry)) this.done.add(x);",
     ["this.done.add(x);", "no-data"],
   ],
   [

@@ -10,16 +10,17 @@ import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
 import { Heap, reachable } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
-import { NOTHING, pointerTo, primitive, STRING, UNDEFINED } from "./domain/types.ts";
+import { NOTHING, pointerTo, primitive, STRING, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Data, Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
+import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
 import { resultsOf, type Analysed } from "./interpreter/results.ts";
-import type { Code, Program } from "./ir/ir.ts";
-import { Activation, type Instance, type World } from "./memory/activation.ts";
+import type { Code, Program, Slot } from "./ir/ir.ts";
+import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
 import { accountForUntracked } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
@@ -27,7 +28,7 @@ import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
 
-export type { Analysed, Forget };
+export type { Analysed, Forget, FrozenWrite };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -37,6 +38,10 @@ export interface Declarations {
   readonly payloadOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
+  /** The variables that the modules export. */
+  readonly exports: readonly Slot[];
+  /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
+  readonly parametersOf: (code: Code) => readonly Schema[] | undefined;
 }
 
 export interface RoleDeclaration extends Omit<Construction, "fields"> {
@@ -44,6 +49,17 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
   readonly forgets: readonly Forget[];
+  /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
+  readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
+}
+
+/** The further results of analysing a role without the other roles. */
+export interface Alone {
+  readonly frozenWrites: readonly FrozenWrite[];
+  /** The functions that the constructor and the handlers have called. */
+  readonly called: readonly Span[];
+  /** All code that has run, including that of the modules. */
+  readonly executed: readonly Span[];
 }
 
 export interface FieldDeclaration {
@@ -87,11 +103,115 @@ export interface AnalysedKey {
 export interface Analysis {
   /** In the order of the declarations. */
   readonly roles: readonly AnalysedRole[];
+  /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
+  readonly alone: readonly Alone[] | undefined;
+  readonly frozenWrites: readonly FrozenWrite[];
+  /** Returns a place where a function changes a module variable or a static property, or an object in it. */
+  modifiedAt(slot: Slot, property?: string): Span | undefined;
   /** @param code Returns the key function. */
   key(code: Code, message: Message): AnalysedKey;
 }
 
+/**
+ * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it. Roles
+ * share only the modules. If anything changes those, the roles are analysed together instead.
+ */
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
+  const create = (): World => createWorld(program, declarations, span);
+  const separate: NonNullable<RoleDeclaration["known"]>[] = [];
+  for (const role of declarations.roles) {
+    const result = role.known ?? analyseAlone(create(), role, declarations);
+    if (result === undefined) return analyseTogether(create(), declarations);
+    separate.push(result);
+  }
+  const alone = separate.map((result) => result.alone);
+  const world = create();
+  const known = moduleChanges(world);
+  runExports(
+    world,
+    declarations,
+    alone.flatMap(({ called }) => called),
+  );
+  if (moduleChanges(world) !== known) return analyseTogether(create(), declarations);
+  const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
+  return {
+    roles: separate.map(({ role }) => role),
+    alone,
+    frozenWrites: [...frozenWrites.values()],
+    ...queriesOf(world, declarations),
+  };
+}
+
+/** Returns undefined if the role changes the modules. */
+function analyseAlone(
+  world: World,
+  declaration: RoleDeclaration,
+  { definitions }: Declarations,
+): RoleDeclaration["known"] {
+  const known = moduleChanges(world);
+  const role = prepare(world, declaration, declaration.name, definitions)();
+  if (moduleChanges(world) !== known) return undefined;
+  const frozenWrites = [...world.findings.frozenWrites.values()];
+  return { role, alone: { frozenWrites, called: [...world.called], executed: [...world.executed] } };
+}
+
+function analyseTogether(world: World, declarations: Declarations): Analysis {
+  const roles = declarations.roles.map((role, i) =>
+    prepare(world, role, `${String(i)} ${role.name}`, declarations.definitions),
+  );
+  let known = moduleChanges(world);
+  let results = roles.map((converge) => converge());
+  const frozenWrites = [...world.findings.frozenWrites.values()];
+  runExports(world, declarations, [...world.called]);
+  // A handler of one role can make a module object escape, which matters to the handlers of all roles.
+  while (known !== moduleChanges(world)) {
+    known = moduleChanges(world);
+    results = roles.map((converge) => converge());
+  }
+  return { roles: results, alone: undefined, frozenWrites, ...queriesOf(world, declarations) };
+}
+
+/** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
+function moduleChanges({ heap, globals, findings }: World): number {
+  const objects = [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
+  const captured = objects.flatMap(({ callee }) =>
+    callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],
+  );
+  const escaped = [...objects, ...globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
+  return escaped.length + findings.modified.size;
+}
+
+function runExports(world: World, declarations: Declarations, called: readonly Span[]): void {
+  const keys = new Set(called.map(keyOf));
+  callExports(
+    world,
+    declarations.exports,
+    (code) =>
+      declarations
+        .parametersOf(code)
+        ?.map((schema, i) => typeOf(world.heap, declarations, schema, `parameter ${String(i)}`, code.span)),
+    (code) => keys.has(keyOf(code.span)),
+  );
+}
+
+function keyOf({ file, start, end }: Span): string {
+  return `${String(start)} ${String(end)} ${file}`;
+}
+
+function queriesOf(world: World, declarations: Declarations): Pick<Analysis, "modifiedAt" | "key"> {
+  return {
+    modifiedAt: (slot, property) => modifiedAt(world, slot, property),
+    key: (code, message) => analyseKey(world, code, message, declarations.definitions()),
+  };
+}
+
+function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name: string, span: Span): Type {
+  const key = `${name} ${String(heap.idOf(span))}`;
+  return declaredType(schema, { heap, definitions: definitions(), key, origin: "restored", open: false, span });
+}
+
+/** Returns a world in which the modules have been evaluated. */
+function createWorld(program: Program, declarations: Declarations, span: Span): World {
   const heap = new Heap();
   const world: World = {
     program,
@@ -100,17 +220,10 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     globals: new Map(),
     roles: declarations.roles.map(({ slot }) => slot),
     clock: 0,
-    trustedResult: (site) => {
-      const schema = declarations.trustedResult(site);
-      return declaredType(schema, {
-        heap,
-        definitions: declarations.definitions(),
-        key: `result ${String(heap.idOf(site))}`,
-        origin: "restored",
-        open: false,
-        span: site,
-      });
-    },
+    findings: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
+    called: new Set(),
+    executed: new Set(),
+    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(
@@ -126,18 +239,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     },
   };
   initializeModules(world, span);
-  const roles = declarations.roles.map((role, i) =>
-    prepare(world, role, `${String(i)} ${role.name}`, declarations.definitions),
-  );
-  // A handler of one role can make a module object escape, which matters to the handlers of all roles.
-  const escaped = (): number =>
-    [...heap.all()].filter(({ origin, escape }) => origin === "module" && escape !== undefined).length;
-  let results: readonly AnalysedRole[] = [];
-  for (let known = -1; known !== escaped();) {
-    known = escaped();
-    results = roles.map((converge) => converge());
-  }
-  return { roles: results, key: (code, message) => analyseKey(world, code, message, declarations.definitions()) };
+  return world;
 }
 
 function prepare(world: World, role: RoleDeclaration, key: string, known: () => Definitions): () => AnalysedRole {
@@ -188,13 +290,20 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     }
     const handlers = new Map([...runs].map(([{ name }, { run }]) => [name, resultsOf(run)]));
     const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
+    const fields = new Map(role.fields.map((field) => [field.name, describeField(field, isOpaque)]));
+    // Opaque code may write any field, so the other handlers must list their reads of all fields.
+    const unlisted = [...fields].filter(
+      ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),
+    );
+    for (const [name] of unlisted) instance.state.add(name);
+    if (unlisted.length > 0) return converge();
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []
         : [{ why: "a module object that is modified or escapes", span }],
     );
     return {
-      fields: new Map(role.fields.map((field) => [field.name, describeField(field, isOpaque)])),
+      fields,
       handlers,
       opaque: [...written, ...used].slice(0, 1).map(({ why, span }) => ({ why, span })),
     };

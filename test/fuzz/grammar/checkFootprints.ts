@@ -21,11 +21,7 @@ export function checkFootprints(
   const configuration = role.fields.filter(({ is }) => is.kind === "configuration").map(({ name }) => name);
   const printFields = (): ReadonlyMap<string, string> =>
     new Map(Object.entries(instance.role).map(([name, value]) => [name, printGraph(value)]));
-  // An opaque handler turns every field into state. Another handler need list its reads only of those that really change.
-  const hasOpaque = role.handlers.some(({ body }) => body?.opaque.length !== 0);
-  const mutable = new Set<unknown>(
-    role.fields.flatMap(({ name, is }) => (is.kind === "state" && !hasOpaque ? [name] : [])),
-  );
+  const state = new Set<unknown>(role.fields.flatMap(({ name, is }) => (is.kind === "state" ? [name] : [])));
   for (const { message, text } of run) {
     instance.settle();
     const before = printFields();
@@ -37,8 +33,6 @@ export function checkFootprints(
       return undefined;
     }
     const after = printFields();
-    for (const [field, contents] of after)
-      if (step.thrown === undefined && before.get(field) !== contents) mutable.add(field);
     const body = findHandler(role, message.handler)?.body;
     if (body === undefined || body.opaque.length > 0) continue;
     const written = recorder.accesses
@@ -47,7 +41,7 @@ export function checkFootprints(
     const isSteady = (field: string): boolean => before.get(field) === after.get(field) && !written.includes(field);
     const changed = configuration.find((field) => before.get(field) !== after.get(field));
     const accesses = recorder.accesses.filter(
-      (access) => !isRead(access) || access.paths.every(([field]) => mutable.has(field)),
+      (access) => !isRead(access) || access.paths.every(([field]) => state.has(field)),
     );
     const fault =
       changed === undefined

@@ -1,5 +1,6 @@
 /** `npm run test:long -- grammar`: see HELP. */
 import { parseArgs } from "node:util";
+import { createContext, runInContext } from "node:vm";
 import { sketchOf } from "./derivation.ts";
 import { CHECKS, openPrograms, shrink } from "./examine.ts";
 import { printMessage, printProgram } from "./printProgram.ts";
@@ -31,6 +32,18 @@ const FLAGS = {
 
 const BATCH = 100;
 
+const HANG = "no result within a minute";
+const sandbox = createContext({});
+
+/** Only a script can be interrupted from outside, so a script makes the call. */
+function withTimeLimit(examine: () => Fault | undefined): Fault | undefined {
+  try {
+    return runInContext("examine()", Object.assign(sandbox, { examine }), { timeout: 60_000 }) as Fault | undefined;
+  } catch (error) {
+    return { kind: HANG, details: String(error) };
+  }
+}
+
 function main(): number {
   const { values } = parseArgs({ options: FLAGS });
   if (values.help) {
@@ -53,7 +66,7 @@ function main(): number {
     const programs = seeds.map((seed) => printProgram(sketchOf(seed), String(seed)));
     const { examine, close } = openPrograms(programs);
     for (const program of programs) {
-      const fault = examine(program, { checks }, add);
+      const fault = withTimeLimit(() => examine(program, { checks }, add));
       if (fault === undefined) continue;
       failures.push({ seed: Number(program.name), size: program.source.length, fault });
       console.log(`FAILED seed ${program.name}: ${fault.kind}`);
@@ -67,7 +80,7 @@ function main(): number {
   for (const kind of new Set(failures.map(({ fault }) => fault.kind))) {
     const [smallest] = failures.filter(({ fault }) => fault.kind === kind).sort((a, b) => a.size - b.size);
     if (smallest === undefined) continue;
-    const shrunk = seconds > 0 ? shrink(smallest.seed, kind, { checks }, seconds * 1000) : undefined;
+    const shrunk = seconds > 0 && kind !== HANG ? shrink(smallest.seed, kind, { checks }, seconds * 1000) : undefined;
     const { source, messages } = shrunk?.program ?? printProgram(sketchOf(smallest.seed));
     const { details } = shrunk?.fault ?? smallest.fault;
     console.log(

@@ -31,6 +31,12 @@ export function conjunct(terms: Terms, test: Term, negated: boolean, span: Span)
 
 export function assume(terms: Terms, guard: Guard, ...added: readonly Conjunct[]): Guard {
   const facts = new Map(guard.facts);
+  addFacts(terms, facts, added);
+  return { conjuncts: [...guard.conjuncts, ...added], facts };
+}
+
+/** Adds what conjuncts imply to facts, in place. */
+export function addFacts(terms: Terms, facts: Map<object, number>, added: readonly Conjunct[]): void {
   const narrow = (subject: object, bits: number): void => void facts.set(subject, (facts.get(subject) ?? ANY) & bits);
   const learn = (test: Term, value: boolean): void => {
     const { term, negated } = terms.positive(test);
@@ -49,7 +55,6 @@ export function assume(terms: Terms, guard: Guard, ...added: readonly Conjunct[]
     learn(taken, holds);
   };
   for (const { term, negated } of added) learn(term, !negated);
-  return { conjuncts: [...guard.conjuncts, ...added], facts };
 }
 
 /** Narrows a value without adding a conjunct, because every other value has already thrown. */

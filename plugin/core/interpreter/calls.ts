@@ -351,11 +351,7 @@ function enter(run: Activation, inline: Inline, closure: Closure, receiver: Valu
     generics.get(closure)?.isRunning === true ||
     active.some((one) => one.closure === closure && one.instruction === run.instruction);
   const isCommon =
-    !isModel &&
-    !hasCallback &&
-    count > MAX_INLINED &&
-    run.steps > SMALL_ACTIVATION &&
-    [...closure.bindings.values()].every(({ settled }) => settled === true);
+    !isModel && !hasCallback && count > MAX_INLINED && run.steps > SMALL_ACTIVATION && capturesOnlyConstants(closure);
   active.push({ closure, instruction: run.instruction });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && target === undefined && !("spread" in args);
   const result = isGeneric
@@ -363,6 +359,11 @@ function enter(run: Activation, inline: Inline, closure: Closure, receiver: Valu
     : inline(run, closure, receiver, args, target);
   active.pop();
   return result;
+}
+
+/** A closure holds all variables in its scope, but uses only those that it mentions. */
+function capturesOnlyConstants({ code, bindings }: Closure): boolean {
+  return code().mentions.every((slot) => !bindings.has(slot) || bindings.get(slot)?.settled === true);
 }
 
 function callGeneric(
@@ -377,7 +378,7 @@ function callGeneric(
   const isValid =
     known !== undefined &&
     (known.isRunning ||
-      (known.witness !== undefined && run.events.includes(known.witness) && closure.bindings.size === 0));
+      (known.witness !== undefined && run.events.includes(known.witness) && capturesOnlyConstants(closure)));
   const generic: Generic = isValid
     ? known
     : {

@@ -21,7 +21,7 @@ import { block, branch, isReachable } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { contentsOf, factsOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding } from "../memory/publish.ts";
-import { useEscaped } from "../memory/state.ts";
+import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { append, forEach, knownElements, spread } from "../operations/iteration.ts";
 import { allocate, idOf, libraryValue } from "../operations/objects.ts";
@@ -50,7 +50,10 @@ const MAX_UNROLLED = 64;
 export const inline: Inline = (run, closure, receiver, args, target) => {
   const code = closure.code();
   const isModel = code.span.file === LIBRARY_FILE;
+  if (run.phase !== "module") run.world.called.add(code.span);
+  run.world.executed.add(code.span);
   const [frame, stack, context, span, instruction] = [run.frame, run.stack, run.context, run.span, run.instruction];
+  const { operands, entry } = run;
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
   const own: Frame = {
     code,
@@ -86,6 +89,7 @@ export const inline: Inline = (run, closure, receiver, args, target) => {
         : result;
   }
   [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
+  [run.operands, run.entry] = [operands, entry];
   if (!isModel && run.traces) run.record({ kind: "leave" });
   return result;
 };
@@ -113,11 +117,12 @@ function use(run: Activation, { temps }: Frame, temp: Temp): Value {
 
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
-  const locate = (): void => {
-    if (isUser) run.terms.span = instruction.span;
-    run.instruction = instruction;
-  };
-  locate();
+  if (isUser) run.terms.span = instruction.span;
+  run.instruction = instruction;
+  run.operands = () =>
+    instruction.op === "loop"
+      ? undefined
+      : operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : [peek(run, use(run, frame, temp))]));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
   if (run.steps > MAX_STEPS) {
@@ -274,10 +279,11 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
           : "this throws, which undoes the whole activation",
         span: run.span,
       };
-      run.record({ kind: "throw", site, guard: run.guard, explicit: !run.frame.isModel });
+      run.record({ kind: "throw", site: { ...site, causes: [] }, guard: run.guard, explicit: !run.frame.isModel });
       return run.exit(undefined, value(instruction.value), run.span);
     }
     case "statement":
+      run.entry = run.guard;
       enterTrace(run, instruction.span, { kind: "statement" }, instruction.uses, frame);
       for (const inner of instruction.body) if (isReachable(run)) step(run, frame, inner);
       if (run.traces) run.record({ kind: "leave" });
@@ -353,6 +359,7 @@ function write(run: Activation, frame: Frame, slot: Slot, value: Value, initiali
     unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
   } else if (binding.settled === true) {
     const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;
+    if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);
     if (binding.escape === undefined && !run.speculates) {
       binding.escape = { why, span: run.span, reported: false };
       run.heap.version += 1;

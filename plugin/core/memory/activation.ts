@@ -12,8 +12,32 @@ import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../do
 import type { Constant, Program, Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
 
+/** A write to an object of a message, which is frozen. */
+export interface FrozenWrite {
+  readonly span: Span;
+  /** The expression for the object. */
+  readonly target: Span;
+  /** The object is reached through the message, and not through the state. */
+  readonly isDirect: boolean;
+  readonly storedAt: Span | undefined;
+}
+
+/** The violations of the language that executions have met. The frontend words them. */
+export interface Findings {
+  /** A write to each variable or object of a module that changes after the modules have loaded. */
+  readonly modified: Map<HeapObject | Binding, Span>;
+  readonly frozenWrites: Map<Span, FrozenWrite>;
+  /** The expressions that store objects of messages in the state. */
+  readonly stored: Map<Span, { readonly field: string | undefined; readonly objects: readonly HeapObject[] }>;
+}
+
 /** What all executions of one program share. */
 export interface World {
+  readonly findings: Findings;
+  /** The functions that have been executed. */
+  readonly called: Set<Span>;
+  /** All code that has run, in any phase. */
+  readonly executed: Set<Span>;
   readonly program: Program;
   readonly heap: Heap;
   readonly terms: Terms;
@@ -79,7 +103,13 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly guard: Guard;
       readonly isOuter: boolean;
     }
-  | { readonly kind: "mutate"; readonly object: Local; readonly entry: Entry; readonly isOuter: boolean; readonly existed: boolean }
+  | {
+      readonly kind: "mutate";
+      readonly object: Local;
+      readonly entry: Entry;
+      readonly isOuter: boolean;
+      readonly existed: boolean;
+    }
   /** A write has put `value` at `path`, or has removed what was there. */
   | {
       readonly kind: "replace";
@@ -147,6 +177,10 @@ export class Activation {
   began = 0;
   /** The time at which the innermost call began, and whether it runs a library model. */
   frame = { born: 0, isModel: false };
+  /** Returns the operands of the current instruction, or undefined if more than they decide its outcome. */
+  operands: () => readonly Term[] | undefined = () => undefined;
+  /** The guard at the beginning of the innermost statement. */
+  entry: Guard = ALWAYS;
   /** Nothing uses the result of the current call. */
   discards = false;
   /** The execution is inside a function of a module. */
@@ -239,7 +273,7 @@ export class Activation {
     event: T,
     span = this.span,
   ): T & Pick<Event, "stack" | "span"> {
-    const located = { ...event, stack: this.stack, span };
+    const located = Object.assign(event, { stack: this.stack, span });
     this.events.push(located);
     return located;
   }
@@ -250,10 +284,9 @@ export class Activation {
 
   /** @param unless The value whose absence is the only cause of the exception. */
   mayThrow(why: string, unless?: Term, span = this.span): void {
-    this.record(
-      { kind: "throw", site: { why, span, ...(unless && { unless }) }, guard: this.guard, explicit: false },
-      span,
-    );
+    const causes = unless === undefined ? this.operands() : [unless];
+    const site = { why, span, ...(unless && { unless }), ...(causes && { causes }) };
+    this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
   }
 
   /** Ends a path on which an operation certainly throws. */
@@ -338,7 +371,13 @@ export class Activation {
     const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.guard, object.guard) };
     if (object.sealed === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
-    this.record({ kind: "mutate", object, entry, isOuter: object.born < this.frame.born, existed: !this.frame.isModel && object.born <= this.began });
+    this.record({
+      kind: "mutate",
+      object,
+      entry,
+      isOuter: object.born < this.frame.born,
+      existed: !this.frame.isModel && object.born <= this.began,
+    });
   }
 
   /** Notes that a variable or a local object has been read. */

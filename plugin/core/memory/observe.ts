@@ -5,8 +5,8 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { defaultPrototype, isNode, reachable, type HeapObject } from "../domain/heap.ts";
-import { ABSENT, NOTHING, NUMBER, union, type Type } from "../domain/types.ts";
-import { isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import { ABSENT, NOTHING, NULLISH, NUMBER, union, type Type } from "../domain/types.ts";
+import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { fieldOf, isState, query } from "./state.ts";
@@ -295,6 +295,19 @@ export function codeWithin({ locals, objects }: Contents): string | undefined {
 /** Returns the facts that slicing needs about a value. */
 export function factsOf(run: Activation, value: Value): ValueFacts {
   if (isPrimitive(value)) return PRIMITIVE_FACTS;
+  if (value.kind !== "data" || run.refine(value) !== value) return findFacts(run, value);
+  // The facts of a heap object take a walk through all that it reaches, and every use of `this` asks for them.
+  const { bits, objects, place } = value;
+  const key = `${String(run.heap.version)} ${String(bits)} ${objects.map(({ id }) => id).join()} ${place === undefined ? "" : `.${fieldOf(place) ?? ""}`}`;
+  const known = knownFacts.get(run.instance) ?? new Map<string, ValueFacts>();
+  const facts = known.get(key) ?? findFacts(run, value);
+  knownFacts.set(run.instance, known.set(key, facts));
+  return facts;
+}
+
+const knownFacts = new WeakMap<Activation["instance"], Map<string, ValueFacts>>();
+
+function findFacts(run: Activation, value: Value): ValueFacts {
   const contents = contentsOf(run, value);
   const { locals, objects, placed, inner } = contents;
   const handles = [...objects].map(({ handle }) => handle);
@@ -323,6 +336,7 @@ export function factsOf(run: Activation, value: Value): ValueFacts {
     primitive: false,
     received: locals.size === 0 && placed.length === 0 && [...objects].every(({ origin }) => origin === "message"),
     flat: inner.length === 0,
+    ...((bitsOf(value) & NULLISH) !== 0 && { mayBeMissing: true }),
     ...(isOnlyNode
       ? { node: field === undefined ? {} : { field } }
       : unserializable !== undefined && { unserializable }),

@@ -5,16 +5,16 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
  * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
-import type { WriteOperation } from "../../model/effect.ts";
+import type { Access, WriteOperation } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
-import { assume, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
+import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
 import { isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
-import { isUnstable, isWithin } from "../domain/terms.ts";
+import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import { bitsOf, type Data, type Place, type Value } from "../domain/values.ts";
+import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
 import { iterationsOf, type Activation, type Event } from "./activation.ts";
 import { withGuard } from "./branches.ts";
 
@@ -45,8 +45,21 @@ export function readCell(run: Activation, cell: Cell, type: Type, span = run.spa
   const isValue = cell.aspect === "value";
   const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
   const term = run.terms.read(cell, isValue ? primitiveOf(type) : undefined, isObject);
-  run.record({ kind: "read", access: { cell, span, after, ...iterationsOf(run.scope) }, term, scope: run.scope }, span);
+  run.record(
+    {
+      kind: "read",
+      access: { cell, span, after, ...iterationsOf(run.scope), ...guardedBy(run.scope) },
+      term,
+      scope: run.scope,
+    },
+    span,
+  );
   return term;
+}
+
+function guardedBy(scope: Iteration | undefined): Pick<Access, "guardedBy"> {
+  const outer = scope === undefined ? {} : guardedBy(scope.parent);
+  return scope?.guardedAt === undefined ? outer : { guardedBy: [...(outer.guardedBy ?? []), scope.guardedAt] };
 }
 
 const PRIMITIVES = [
@@ -187,11 +200,13 @@ export function update(run: Activation, container: Data, { key, name, operation,
   if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp("a change to a received message");
+  noteFrozenWrite(run, container);
   for (const object of objects) {
     const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");
     if (isModuleState) {
       const why = "a write to a module object, which every node in the process shares";
       run.giveUp(why);
+      noteModified(run, object);
       if (object.origin === "module" && !run.speculates)
         heap.markEscaped(object, { why, span: run.span, reported: false });
     } else if (!(object.origin === "message" && object.flags.has("frozen"))) heap.markWritten(object, name);
@@ -209,6 +224,26 @@ export function update(run: Activation, container: Data, { key, name, operation,
   else if (operation === "delete") replace(run, path, undefined);
   else if (operation === "add") replace(run, path, run.constant(true));
   else if (value !== undefined && operation !== "append") replace(run, path, value);
+}
+
+/** Notes a change of a module's variable or object. */
+export function noteModified({ world: { findings }, phase, span }: Activation, subject: HeapObject | Binding): void {
+  if (phase !== "module" && !findings.modified.has(subject)) findings.modified.set(subject, span);
+}
+
+function noteFrozenWrite(run: Activation, container: Data): void {
+  const { place, objects } = container;
+  const received = objects.filter(({ origin, flags }) => origin === "message" && flags.has("frozen"));
+  if (received.length === 0) return;
+  const { frozenWrites, stored } = run.world.findings;
+  const [storedAt] =
+    [...stored].find(
+      ([, one]) =>
+        (place === undefined || one.field === fieldOf(place)) &&
+        received.some((object) => reachable(one.objects).has(object)),
+    ) ?? [];
+  const isDirect = place === undefined && received.length === objects.length;
+  frozenWrites.set(run.span, { span: run.span, target: run.siteOf(container as Value), isDirect, storedAt });
 }
 
 export const UNSTABLE =
@@ -330,25 +365,25 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
     if (access.cell.aspect === "has") return (bits & types.FALSY) === 0 && (present(type).bits & NULLISH) === 0;
     return access.cell.aspect === "value" && (bits & (type.bits & types.NULL ? NULLISH : UNDEFINED)) === 0;
   };
-  if (run.events.some(({ kind }) => kind === "inexact")) return false;
-  // Each guard describes paths on which no later write has stored the entry.
-  let guard = run.guard;
+  const isExact = (): boolean => !run.events.some(({ kind }) => kind === "inexact");
+  // The guard describes paths on which no later write has stored the entry.
+  const guard = { conjuncts: run.guard.conjuncts, facts: new Map(run.guard.facts) };
   for (let i = run.events.length - 1; i >= 0; i -= 1) {
     const event = run.events[i];
     if (
       reads(event) &&
       event.scope === run.scope &&
-      event.access.after === effectsBefore(run, i) &&
-      proves(guard, event)
+      proves(guard, event) &&
+      event.access.after === effectsBefore(run, i)
     )
-      return true;
+      return isExact();
     if (event?.kind !== "replace" || !mayLeadTo(event.path, path) || isExcluded(run, event.guard)) continue;
     if (event.value === undefined || event.path.length < path.length || (bitsOf(event.value) & NULLISH) !== 0)
       return false;
     if (!samePath(event.path, path) || event.scope !== run.scope) continue;
     const [only, other] = beyond(terms, event.guard, guard);
-    if (only === undefined) return true;
-    if (other === undefined) guard = assume(terms, guard, conjunct(terms, only.term, !only.negated, only.span));
+    if (only === undefined) return isExact();
+    if (other === undefined) addFacts(terms, guard.facts, [conjunct(terms, only.term, !only.negated, only.span)]);
   }
   return false;
 }

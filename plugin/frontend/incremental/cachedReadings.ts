@@ -1,8 +1,9 @@
-/** Caches TypeScript's errors and type queries between readings of a protocol. Most edits fall inside one handler. */
+/** Caches TypeScript's errors, type queries and analysed roles between readings of a protocol. Most edits fall inside one handler. */
 import type { Node, ts } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
 import type { Ask, AskNames, Search } from "../syntax/ask.ts";
 import { CachedErrors, type TypeError } from "./cachedErrors.ts";
+import { CachedRoles, type CachedRole, type RolePlace } from "./cachedRoles.ts";
 import { nodesAt, placesOf, type NodePlace } from "./nodePlaces.ts";
 import { PieceFacts } from "./pieceFacts.ts";
 import { SeenSources } from "./seenSources.ts";
@@ -10,6 +11,7 @@ import { VisibleFacts } from "./visibleFacts.ts";
 
 export class CachedReadings {
   #sources: SeenSources | undefined;
+  readonly #roles = new CachedRoles();
   readonly #errors = new CachedErrors();
   readonly #answers = new PieceFacts<boolean>();
   readonly #names = new PieceFacts<readonly string[]>();
@@ -25,11 +27,20 @@ export class CachedReadings {
       const same = sources.sameSince(this.#sources);
       for (const facts of [this.#answers, this.#names, this.#places]) facts.keep(same);
     } else {
+      this.#roles.forget();
       this.#errors.forget();
       for (const facts of [this.#answers, this.#names, this.#places]) facts.forget();
       for (const facts of [this.columns, this.typeTexts, this.filesReached]) facts.forget();
     }
     this.#sources = sources;
+  }
+
+  role(place: RolePlace): CachedRole | undefined {
+    return this.#sources && this.#roles.get(this.#sources, place);
+  }
+
+  keepRole(place: RolePlace, result: CachedRole): void {
+    if (this.#sources !== undefined) this.#roles.set(this.#sources, place, result);
   }
 
   /** Lists TypeScript's errors in a file, except syntax errors. */

@@ -6,14 +6,19 @@ import {
   type Analysed,
   type AnalysedKey,
   type AnalysedRole,
+  type FrozenWrite,
   type HandlerDeclaration,
   type RoleDeclaration,
 } from "../../core/analyse.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
+import type { CachedReadings } from "../incremental/cachedReadings.ts";
+import type { RolePlace } from "../incremental/cachedRoles.ts";
 import type { OpenProject } from "../project/project.ts";
 import { describeRegions } from "../regions/describeRegions.ts";
+import { lineageOf } from "../syntax/lineage.ts";
+import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
@@ -31,6 +36,9 @@ export interface Subject {
 
 export interface ProjectAnalysis {
   role(node: ClassDeclaration): AnalysedRole | undefined;
+  readonly frozenWrites: readonly FrozenWrite[];
+  /** Returns a place where a function changes a module variable or a static field, or an object in it. */
+  modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
   /** Completes the result for a handler with its regions. */
   body(owner: ClassDeclaration, method: MethodDeclaration, result: Analysed): Omit<HandlerBody, "members">;
   /** Analyses a function that the plan gives as a routing key. */
@@ -47,13 +55,17 @@ export function analyseProject(open: OpenProject): ProjectAnalysis {
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
     .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
-  const analysis = analyseClasses(open, subjects);
+  const analysis = analyseClasses(open, subjects, open.cache);
   analyses.set(open, { program, analysis });
   return analysis;
 }
 
 /** Analyses classes in the program of a project, whether or not they are roles. */
-export function analyseClasses(open: OpenProject, subjects: readonly Subject[]): ProjectAnalysis {
+export function analyseClasses(
+  open: OpenProject,
+  subjects: readonly Subject[],
+  cache?: CachedReadings,
+): ProjectAnalysis {
   const { root } = open;
   const program = open.project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
@@ -125,7 +137,32 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
     };
   }
 
-  const declared = subjects.map(declareRole);
+  /** Only the runtime calls the constructor, the instance members and the invariants of a role. */
+  function parametersOf(node: ts.Node | undefined): readonly Schema[] | undefined {
+    const owner = node && (ts.isClassLike(node) ? node : node.parent);
+    const ofRole = classes.find(({ compilerNode }) => compilerNode === owner);
+    const isCallable = ofRole?.getStaticMembers().some((one) => one.compilerNode === node && !isInvariant(one));
+    if (node === undefined || isCallable === false) return undefined;
+    const signature = ts.isClassLike(node) ? node.members.findLast(ts.isConstructorDeclaration) : node;
+    const parameters = signature !== undefined && ts.isFunctionLike(signature) ? signature.parameters : [];
+    return parameters
+      .filter(({ name }) => name.getText() !== "this")
+      .map((parameter) => {
+        const type = checker.getTypeAtLocation(parameter);
+        const schema = describe((parameter.dotDotDotToken && type.getNumberIndexType()) ?? type);
+        return parameter.initializer === undefined
+          ? schema
+          : { kind: "union", members: [schema, { kind: "undefined" }] };
+      });
+  }
+
+  const classes = [...roles, ...subjects].flatMap(({ node }) => lineageOf(node).classes);
+  const plan = open.plan?.getFullText() ?? "";
+  const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
+  const declared = subjects.map((subject) => {
+    const known = cache?.role(placeOf(subject));
+    return { ...declareRole(subject), ...(known && { known }) };
+  });
   const analysis = analyse(
     desugared,
     {
@@ -135,6 +172,12 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner && payloadOf(owner, message);
       },
+      exports: desugared.modules.flatMap(({ span }) => {
+        const file = desugared.nodeOf(span);
+        const symbol = file && checker.getSymbolAtLocation(file);
+        return symbol === undefined ? [] : checker.getExportsOfModule(symbol).map(desugared.slotOf);
+      }),
+      parametersOf: ({ span }) => parametersOf(desugared.nodeOf(span)),
       trustedResult: (call) => {
         const node = desugared.nodeOf(call);
         const [signature] = node === undefined ? [] : checker.getTypeAtLocation(node).getCallSignatures();
@@ -143,26 +186,52 @@ export function analyseClasses(open: OpenProject, subjects: readonly Subject[]):
     },
     placeIn({ text: "" }, 0, 0, ""),
   );
+
+  function body(
+    owner: ClassDeclaration,
+    method: MethodDeclaration,
+    { trace, ...rest }: Analysed & { readonly root?: Region },
+  ): Omit<HandlerBody, "members"> {
+    // A cached handler has its regions instead of a trace.
+    if (rest.root !== undefined) return { ...rest, root: rest.root };
+    const [first] = method.compilerNode.parameters;
+    const payload =
+      first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
+    const context = {
+      nodeOf: desugared.nodeOf,
+      slotOf: desugared.slotOf,
+      checker,
+      owner: owner.compilerNode,
+      root,
+      payload,
+    };
+    const isOwn = trace !== undefined && desugared.nodeOf(trace.span) === method.compilerNode;
+    return {
+      ...rest,
+      root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),
+    };
+  }
+
+  const results = subjects.map((subject, i) => {
+    const [role, alone] = [analysis.roles[i], analysis.alone?.[i]];
+    if (cache === undefined || role === undefined || alone === undefined) return role;
+    const handlers = subject.methods.flatMap(({ method }) => {
+      const result = role.handlers.get(method.getName());
+      return result ? [[method.getName(), { ...body(subject.node, method, result), trace: undefined }] as const] : [];
+    });
+    const complete = { ...role, handlers: new Map(handlers) };
+    cache.keepRole(placeOf(subject), { role: complete, alone });
+    return complete;
+  });
   return {
-    role: (node) => analysis.roles[subjects.findIndex((subject) => subject.node === node)],
-    body: (owner, method, { trace, ...rest }) => {
-      const [first] = method.compilerNode.parameters;
-      const payload =
-        first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
-      const context = {
-        nodeOf: desugared.nodeOf,
-        slotOf: desugared.slotOf,
-        checker,
-        owner: owner.compilerNode,
-        root,
-        payload,
-      };
-      const isOwn = trace !== undefined && desugared.nodeOf(trace.span) === method.compilerNode;
-      return {
-        ...rest,
-        root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),
-      };
+    role: (node) => results[subjects.findIndex((subject) => subject.node === node)],
+    frozenWrites: analysis.frozenWrites,
+    modifiedAt: ({ name, parent }) => {
+      if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());
+      const symbol = checker.getSymbolAtLocation(name);
+      return symbol && analysis.modifiedAt(desugared.slotOf(symbol));
     },
+    body,
     key: (node) => {
       const [message] = node.parameters;
       const input = message && withOptionalColumns(describe(checker.getTypeAtLocation(message)), declared);

@@ -32,6 +32,7 @@ export const UNKNOWN: ValueFacts = {
 /** The observations of one handler. */
 export class Observations {
   readonly types: TypeQueries;
+  private readonly spans = new Map<ts.Node, Span>();
   private readonly paths = new Map<ts.SourceFile, string>();
   /** Joined over all executions of an expression, which is conservative. */
   private readonly values = new Map<string, ValueFacts>();
@@ -53,6 +54,14 @@ export class Observations {
   }
 
   span(node: ts.Node, end = node.end): Span {
+    if (end !== node.end) return this.place(node, end);
+    // Each statement around an identifier asks for its span.
+    const span = this.spans.get(node) ?? this.place(node, end);
+    this.spans.set(node, span);
+    return span;
+  }
+
+  private place(node: ts.Node, end: number): Span {
     const file = node.getSourceFile();
     const path = this.paths.get(file) ?? relativePath(this.context.root, file.fileName);
     this.paths.set(file, path);

@@ -55,28 +55,51 @@ describe("CachedReadings", () => {
     }
   });
 
-  it("lowers only the handler that was edited", () => {
-    const open = openInMemory({
-      "protocol.ts": `import { On, Role } from "riven";
-@Role() export class Shelf {
+  /** Returns the effects of each role's first handler, before and after an edit. */
+  function around(source: string, from: string, to: string): readonly (readonly unknown[])[] {
+    const open = openInMemory({ "protocol.ts": `import { On, Role } from "riven";\n${source}` });
+    const cache = new CachedReadings();
+    const read = (): readonly unknown[] => {
+      const protocol = readProtocol({ ...open, cache });
+      expect(protocol).toEqual(readProtocol({ ...open }));
+      return protocol.roles.map(({ handlers }) => handlers[0]?.body?.effects);
+    };
+    const before = read();
+    for (const file of open.sources) file.replaceWithText(file.getFullText().replace(from, to));
+    return [before, read()];
+  }
+
+  const role = (name: string, statement: string): string => `@Role() export class ${name} {
   private readonly books = new Map<string, number>();
   @On() put(m: { title: string }): void {
-    this.books.set(m.title, 1);
+    ${statement}
   }
-  @On() take(m: { title: string }): void {
-    this.books.delete(m.title);
+  limit(): number {
+    return ${String(name.length)};
   }
 }
-`,
-    });
-    const cache = new CachedReadings();
-    const bodies = (): readonly unknown[] =>
-      readProtocol({ ...open, cache }).roles.flatMap(({ handlers }) => handlers.map(({ body }) => body));
-    const [put, take] = bodies();
-    const [file] = open.sources;
-    file?.replaceWithText(file.getFullText().replace(".delete(m.title);", ".delete(`${m.title}!`);"));
-    const [putAgain, takeAgain] = bodies();
-    expect(putAgain).toBe(put);
-    expect(takeAgain).not.toEqual(take);
+`;
+
+  it("analyses only the role that was edited", () => {
+    const source = role("Shelf", "this.books.set(m.title, 1);") + role("Desk", "this.books.delete(m.title);");
+    const [before = [], after = []] = around(source, ".delete(m.title)", ".delete(`${m.title}!`)");
+    expect(after[0]).toBe(before[0]);
+    expect(after[1]).not.toEqual(before[1]);
+  });
+
+  it("analyses a role again if it calls the edited method of another role", () => {
+    const source = role("Shelf", "this.books.set(m.title, Desk.prototype.limit());") + role("Desk", "");
+    const [before = [], after = []] = around(source, "return 4;", "return 9;");
+    expect(after[0]).not.toEqual(before[0]);
+  });
+
+  it("analyses all roles again if an edit makes one of them change a module", () => {
+    const module = `const limits = { books: 1 };
+function limit(): number { return limits.books; }
+function raise(): void { limits.books += 1; }
+`;
+    const source = module + role("Shelf", "this.books.set(m.title, limit());") + role("Desk", "void m;");
+    const [before = [], after = []] = around(source, "void m;", "raise();");
+    expect(after[0]).not.toEqual(before[0]);
   });
 });

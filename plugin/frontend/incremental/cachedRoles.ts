@@ -1,0 +1,69 @@
+/** Caches the analysis of each role while the edits are confined to method bodies that the role does not depend on. */
+import type { ts } from "ts-morph";
+import type { Alone, AnalysedRole } from "../../core/analyse.ts";
+import { LIBRARY_FILE } from "../../core/ir/ir.ts";
+import type { Span } from "../../model/span.ts";
+import { moveSpans } from "./moveSpans.ts";
+import type { SeenSources } from "./seenSources.ts";
+
+/** Plain data, which retains neither the IR nor a syntax tree. */
+export interface CachedRole {
+  readonly role: AnalysedRole;
+  readonly alone: Alone;
+}
+
+/** The context in which a role is looked up or stored. */
+export interface RolePlace {
+  readonly node: ts.ClassDeclaration;
+  /** The absolute path of the project, to which spans are relative. */
+  readonly root: string;
+  /** The text of the plan, which is evaluated with the modules but is not among the seen sources. */
+  readonly plan: string;
+}
+
+interface Entry {
+  readonly inputs: string;
+  readonly result: CachedRole;
+  /** The sources to which the spans refer. */
+  readonly sources: SeenSources;
+}
+
+export class CachedRoles {
+  readonly #entries = new Map<string, Entry>();
+
+  /** Handles a change to visible code, which may affect any role. */
+  forget(): void {
+    this.#entries.clear();
+  }
+
+  /** Returns the result for a role with updated spans, unless one of its own bodies or a function that it ran has changed. */
+  get(sources: SeenSources, place: RolePlace): CachedRole | undefined {
+    const entry = this.#entries.get(nameOf(place));
+    if (entry?.inputs !== inputsOf(sources, place)) return undefined;
+    const lost: Span[] = [];
+    const move = (span: Span): Span => {
+      const isFixed = span.file === LIBRARY_FILE || span.file === "";
+      const moved = isFixed ? span : sources.place(entry.sources, span, place.root);
+      if (moved === undefined) lost.push(span);
+      return moved ?? span;
+    };
+    // The last character of a method lies inside its body, and has no place after an edit there.
+    for (const span of entry.result.alone.executed) move({ ...span, end: span.end - 1 });
+    const result = moveSpans(entry.result, move);
+    return lost.length === 0 ? result : undefined;
+  }
+
+  set(sources: SeenSources, place: RolePlace, result: CachedRole): void {
+    this.#entries.set(nameOf(place), { inputs: inputsOf(sources, place), result, sources });
+  }
+}
+
+/** Two classes in a file may share a name during editing, so the position identifies a class. */
+function nameOf({ node }: RolePlace): string {
+  const file = node.getSourceFile();
+  return `${String(file.statements.indexOf(node))} ${node.name?.text ?? ""} ${file.fileName}`;
+}
+
+function inputsOf(sources: SeenSources, { node, plan }: RolePlace): string {
+  return [plan, ...sources.hiddenIn(node).map(({ text }) => text)].join("\0");
+}

@@ -33,7 +33,7 @@ import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../simul
 import { describeActivation, describeMessage } from "../describe.ts";
 import { compareJournals, DurableHistory, hasWritten } from "../durability/durableHistory.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
-import { actionsInOrder, impliedOrder, type Moment } from "./order/impliedOrder.ts";
+import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
 import { InFlight, printMessage, type Message } from "./inFlight.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
 import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
@@ -55,8 +55,6 @@ export type WitnessSearch =
   /** `why` explains the failure of one order. `inAnyOrder` is present if the failure is independent of the order. */
   | { readonly kind: "none"; readonly why: string; readonly inAnyOrder?: Problem };
 
-const MOMENTS: readonly Moment[] = ["first fragment", "last fragment"];
-
 export function findWitness(
   run: SimulatedRun,
   original: Deployment,
@@ -65,15 +63,17 @@ export function findWitness(
 ): WitnessSearch {
   const insensitive = orderInsensitiveInstances(run.deployment);
   if (insensitive.size === 0) return { kind: "not tried" };
-  const { graph } = impliedOrder(run, insensitive);
+  const { graph, influences } = impliedOrder(run, insensitive);
   const cycle = explainShortestCycle(run, graph, observer);
   if (cycle !== undefined) return { kind: "none", why: cycle.summary, inAnyOrder: cycle };
   let best: WitnessSearch = { kind: "not tried" };
-  for (const moment of MOMENTS) {
-    const found = new WitnessReplay(run, original, invariants, insensitive).replay(
-      actionsInOrder(run, graph, moment),
-      observer,
-    );
+  const candidates = [
+    () => actionsInOrder(run, graph, "first fragment"),
+    () => actionsInOrder(run, graph, "first fragment", influences),
+    () => actionsInOrder(run, graph, "last fragment"),
+  ];
+  for (const candidate of candidates) {
+    const found = new WitnessReplay(run, original, invariants, insensitive).replay(candidate(), observer);
     if (found.kind === "found") return found;
     if (best.kind !== "none" || best.inAnyOrder === undefined) best = found;
   }

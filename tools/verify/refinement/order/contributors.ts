@@ -12,22 +12,22 @@ interface ActivationFragment {
   readonly fragment: Fragment;
 }
 
-export function contributorsOf({ activations }: SimulatedRun, isOrderInsensitive: IsOrderInsensitive): SendersOf {
-  const fragments = activations
-    .flatMap((activation) => activation.fragments.map((fragment): ActivationFragment => ({ activation, fragment })))
-    .filter(({ fragment }) => isOrderInsensitive(fragment.instance));
-  const influences = inferInfluences(fragments);
+/** For each fragment on an order-insensitive instance: the activations on which it may depend, including its own. */
+export type Influences = ReadonlyMap<Fragment, ReadonlySet<Activation>>;
+
+export function contributorsOf(influences: Influences): SendersOf {
   const byMessage = new Map<LogicalMessage, ReadonlySet<Activation>>();
-  for (const { fragment } of fragments) {
-    const senders = influences.get(fragment) ?? new Set();
+  for (const [fragment, senders] of influences) {
     for (const message of fragment.sent) byMessage.set(message, senders);
   }
   return (message) => byMessage.get(message) ?? soleSender(message);
 }
 
-/** Maps each fragment to the activations on which its result may depend, including its own. */
-function inferInfluences(fragments: readonly ActivationFragment[]): ReadonlyMap<Fragment, ReadonlySet<Activation>> {
-  const inOrder = [...fragments].sort((a, b) => firstAccess(a) - firstAccess(b));
+export function inferInfluences({ activations }: SimulatedRun, isOrderInsensitive: IsOrderInsensitive): Influences {
+  const inOrder = activations
+    .flatMap((activation) => activation.fragments.map((fragment): ActivationFragment => ({ activation, fragment })))
+    .filter(({ fragment }) => isOrderInsensitive(fragment.instance))
+    .sort((a, b) => firstAccess(a) - firstAccess(b));
   const writers = new Map<string, Set<Activation>>();
   const influences = new Map<Fragment, ReadonlySet<Activation>>();
   for (const { activation, fragment } of inOrder) {

@@ -3,7 +3,7 @@ import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
-import { contributorsOf } from "./contributors.ts";
+import { contributorsOf, inferInfluences, type Influences } from "./contributors.ts";
 import { topologicalOrder, type Successors } from "./findCycle.ts";
 import {
   addCausalOrder,
@@ -19,6 +19,7 @@ import { replicationOf } from "../../replication.ts";
 export interface ImpliedOrder {
   readonly graph: ActivationGraph;
   readonly conflictingActivations: number;
+  readonly influences: Influences;
 }
 
 /**
@@ -29,18 +30,19 @@ export function impliedOrder(run: SimulatedRun, insensitive?: ReadonlySet<Deploy
   const graph = new ActivationGraph(run);
   const isOrderInsensitive = (instance: DeployedInstance): boolean => insensitive?.has(instance) === true;
   const conflictingActivations = addConflictOrder(graph, run, isOrderInsensitive);
-  const sendersOf = insensitive && contributorsOf(run, isOrderInsensitive);
+  const influences = inferInfluences(run, isOrderInsensitive);
+  const sendersOf = contributorsOf(influences);
   addCausalOrder(graph, run, sendersOf);
   addExternalOrder(graph, run, sendersOf);
   addChannelOrder(graph, run);
   addStartOrder(graph, run);
   addQuiescenceOrder(graph, run);
   addRestartOrder(graph, run);
-  return { graph, conflictingActivations };
+  return { graph, conflictingActivations, influences };
 }
 
 /** Selects the fragment whose time breaks ties in the topological order. */
-export type Moment = "first fragment" | "last fragment";
+type Moment = "first fragment" | "last fragment";
 
 /**
  * Returns the time that breaks ties for an activation.
@@ -71,8 +73,15 @@ function timeOfActivation(
 
 /**
  * Returns the actions of the replay: a topological order of the graph, followed by the messages that are still parked.
+ *
+ * @param influences If present, each activation also follows those that influenced it, where the graph allows.
  */
-export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment: Moment): readonly ReplayAction[] {
+export function actionsInOrder(
+  run: SimulatedRun,
+  graph: ActivationGraph,
+  moment: Moment,
+  influences?: Influences,
+): readonly ReplayAction[] {
   const times = graph.vertices.map((vertex) => {
     switch (vertex.kind) {
       case "activation":
@@ -83,28 +92,65 @@ export function actionsInOrder(run: SimulatedRun, graph: ActivationGraph, moment
         return vertex.restart.at;
     }
   });
-  const order = topologicalOrder(withInterruptedLast(run, graph), (number) => times[number] ?? 0);
+  const successors = graph.successors.map((next) => new Map<number, unknown>(next));
+  if (influences !== undefined) putReadersAfterWriters(successors, run, graph, influences);
+  putInterruptedLast(successors, run, graph);
+  const order = topologicalOrder(successors, (number) => times[number] ?? 0);
   const vertices = order.flatMap((number) => graph.vertices[number] ?? []);
   return [...vertices, ...run.parked.map((activation): ReplayAction => ({ kind: "parked", activation }))];
 }
 
 /**
- * Extends the graph so that an activation that a crash interrupted follows all activations on the instances that it
+ * Adds edges so that an activation follows those whose writes it observed on an order-insensitive instance, except where
+ * that would create a cycle. A parked message has its effect only after the write that woke it. Time alone does not keep
+ * that order, because an interrupted activation is postponed together with all of its successors.
+ */
+function putReadersAfterWriters(
+  successors: readonly Map<number, unknown>[],
+  { activations }: SimulatedRun,
+  graph: ActivationGraph,
+  influences: Influences,
+): void {
+  for (const reader of activations) {
+    const writers = reader.fragments.flatMap((fragment) => [...(influences.get(fragment) ?? [])]);
+    putAfter(successors, graph, reader, writers);
+  }
+}
+
+/**
+ * Adds edges so that an activation that a crash interrupted follows all activations on the instances that it
  * never reached, except where that would create a cycle.
  */
-function withInterruptedLast({ activations }: SimulatedRun, graph: ActivationGraph): Successors {
-  const successors = graph.successors.map((next) => new Map<number, unknown>(next));
+function putInterruptedLast(
+  successors: readonly Map<number, unknown>[],
+  { activations }: SimulatedRun,
+  graph: ActivationGraph,
+): void {
   for (const last of activations.filter(({ isInterrupted }) => isInterrupted)) {
-    const number = graph.numberOf(last);
-    const later = reachedFrom(number, successors);
-    for (const other of activations) {
-      if (other === last || other.node !== last.node || other.incarnation !== last.incarnation) continue;
-      const before = graph.numberOf(other);
-      if (!later.has(before) && other.fragments.some(({ instance }) => last.missed.includes(instance)))
-        successors[before]?.set(number, undefined);
-    }
+    const unaware = activations.filter(
+      ({ node, incarnation, fragments }) =>
+        node === last.node &&
+        incarnation === last.incarnation &&
+        fragments.some(({ instance }) => last.missed.includes(instance)),
+    );
+    putAfter(successors, graph, last, unaware);
   }
-  return successors;
+}
+
+/** Adds an edge to `last` from each of `others` that does not already follow it. */
+function putAfter(
+  successors: readonly Map<number, unknown>[],
+  graph: ActivationGraph,
+  last: Activation,
+  others: readonly Activation[],
+): void {
+  if (others.every((other) => other === last)) return;
+  const number = graph.numberOf(last);
+  const later = reachedFrom(number, successors);
+  for (const other of others) {
+    const before = graph.numberOf(other);
+    if (!later.has(before)) successors[before]?.set(number, undefined);
+  }
 }
 
 function reachedFrom(start: number, successors: Successors): ReadonlySet<number> {

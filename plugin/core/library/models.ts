@@ -8,7 +8,7 @@
 
 /** Returns the members that visit the elements of an array or of bytes. */
 function visitors(prototype: string): string {
-  const finding = (name: string, iterator: string, found: string, otherwise: string): string => `
+  const searching = (name: string, iterator: string, found: string, otherwise: string): string => `
   "${prototype}.${name}"(this: unknown[], f: Function, thisArg: unknown) {
     const it = ${iterator};
     for (const x of it) if (f.call(thisArg, x, $position(it), this)) return ${found};
@@ -40,11 +40,11 @@ function visitors(prototype: string): string {
     for (const x of it) if (!f.call(thisArg, x, $position(it), this)) return false;
     return true;
   },${[
-    finding("some", "$elements(this)", "true", "false"),
-    finding("find", "$slots(this)", "x", "undefined"),
-    finding("findIndex", "$slots(this)", "$position(it)", "-1"),
-    finding("findLast", "$backwards($slots(this))", "x", "undefined"),
-    finding("findLastIndex", "$backwards($slots(this))", "$position(it)", "-1"),
+    searching("some", "$elements(this)", "true", "false"),
+    searching("find", "$slots(this)", "x", "undefined"),
+    searching("findIndex", "$slots(this)", "$position(it)", "-1"),
+    searching("findLast", "$backwards($slots(this))", "x", "undefined"),
+    searching("findLastIndex", "$backwards($slots(this))", "$position(it)", "-1"),
     reducing("reduce", "$elements(this)"),
     reducing("reduceRight", "$backwards($elements(this))"),
   ].join("")}`;

@@ -22,7 +22,7 @@ export interface Options {
   readonly distort?: (role: Role) => Role;
 }
 
-export interface Batch {
+interface Batch {
   readonly examine: (program: FuzzedProgram, options: Options, count?: Count) => Fault | undefined;
   /** Removes the programs from the shared project, where they would slow down every later batch. */
   readonly close: () => void;

@@ -31,7 +31,7 @@ export interface Step {
 }
 
 /** The activation has run out of iterations or of a resource, which the analysis does not count as an exception. */
-export class Exhausted extends Error {}
+class Exhausted extends Error {}
 
 /** An iteration may double a value, so an activation gets only a few. */
 const MAX_ITERATIONS = 20;
@@ -206,6 +206,8 @@ export class Instance {
       if (error instanceof Halt) throw error;
       if (/call stack|Invalid string length|allocation failed/.test(types.isNativeError(error) ? error.message : ""))
         throw new Exhausted();
+      // Printing a thrown part of the state is not an access of the handler.
+      this.#recorder?.detach();
       thrown = printGraph(error);
     }
     // The program may have caught the exception.

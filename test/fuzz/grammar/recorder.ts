@@ -128,7 +128,8 @@ export class Recorder {
       if (isLattice(object)) return value;
       if (Array.isArray(object) && (key === "push" || REARRANGING.has(key)))
         return (...args: unknown[]) => {
-          this.#touch(key === "push" ? "append" : "rearrange", object, [], args[0]);
+          if (key !== "push" || args.length > 0)
+            this.#touch(key === "push" ? "append" : "rearrange", object, [], args[0]);
           const outer = this.#busy;
           this.#busy = object;
           try {

@@ -67,13 +67,6 @@ const entries = {
     label: "this exists once per process, not once per node",
     help: "use a private instance field, or a module constant if the value never changes.",
   },
-  RVN107: {
-    name: "static-member",
-    severity: "warning",
-    group: "language",
-    label: "this member is static",
-    help: "move it out of the class, as a module constant or a pure function.",
-  },
   RVN108: {
     name: "module-state",
     severity: "error",
@@ -297,13 +290,6 @@ const entries = {
     group: "language",
     label: "expected a string key",
     help: "take one `string` key, and use it to look up any other data in state.",
-  },
-  RVN142: {
-    name: "facility-escapes",
-    severity: "warning",
-    group: "language",
-    label: "this is not a direct method call",
-    help: "call the methods directly on the field.",
   },
   RVN143: {
     name: "durable-misused",

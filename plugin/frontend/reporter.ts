@@ -5,10 +5,10 @@ import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Span } from "../model/span.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 
-/** The optional details of a diagnostic. Related locations are given as nodes. */
+/** The optional details of a diagnostic. */
 export interface ReportDetails {
   readonly label?: string;
-  readonly related?: readonly { readonly message: string; readonly at: Node }[];
+  readonly related?: readonly { readonly message: string; readonly at: Node | Span }[];
   readonly scenario?: readonly string[];
   readonly help?: string;
   readonly fixes?: readonly Fix[];
@@ -27,12 +27,13 @@ export class Reporter {
   }
 
   readonly report: Report = (code, message, place, more = {}) => {
-    const span = Node.isNode(place) ? spanOf(place, this.#root) : place;
+    const locate = (at: Node | Span): Span => (Node.isNode(at) ? spanOf(at, this.#root) : at);
+    const span = locate(place);
     const same = ({ code: c, span: s }: Diagnostic): boolean =>
       c === code && s.file === span.file && s.start === span.start && s.end === span.end;
     if (this.diagnostics.some(same)) return;
     const { related = [], scenario = NOTES[code] ?? [], ...rest } = more;
-    const places = related.map(({ message: text, at }) => ({ message: text, span: spanOf(at, this.#root) }));
+    const places = related.map(({ message: text, at }) => ({ message: text, span: locate(at) }));
     this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, scenario, related: places }));
   };
 }
@@ -54,7 +55,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN104: ["every replay and simulation repeats the output, and a rollback cannot undo it."],
   RVN105: ["two nodes that handle the same messages could reach different states."],
   RVN106: ["nodes in one process would share the state, and nodes in different processes would not."],
-  RVN107: ["a rewrite generates one class per component, and a static member belongs to a single class."],
   RVN108: ["nodes in one process would share the variable, and nodes in different processes would not."],
   RVN109: ["accesses to it would not be recorded, so verification could miss a bug."],
   RVN110: ["another role could call it on a `Ref`, sending a message that has no handler."],
@@ -79,6 +79,5 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN136: ["payloads are frozen, so the modification throws and the activation is rolled back."],
   RVN138: ["the base class may have unknown state and handlers, so the role cannot be rewritten."],
   RVN141: ["a timer passes its handler only the key with which it was set."],
-  RVN142: ["the analysis cannot tell which journal or timer an alias uses, so the role may not be rewritten."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

@@ -12,6 +12,11 @@ export interface Access {
   readonly span: Span;
   /** The number of preceding effects: the read observes all effects with smaller ids. Absent if unknown. */
   readonly after?: number;
+  /**
+   * The enclosing loops whose iterations know more than their statement does, as in `for (const x of entry?.list ?? [])`.
+   * An expression with this read may be safe only inside them. @defaultValue none
+   */
+  readonly guardedBy?: readonly Span[];
   /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
   readonly iterations?: readonly number[];
 }
@@ -105,18 +110,14 @@ export interface OpaqueConstruct {
   readonly span: Span;
 }
 
-/**
- * The `why` of a throw site that may produce a lone surrogate. The exception comes when the string is sent or stored, not
- * where it is computed. A routing key is neither sent nor stored, so senders may still compute it.
- */
-export const SPLITS_SURROGATE_PAIR = "it may split a surrogate pair, which messages cannot encode";
-
 /** An expression that may throw, and so roll back its activation. */
 export interface ThrowSite {
   readonly why: string;
   readonly span: Span;
   /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];
+  /** The values that, with the guard, decide whether it throws. Absent if unknown. */
+  readonly causes?: readonly Term[];
   /** If set, the expression throws only when this value is absent. */
   readonly unless?: Term;
 }
@@ -187,6 +188,8 @@ export interface ValueFacts {
   readonly primitive: boolean;
   /** Every object in it is a frozen part of the payload. */
   readonly received: boolean;
+  /** It may be null or undefined. */
+  readonly mayBeMissing?: true;
   /** It holds no nested objects. */
   readonly flat: boolean;
   /** It refers to a node. `field` is a `peers` field whose `at(id)` recovers it; the sender and a `peer()` have none. */

@@ -318,7 +318,7 @@ function printComprehension(
   return constructor === undefined ? list : `${constructor}(${items.length === 0 ? "" : list})`;
 }
 
-/** Prints the functions that lowering invents for constructs that are not expressions. */
+/** Prints the functions that the interpreter invents for constructs that are not expressions. */
 function printSynthetic(name: string, args: readonly Printed[]): Printed | undefined {
   const texts = args.map(({ text }) => text);
   const [first = "", ...others] = texts;
@@ -331,20 +331,9 @@ function printSynthetic(name: string, args: readonly Printed[]): Printed | undef
       return printApplication(name, [...args.slice(0, 1), ...others.map(() => tight("…"))]);
     case "in":
       return loose(`${first} in ${others.join(", ")}`);
-    case "element":
-    case "index":
-    case "key":
     case "end":
-    case "rest":
     case "sum":
       return loose(`${name} of ${first}`);
-    case "somewhere":
-      return loose(`index of ${first}`);
-    case "assigned":
-    case "in a turn":
-    case "so far":
-    case "?.":
-      return loose(`a value computed from ${[...new Set(texts)].join(", ")}`);
     case "the start":
       return loose("the initial value");
     default:

@@ -6,7 +6,6 @@
  * Wrapping a function in `pure` or `injective` declares that it does not.
  */
 import { tupleOf } from "../../model/comprehension.ts";
-import { SPLITS_SURROGATE_PAIR } from "../../model/effect.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -98,8 +97,7 @@ function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
  */
 export function thrownByFunctions(role: Role, handler: Handler, term: Applied): Span | undefined {
   if (!usesModules(term)) return undefined;
-  return handler.body?.throws.find(({ span, why }) => why !== SPLITS_SURROGATE_PAIR && !contains(role.span, span))
-    ?.span;
+  return handler.body?.throws.find(({ span }) => !contains(role.span, span))?.span;
 }
 
 function usesModules(term: Term): boolean {

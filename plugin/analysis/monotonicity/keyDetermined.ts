@@ -3,9 +3,6 @@ import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
 
-/** The names of the terms for a callback's index parameter and for the variable of `for...in`. */
-const POSITIONS: ReadonlySet<string> = new Set(["index", "key"]);
-
 /** Tests whether a term reads no state and has the same value in all activations of the handler with these keys. */
 export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], iterations?: readonly number[]): boolean {
   return findNotOfKey(handler, term, keys, iterations) === undefined;
@@ -14,7 +11,7 @@ export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], ite
 /**
  * Finds the first subterm that may differ between activations with the same keys.
  *
- * @param iterations The loops around the write that has the keys. Their variables and indexes are not constant, even
+ * @param iterations The loops around the write that has the keys. Their variables are not constant, even
  *   over a constant list, because guards and exits decide which iteration performs the write. Loops inside that
  *   iteration run over all their elements.
  */
@@ -26,9 +23,7 @@ export function findNotOfKey(
 ): Term | undefined {
   const known = bindKeys(keys);
   const variesByIteration = (one: Term): boolean =>
-    iterations.some((iteration) =>
-      one.kind === "element" ? one.loop < iteration : one.kind === "pure" && POSITIONS.has(one.name),
-    );
+    one.kind === "element" && iterations.some((iteration) => one.loop < iteration);
   /** The columns being visited. Two columns may determine each other. */
   const visiting = new Set<string>();
   const determined = new Set<Term>();

@@ -47,6 +47,7 @@ export function callExports(
         moduleObjects: new Map(),
       };
       const run = new Activation(world, instance, "handler", "", code.span);
+      run.instruction = code;
       // The roles' own calls of a helper show whether its objects escape. Unknown arguments would only suggest that they do.
       run.speculates = isCalledByRoles(code);
       const cause = { why: "an argument of an exported function", span: code.span, reported: true };

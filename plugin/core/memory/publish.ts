@@ -18,7 +18,7 @@ import {
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
-import { isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
+import { fieldOf, isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -74,6 +74,8 @@ function visitData({ run, mode }: Walk, value: Data, path: readonly Term[] | und
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
+  if (path !== undefined && value.objects.some(({ origin }) => origin === "message"))
+    run.world.findings.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
     return run.giveUp("a `Ref`, a timer or a journal in the state");
   }

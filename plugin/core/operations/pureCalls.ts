@@ -21,6 +21,7 @@ import type { Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { allocate } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
@@ -45,6 +46,7 @@ export function callPure(run: Activation, name: string, row: PureRow, receiver: 
       regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
   );
   if (stateful.some(({ origin, regexp }) => origin !== run.phase || regexp?.flags.includes("y") === true)) {
+    for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
     return run.giveUp("a regular expression that remembers its last match between activations");
   }
   // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.

@@ -1,13 +1,11 @@
-import type { Node } from "ts-morph";
-import { type Type } from "ts-morph";
-import type { Lattice, Shape } from "../../model/protocol.ts";
+import type { Node, Type } from "ts-morph";
+import type { Shape } from "../../model/protocol.ts";
 import type { Primitive } from "../../model/term.ts";
-import { latticeOf } from "../syntax/riven/rivenTypes.ts";
 
 const SCALAR = { kind: "scalar" } as const satisfies Shape;
 const OPAQUE: Shape = { kind: "opaque" };
 
-/** How deep nested state is told apart; what lies deeper is one piece. */
+/** How deep nested data is told apart; what lies deeper is one piece. */
 const MAX_DEPTH = 6;
 
 /**
@@ -34,8 +32,6 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
   if (depth > MAX_DEPTH || bare.isAny() || bare.isUnknown()) return OPAQUE;
   const name = bare.getSymbol()?.getName();
   const [first, second] = bare.getTypeArguments();
-  const lattice = latticeOf(bare);
-  if (lattice !== undefined) return latticeShape(lattice, bare.getTypeArguments(), at, depth);
   if (name === "Map" && first !== undefined && second !== undefined) {
     return isScalar(first) ? { kind: "map", value: shapeOf(second, at, depth + 1) } : OPAQUE;
   }
@@ -68,23 +64,6 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
 /** `[number, ...number[]]`: the places of its type are not those of its values. */
 function hasRest(type: Type, at: Node): boolean {
   return type.isTuple() && type.getProperty("length")?.getTypeAtLocation(at).isNumber() === true;
-}
-
-/** The shape of the container that a lattice consists of. */
-function latticeShape(lattice: Lattice, [first, second]: readonly Type[], at: Node, depth: number): Shape {
-  if (lattice === "MaxReg") return { kind: "record", fields: { value: SCALAR }, lattice };
-  if (first === undefined || !isScalar(first)) return OPAQUE;
-  switch (lattice) {
-    case "GrowSet":
-    case "Once":
-      return { kind: "set", lattice };
-    case "Counter":
-      return { kind: "map", value: SCALAR, lattice };
-    case "Tally":
-      return second !== undefined && isScalar(second) ? { kind: "map", value: { kind: "set" }, lattice } : OPAQUE;
-    case "GrowMap":
-      return second === undefined ? OPAQUE : { kind: "map", value: shapeOf(second, at, depth + 1), lattice };
-  }
 }
 
 function recordOf(

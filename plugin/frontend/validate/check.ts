@@ -1,26 +1,40 @@
-import type { Node } from "ts-morph";
+import type { Node, PropertyDeclaration } from "ts-morph";
+import type { Analysed } from "../../core/analyse.ts";
+import type { Effect } from "../../model/effect.ts";
 import type { OpenProject } from "../project/project.ts";
+import type { ProjectAnalysis } from "../read/analyseRoles.ts";
 import type { Report } from "../reporter.ts";
 import type { Ask } from "../syntax/ask.ts";
-import type { MutatedDeclarations } from "../syntax/mutatedDeclarations.ts";
-import type { Mutations } from "../syntax/mutations.ts";
-import type { Origins } from "./origins.ts";
 import type { RoleCode } from "./roleCode.ts";
 
 /** The context that all validators share. */
 export interface Check {
   readonly open: OpenProject;
   readonly roles: readonly RoleCode[];
-  /** The classes of all roles and the top-level declarations that they use, without duplicates. */
-  readonly units: readonly Node[];
-  /** Finds the evaluated nodes in `units` that satisfy a predicate; see `SearchedCode.find`. */
+  /** Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see `SearchedCode.find`. */
   readonly find: (question: string, test: (node: Node) => boolean) => readonly Node[];
-  readonly mutations: Mutations;
-  readonly mutated: MutatedDeclarations;
-  readonly origins: Origins;
+  readonly analysis: ProjectAnalysis;
   /** Answers cached type queries about method bodies. */
   readonly ask: Ask;
   readonly report: Report;
+}
+
+/** Lists the analysed handlers of roles. */
+export function handlersOf({ analysis }: Check, roles: readonly RoleCode[]): readonly Analysed[] {
+  return roles.flatMap(({ role }) => [...(analysis.role(role.node)?.handlers.values() ?? [])]);
+}
+
+/** Finds an effect that replaces the whole value of a field. */
+export function assignmentTo(field: PropertyDeclaration, role: RoleCode, check: Check): Effect | undefined {
+  return handlersOf(check, [role])
+    .flatMap(({ effects }) => effects)
+    .find(
+      (effect) =>
+        effect.kind === "write" &&
+        effect.operation === "set" &&
+        effect.cell.field === field.getName() &&
+        effect.cell.keys.length === 0,
+    );
 }
 
 /** One check, or a group of closely related ones. */

@@ -1,14 +1,11 @@
 /** Checks that roles stay within the language, and reports legal code that prevents rewrites. */
-import { Node } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
+import { analyseProject } from "../read/analyseRoles.ts";
 import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
-import { MutatedDeclarations } from "../syntax/mutatedDeclarations.ts";
-import { Mutations } from "../syntax/mutations.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, Validator } from "./check.ts";
-import { functionBehind, Origins } from "./origins.ts";
 import { roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
@@ -61,28 +58,9 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const code = new SearchedCode(search);
   const roles = roleDeclarations(open.sources).map((role) => roleCode(role, code));
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
-  const files = new Set([...open.sources, ...units.map((unit) => unit.getSourceFile())]);
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
   const ask = open.cache?.ask ?? askAnew;
-  const mutations = new Mutations(ask, search);
-  const check: Check = {
-    open,
-    roles,
-    units,
-    find,
-    mutations,
-    mutated: new MutatedDeclarations(files, mutations),
-    origins: new Origins(
-      roles,
-      find(
-        "runs a function",
-        (node) => Node.isCallExpression(node) && functionBehind(node.getExpression()) !== undefined,
-      ),
-      units.flatMap((unit) => mutations.in(unit)),
-    ),
-    ask,
-    report,
-  };
+  const check: Check = { open, roles, find, analysis: analyseProject(open), ask, report };
   for (const validate of validators) validate(check);
   return diagnostics.toSorted(byPlace);
 }

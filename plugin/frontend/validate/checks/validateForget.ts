@@ -1,42 +1,49 @@
 import { Node, type ArrowFunction, type PropertyDeclaration, type Type } from "ts-morph";
-import { shapeOf } from "../../types/shapes.ts";
+import { contains } from "../../../model/span.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
-import { mutationsIn } from "../../syntax/mutations.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
-import type { Check, Validator } from "../check.ts";
+import { assignmentTo, handlersOf, type Check, type Validator } from "../check.ts";
+import type { RoleCode } from "../roleCode.ts";
 
 /** Checks the field and the condition of `@Forget` (RVN145, RVN146). */
 export const validateForget: Validator = (check) => {
-  for (const { classes } of check.roles) {
-    for (const field of classes.flatMap((owner) => owner.getProperties())) {
+  for (const code of check.roles) {
+    for (const field of code.classes.flatMap((owner) => owner.getProperties())) {
       const forget = decoratorOf(field, "Forget");
       if (forget === undefined) continue;
-      checkField(field, forget.node, check);
+      checkField(field, forget.node, code, check);
       checkCondition(field, forget.node.getArguments()[0] ?? forget.node, check);
     }
   }
 };
 
-function checkField(field: PropertyDeclaration, decorator: Node, { report, mutated }: Check): void {
+function checkField(field: PropertyDeclaration, decorator: Node, code: RoleCode, check: Check): void {
+  const { report } = check;
   const name = field.getName();
   if (!hasEntries(field)) {
     const message = `\`@Forget\` needs a \`Map\`, record, \`GrowMap\` or \`Tally\`, and \`${name}\` is none of these`;
     report("RVN145", message, decorator);
     return;
   }
-  const change = mutated.get(field);
-  if (change?.kind !== "variable") return;
+  const change = assignmentTo(field, code, check);
+  if (change === undefined) return;
   report("RVN145", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
-    related: [{ message: "this assignment replaces every entry", at: change.node }],
+    related: [{ message: "this assignment replaces every entry", at: change.span }],
   });
 }
 
 function hasEntries(field: PropertyDeclaration): boolean {
-  return shapeOf(field.getType(), field).kind === "map";
+  const type = field.getType().getNonNullableType();
+  const lattice = latticeOf(type);
+  if (lattice !== undefined) return lattice === "GrowMap" || lattice === "Tally" || lattice === "Counter";
+  const isIndexed = (type.getStringIndexType() ?? type.getNumberIndexType()) !== undefined;
+  return type.getSymbol()?.getName() === "Map" || (isIndexed && type.getProperties().length === 0);
 }
 
-function checkCondition(field: PropertyDeclaration, condition: Node, { report }: Check): void {
+function checkCondition(field: PropertyDeclaration, condition: Node, check: Check): void {
+  const { report } = check;
   if (!Node.isArrowFunction(condition) || condition.getParameters().length !== 1 || condition.isAsync()) {
     report("RVN146", "`@Forget` needs an inline, synchronous arrow function with one parameter", condition);
     return;
@@ -46,9 +53,12 @@ function checkCondition(field: PropertyDeclaration, condition: Node, { report }:
     report("RVN146", "the condition of `@Forget` cannot use `this`", condition);
     return;
   }
-  const [mutation] = mutationsIn(condition);
+  const body = spanOf(condition.getBody(), check.open.root);
+  const mutation = handlersOf(check, check.roles)
+    .flatMap(({ effects }) => effects)
+    .find(({ span }) => contains(body, span));
   if (mutation !== undefined) {
-    report("RVN146", "the condition of `@Forget` cannot have side effects", mutation.node);
+    report("RVN146", "the condition of `@Forget` cannot have side effects", mutation.span);
     return;
   }
   checkParameter(field, condition, report);

@@ -3,14 +3,15 @@ import type { Lattice } from "../../../model/protocol.ts";
 import { withoutAssertions } from "../../syntax/literalOf.ts";
 import { addModifier } from "../../syntax/source/modifierEdits.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { assignmentTo, checkEach, type Check, type Validator } from "../check.ts";
+import type { RoleCode } from "../roleCode.ts";
 
 /** Checks that each lattice is created by the initializer of its own readonly field (RVN144). */
 export const validateLattices: Validator = (check) => {
-  for (const { role, classes } of check.roles) {
-    if (role.external) continue;
-    for (const owner of classes) {
-      for (const field of owner.getProperties()) checkField(field, role.name, check);
+  for (const code of check.roles) {
+    if (code.role.external) continue;
+    for (const owner of code.classes) {
+      for (const field of owner.getProperties()) checkField(field, code, check);
       const parameters = owner.getConstructors().flatMap((constructor) => constructor.getParameters());
       for (const parameter of parameters) if (parameter.isParameterProperty()) checkParameter(parameter, check);
     }
@@ -20,11 +21,12 @@ export const validateLattices: Validator = (check) => {
   });
 };
 
-function checkField(field: PropertyDeclaration, role: string, { ask, report, open, mutated }: Check): void {
+function checkField(field: PropertyDeclaration, code: RoleCode, check: Check): void {
+  const { ask, report, open } = check;
   if (ask(field, "is no lattice", () => latticeOf(field.getType()) === undefined)) return;
   const lattice = latticeOf(field.getType());
   if (lattice === undefined) return;
-  const name = `${role}.${field.getName()}`;
+  const name = `${code.role.name}.${field.getName()}`;
   const initializer = field.getInitializer();
   const isMade = initializer !== undefined && Node.isNewExpression(withoutAssertions(initializer));
   if (!isMade) {
@@ -34,13 +36,13 @@ function checkField(field: PropertyDeclaration, role: string, { ask, report, ope
       field.getNameNode(),
     );
   } else if (!field.isReadonly()) {
-    const change = mutated.get(field);
-    const isAssigned = change?.kind === "variable";
+    const change = assignmentTo(field, code, check);
+    const isAssigned = change !== undefined;
     const title = `Make \`${field.getName()}\` readonly`;
     report("RVN144", `\`${name}\` holds a \`${lattice}\`, so it must be \`readonly\``, field.getNameNode(), {
       label: "this field can be reassigned",
       help: isAssigned ? "remove the assignment, and declare the field `readonly`." : "declare the field `readonly`.",
-      related: isAssigned ? [{ message: "the field is assigned here", at: change.node }] : [],
+      related: isAssigned ? [{ message: "the field is assigned here", at: change.span }] : [],
       fixes: isAssigned ? [] : [{ title, edits: [readonlyEdit(field, open.root)] }],
     });
   }

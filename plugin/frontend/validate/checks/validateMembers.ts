@@ -16,7 +16,7 @@ import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
-/** Reports static, `#` and public members (RVN106, RVN107, RVN109 to RVN111). */
+/** Reports static state, and `#` and public members (RVN106, RVN109 to RVN111). */
 export const validateMembers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const entries = new Set(code.entries.map(({ method }) => method.getName()));
@@ -40,19 +40,14 @@ function isStatic(member: ClassMemberTypes): boolean {
   return Node.isClassStaticBlockDeclaration(member) || (!Node.isConstructorDeclaration(member) && member.isStatic());
 }
 
-function checkStatic(member: ClassMemberTypes, { role }: RoleCode, { report, mutated }: Check): void {
+function checkStatic(member: ClassMemberTypes, { role }: RoleCode, { report, analysis }: Check): void {
   if (Node.isClassStaticBlockDeclaration(member)) {
     report("RVN106", `the role \`${role.name}\` cannot have a static block`, member.getFirstChildOrThrow());
     return;
   }
-  if (Node.isConstructorDeclaration(member) || rivenDecorators(member).length > 0) return; // reported as RVN117
-  const name = member.getName();
-  const isState = Node.isPropertyDeclaration(member) && (!member.isReadonly() || mutated.has(member));
-  if (isState) {
-    report("RVN106", `\`${role.name}.${name}\` is mutable static state`, member.getNameNode());
-  } else {
-    report("RVN107", `the static member \`${name}\` prevents rewriting \`${role.name}\``, member.getNameNode());
-  }
+  if (!Node.isPropertyDeclaration(member) || rivenDecorators(member).length > 0) return; // reported as RVN117
+  if (!member.isReadonly() || analysis.modifiedAt(member.compilerNode) !== undefined)
+    report("RVN106", `\`${role.name}.${member.getName()}\` is mutable static state`, member.getNameNode());
 }
 
 function checkVisibility(

@@ -1,11 +1,13 @@
 import { Node, type ForOfStatement, type Type, type VariableDeclaration } from "ts-morph";
+import { contains, type Span } from "../../../model/span.ts";
 import { symbolOf } from "../../syntax/declarationOf.ts";
 import { withoutAssertions } from "../../syntax/literalOf.ts";
+import { isAssigned } from "../../syntax/references.ts";
 import { isOrdered, sendAt } from "../../syntax/riven/sends.ts";
 import { ownIn, someNode } from "../../syntax/walk.ts";
-import type { Check, Validator } from "../check.ts";
-import type { Origins } from "../origins.ts";
+import { handlersOf, type Check, type Validator } from "../check.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
 
 /**
  * Reports code that observes insertion order (RVN127). Such code is legal, but most rewrites need insertions to
@@ -24,16 +26,15 @@ const COLLECTIONS: ReadonlySet<string> = new Set(["Map", "Set", "ReadonlyMap", "
 
 /** Recognises expressions that list the entries of mutable state in insertion order. */
 class StateLists {
-  readonly #origins: Origins;
-  readonly #mutated: Check["mutated"];
-  readonly #mutations: Check["mutations"];
+  readonly #iterations: readonly Span[];
+  readonly #root: string;
   readonly #ask: Check["ask"];
 
-  constructor({ origins, mutated, mutations, ask }: Check) {
-    this.#origins = origins;
-    this.#mutated = mutated;
-    this.#mutations = mutations;
-    this.#ask = ask;
+  constructor(check: Check) {
+    const reads = handlersOf(check, check.roles).flatMap((handler) => handler.reads);
+    this.#iterations = reads.filter(({ cell }) => cell.aspect === "order").map(({ span }) => span);
+    this.#root = check.open.root;
+    this.#ask = check.ask;
   }
 
   /** Tests for a map, a set, an iterator over one, or an unsorted list of its entries. */
@@ -62,7 +63,7 @@ class StateLists {
       const declaration = symbolOf(bare)?.getValueDeclaration();
       if (!Node.isVariableDeclaration(declaration)) return false;
       const initializer = declaration.getInitializer();
-      return initializer !== undefined && this.isList(initializer) && !isSorted(declaration, this.#mutations);
+      return initializer !== undefined && this.isList(initializer) && !isSorted(declaration);
     }
     const callee = Node.isCallExpression(bare) ? bare.getExpression() : undefined;
     if (!Node.isCallExpression(bare) || !Node.isPropertyAccessExpression(callee)) return false;
@@ -74,16 +75,19 @@ class StateLists {
   }
 
   #isState(expression: Node): boolean {
-    return this.#origins.of(expression).some(({ kind, root }) => kind === "state" && this.#mutated.has(root));
+    // A pattern iterates over its initializer at its own span.
+    const parent = expression.getParent();
+    const own = spanOf(Node.isVariableDeclaration(parent) ? parent : expression, this.#root);
+    return this.#iterations.some((span) => contains(own, span) || contains(span, own));
   }
 }
 
-function isSorted(declaration: VariableDeclaration, mutations: Check["mutations"]): boolean {
+function isSorted(declaration: VariableDeclaration): boolean {
   const scope =
     declaration.getFirstAncestor((node) => Node.isFunctionLikeDeclaration(node)) ?? declaration.getSourceFile();
-  return mutations.in(scope).some(({ target, what }) => {
-    const isList = Node.isIdentifier(target) && symbolOf(target)?.getValueDeclaration() === declaration;
-    return isList && what.endsWith(".sort");
+  return someNode(scope, (node) => {
+    const list = Node.isPropertyAccessExpression(node) && node.getName() === "sort" ? node.getExpression() : undefined;
+    return Node.isIdentifier(list) && symbolOf(list)?.getValueDeclaration() === declaration;
   });
 }
 
@@ -115,7 +119,8 @@ function observed(place: Node, collection: Node, { report }: Check): void {
   report("RVN127", `this value depends on the insertion order of ${quoteNode(collection, "a collection")}`, place);
 }
 
-function checkLoop(loop: ForOfStatement, { ask, mutations, report }: Check): void {
+function checkLoop(loop: ForOfStatement, check: Check): void {
+  const { ask, report } = check;
   const collection = quoteNode(loop.getExpression(), "a collection");
   const body = ownIn(loop.getStatement());
   const sends = body.flatMap((node) => sendAt(node, ask) ?? []);
@@ -130,14 +135,20 @@ function checkLoop(loop: ForOfStatement, { ask, mutations, report }: Check): voi
   const isOneThatMatters =
     sends.length > 0 ||
     returns.some((node) => dependsOn(node, loop)) ||
-    mutations
-      .in(loop.getStatement())
-      .some((mutation) => !isCount(mutation.node) && !isDeclaredIn(mutation.target, loop));
+    body.some((node) => isAssigned(node.compilerNode) && !isCount(node.getParent()) && !isDeclaredIn(node, loop)) ||
+    handlersOf(check, check.roles).some(({ effects }) =>
+      effects.some(
+        (effect) =>
+          effect.kind === "write" &&
+          effect.operation !== "increment" &&
+          contains(spanOf(loop, check.open.root), effect.span),
+      ),
+    );
   if (!isOneThatMatters) return;
   report("RVN127", `this loop exits early, so its result depends on the insertion order of ${collection}`, exit);
 }
 
-function isCount(node: Node): boolean {
+function isCount(node: Node | undefined): boolean {
   return Node.isPrefixUnaryExpression(node) || Node.isPostfixUnaryExpression(node);
 }
 

@@ -6,7 +6,7 @@ import { evaluatedWhere } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import type { Entry, RoleCode } from "../roleCode.ts";
 
-/** Checks one-shot timers, journals and `@Durable()` (RVN140 to RVN143). */
+/** Checks one-shot timers and `@Durable()` (RVN140, RVN141, RVN143). */
 export const validateTimers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const fields = code.classes.flatMap((node) =>
@@ -20,7 +20,6 @@ export const validateTimers: Validator = (check) => {
       if (typeof name === "string") checkKey(method, name, timers, code, check);
     }
     for (const field of fields) checkDurable(field, check);
-    for (const field of fields) checkUses(field, code, check);
   }
 };
 
@@ -159,29 +158,4 @@ function checkDurable(field: PropertyDeclaration, { report }: Check): void {
   report("RVN143", `\`${field.getName()}\` holds \`${offered}()\`, so it cannot be \`@Durable()\``, durable.node, {
     scenario: [why],
   });
-}
-
-/** Reports any use of a journal or timer other than a direct method call, which is all that the analysis follows. */
-function checkUses(field: PropertyDeclaration, { classes }: RoleCode, { report }: Check): void {
-  const offered = offeredBy(field);
-  if (offered !== "journal" && offered !== "timers") return;
-  const name = field.getName();
-  const isUse = (node: ts.Node): boolean =>
-    ts.isPropertyAccessExpression(node) && node.expression.kind === SyntaxKind.ThisKeyword && node.name.text === name;
-  for (const owner of classes) {
-    for (const node of evaluatedWhere(owner, isUse)) {
-      const access = offered === "journal" ? node.getParent() : node.getParent()?.getParent();
-      const call = access?.getParent();
-      const isUsedPlainly =
-        Node.isPropertyAccessExpression(access) &&
-        (offered === "journal" || Node.isPropertyAccessExpression(node.getParent())) &&
-        Node.isCallExpression(call) &&
-        call.getExpression() === access;
-      if (isUsedPlainly) continue;
-      const how = offered === "journal" ? `\`this.${name}.append(record)\`` : `\`this.${name}.timeout.set(500, key)\``;
-      report("RVN142", `\`${name}\` is used as a value, which the analysis cannot follow`, node, {
-        help: `call its methods directly, as in ${how}.`,
-      });
-    }
-  }
 }

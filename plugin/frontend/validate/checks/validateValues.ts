@@ -54,13 +54,12 @@ function isBound(field: PropertyDeclaration): boolean {
 function checkField(
   field: PropertyDeclaration | ParameterDeclaration,
   role: string,
-  { ask, report, mutated, open }: Check,
+  { ask, report, open }: Check,
 ): void {
   if (ask(field, "is plain data", () => notPlain(field.getType(), field) === undefined)) return;
   const type = field.getType();
-  const isFixed = field.isReadonly() && !mutated.has(field);
   // A readonly function field is equivalent to a helper method.
-  if (isFixed && (type.getCallSignatures().length > 0 || isUnchanging(type))) return;
+  if (field.isReadonly() && (type.getCallSignatures().length > 0 || isUnchanging(type))) return;
   if (latticeOf(type) !== undefined) return; // see validateLattices
   const problem = notPlain(type, field);
   if (problem === undefined) return;

@@ -16,6 +16,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/scaleOut.ts", "short"),
     },
     report: { about: "regenerates the result pages from the result files", command: tsx("bench/report.ts") },
+    analysis: {
+      about: "growth of the analysis with branches and with the depth of calls",
+      command: tsx("bench/analysisTime.ts"),
+    },
     build: {
       about: "time of a cold build, and the time that verification adds",
       before: [tsx("bench/buildTime.ts"), BUILD],

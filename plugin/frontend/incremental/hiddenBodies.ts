@@ -5,15 +5,14 @@
 import { ts } from "ts-morph";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 
-/** A method body and its word counts. It is plain data, so caching it does not retain the syntax tree. */
+/** A method body and the words in it. It is plain data, so caching it does not retain the syntax tree. */
 export interface Body {
   readonly start: number;
   readonly end: number;
   /** The start offset of the method's return type. */
   readonly typeStart: number;
   readonly text: string;
-  readonly words: ReadonlyMap<string, number>;
-  readonly member: string;
+  readonly words: ReadonlySet<string>;
   /** The name and start offset of the class. */
   readonly owner: string;
   readonly ownerStart: number;
@@ -66,7 +65,7 @@ function readFacts(file: ts.SourceFile): FileFacts {
     }
     if (ts.isImportClause(node) && node.name !== undefined) variables.add(node.name.text);
     if (ts.isHeritageClause(node) && node.token === ts.SyntaxKind.ExtendsKeyword) {
-      for (const word of wordsOf(node.getText(file)).keys()) extended.add(word);
+      for (const word of wordsOf(node.getText(file))) extended.add(word);
     }
     const isFunction = ts.isFunctionLike(node);
     ts.forEachChild(node, (child) => {
@@ -146,7 +145,7 @@ function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.So
   if (isStatic || !ts.isIdentifier(member.name)) return undefined;
   const [start, end] = [member.body.getStart(file), member.body.end];
   const text = file.text.slice(start, end);
-  // An escaped identifier defeats the word count, and an import affects the whole program.
+  // An escaped identifier defeats the search for words, and an import affects the whole program.
   if (text.includes("\\u") || /\bimport\b/.test(text)) return undefined;
   const words = wordsOf(text);
   return {
@@ -155,7 +154,6 @@ function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.So
     typeStart: member.type.pos,
     text,
     words,
-    member: member.name.text,
     owner: owner.name?.text ?? "",
     ownerStart: owner.pos,
   };
@@ -170,8 +168,6 @@ export function methodOf(file: ts.SourceFile, { start, ownerStart }: Body): ts.M
     .find(({ body }) => body?.getStart(file) === start);
 }
 
-function wordsOf(text: string): ReadonlyMap<string, number> {
-  const words = new Map<string, number>();
-  for (const [word] of text.matchAll(/[\p{ID_Continue}$]+/gu)) words.set(word, (words.get(word) ?? 0) + 1);
-  return words;
+function wordsOf(text: string): ReadonlySet<string> {
+  return new Set(text.match(/[\p{ID_Continue}$]+/gu));
 }

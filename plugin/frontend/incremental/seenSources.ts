@@ -6,7 +6,7 @@ import { isNamed, PLAN_FILE } from "../config/protocolFolder.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { factsOf, type Body, type FileFacts } from "./hiddenBodies.ts";
 
-/** A file without its syntax tree, which an old cached handler would otherwise keep alive. */
+/** A file without its syntax tree, which an old cached role would otherwise keep alive. */
 interface SeenFile {
   /** Keeps its identity while the file is unchanged. */
   readonly facts: FileFacts;
@@ -39,7 +39,7 @@ export class SeenSources {
       // A body that names a module object may modify it, which affects other handlers.
       const isVariable = (word: string): boolean =>
         own.has(word) || global.has(word) || (variables.has(word) && (importsAll || imported.has(word)));
-      return bodies.filter(({ owner, words }) => !extended.has(owner) && ![...words.keys()].some(isVariable));
+      return bodies.filter(({ owner, words }) => !extended.has(owner) && ![...words].some(isVariable));
     };
     this.#files = new Map(facts.map((one) => [one.fileName, { facts: one, hidden: hiddenIn(one) }]));
     this.#visible = [...this.#files.values()].map(visibleText);

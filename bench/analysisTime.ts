@@ -1,0 +1,65 @@
+/**
+ * Measures how the analysis grows with the branches of a handler and with the depth of its calls. `npm run bench --
+ * analysis` prints the table and writes bench/results/analysis-time.json.
+ */
+import { writeFileSync } from "node:fs";
+import { openInMemory } from "../plugin/frontend/project/openInMemory.ts";
+import { readPlans } from "../plugin/frontend/read/readPlans.ts";
+import { readProtocol } from "../plugin/frontend/read/readProtocol.ts";
+import { roleDeclarations } from "../plugin/frontend/syntax/riven/roleDeclarations.ts";
+import { applyPlans } from "../plugin/planner/applyPlans.ts";
+import { describeMachine } from "../tools/bench/machine.ts";
+import { PLAN, SHAPES } from "./analysisTime/shapes.ts";
+
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
+
+function cpuMilliseconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/**
+ * Times the analysis of the handler and the proof of the plan. TypeScript's own work is excluded, because the
+ * answers to type queries are cached after the first round.
+ */
+function measure(source: string): { readonly milliseconds: number; readonly verdict: string } {
+  const open = openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN });
+  const runs = Array.from({ length: ROUNDS }, () => {
+    // The analysis is cached by the identity of the open project.
+    const fresh = { ...open };
+    const start = cpuMilliseconds();
+    const protocol = readProtocol(fresh);
+    const { diagnostics } = applyPlans(protocol, readPlans(fresh, roleDeclarations(open.sources)).plans);
+    const refusal = diagnostics.find(({ severity }) => severity === "error");
+    return { milliseconds: cpuMilliseconds() - start, verdict: refusal?.code ?? "proved" };
+  });
+  // The JIT compiler and other load only add time.
+  return runs.reduce((best, run) => (run.milliseconds < best.milliseconds ? run : best));
+}
+
+const rows = SHAPES.filter(({ name }) => name.includes(process.env["BENCH_ONLY"] ?? "")).map(
+  ({ name, sizes, source }) => {
+    // The largest size runs first and warms up the JIT compiler, so that the small sizes do not flatter the growth.
+    const runs = sizes
+      .toReversed()
+      .map((size) => measure(source(size)))
+      .toReversed();
+    const milliseconds = runs.map((run) => Math.round(run.milliseconds * 10) / 10);
+    const spread = (values: readonly number[]): number => Math.log((values.at(-1) ?? NaN) / (values[0] ?? NaN));
+    // The time is proportional to size ** exponent, so 1 means linear growth.
+    const exponent = Number((spread(milliseconds) / spread(sizes)).toFixed(2));
+    const verdicts = runs.map(({ verdict }) => verdict);
+    const cells = sizes.map((size, i) => `${String(size)}: ${String(milliseconds[i])} ms`.padEnd(16));
+    const outcome = [...new Set(verdicts)].join(", ");
+    process.stdout.write(`${name.padEnd(36)}${cells.join("")}exponent ${exponent.toFixed(2)}, ${outcome}\n`);
+    return { shape: name, sizes, milliseconds, exponent, verdicts };
+  },
+);
+
+const result = {
+  benchmark: "CPU time of the analysis by branches and by depth of calls",
+  ...describeMachine("npm run bench -- analysis"),
+  rounds: ROUNDS,
+  rows,
+};
+writeFileSync(new URL("./results/analysis-time.json", import.meta.url), `${JSON.stringify(result, null, 2)}\n`);

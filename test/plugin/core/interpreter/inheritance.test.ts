@@ -20,7 +20,7 @@ function effectsOf(role: Role, handler: string): readonly string[] {
   if (body === undefined) throw new Error(`no handler ${handler}`);
   return [
     ...body.effects.map((effect) => printEffect(effect, termSignature).trim()),
-    ...body.opaque.map(({ why }) => `not understood: ${why}`),
+    ...body.opaque.map(({ why }) => `opaque: ${why}`),
   ];
 }
 
@@ -56,7 +56,7 @@ test("fields, handlers and helpers of base classes are those of the role", () =>
   expect(rest).toEqual([]);
 });
 
-test("what overrides a handler is one, marked or not", () => {
+test("an override of a handler is a handler, with or without a decorator", () => {
   const role = roleOf(`${BASE}
 @Role() export class Server extends Counting {
   protected step(): number { return 1; }
@@ -77,15 +77,13 @@ test("an abstract external role has the messages of the classes that it extends"
   expect(role.handlers.map(({ name }) => name)).toEqual(["asked", "told"]);
 });
 
-test("a call by super says what to do instead", () => {
+test("a call through `super` runs the method of the base class", () => {
   const role = roleOf(`${BASE}
 @Role() export class Server extends Logging {
   protected step(): number { return 1; }
   protected override answer(id: string, n: number, from: Ref<Client>): void { super.answer(id, n, from); }
 }`);
-  expect(effectsOf(role, "count").at(-1)).toBe(
-    "not understood: `super.answer()`, because generated components have no base class",
-  );
+  expect(effectsOf(role, "count").at(-1)).toMatch(/^send Client\.done to .* when >\(/);
 });
 
 test.each([
@@ -95,8 +93,8 @@ test.each([
     "extends B {",
     "a role itself",
   ],
-  ["a base class of the language", "", "extends EventTarget {", "not part of this project"],
-])("%s is not taken apart", (_, top, head, why) => {
+  ["a built-in base class", "", "extends EventTarget {", "not part of this project"],
+])("%s prevents rewriting", (_, top, head, why) => {
   const role = roleOf(`${top}\n@Role() export class Server ${head}\n  @On() a(m: { id: string }): void {}\n}`);
   expect(role.opaque.map((one) => one.why).join()).toContain(why);
 });

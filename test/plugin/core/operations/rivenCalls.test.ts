@@ -1,5 +1,5 @@
-/** What handlers do besides changing state and sending: records, timers, and what starts them. */
-import { bodyOf, lowered, protocolOf } from "./lowered.ts";
+/** Journals, timers and triggers. */
+import { bodyOf, analysed, protocolOf } from "../analysed.ts";
 
 const FIELDS = `
   private readonly log = journal<{ id: string }>();
@@ -11,28 +11,28 @@ const FIELDS = `
 describe("journals", () => {
   it("are appended to", () => {
     expect(
-      lowered(`${FIELDS}@On() h(m: { id: string; ok: boolean }): void { if (m.ok) this.log.append({ id: m.id }); }`),
+      analysed(`${FIELDS}@On() h(m: { id: string; ok: boolean }): void { if (m.ok) this.log.append({ id: m.id }); }`),
     ).toEqual(["append to log { id: m.id }  when m.ok"]);
   });
 
-  it("say what a record is made of", () => {
+  it("list the reads of a record", () => {
     expect(
-      lowered(
+      analysed(
         `${FIELDS}@On() h(m: { id: string }): void { this.log.append({ id: this.kept.get(m.id) ?? "" }); this.kept.delete(m.id); }`,
       ),
     ).toEqual(['append to log { id: ??(kept[m.id], "") }', "delete kept[m.id]", "reads kept[m.id]"]);
   });
 
-  it("are not followed under another name", () => {
+  it("are followed through aliases, except for a detached method", () => {
     expect(
-      lowered(`${FIELDS}private put(log: { append(r: { id: string }): void }): void { log.append({ id: "" }); }
+      analysed(`${FIELDS}private put(log: { append(r: { id: string }): void }): void { log.append({ id: "" }); }
       @On() h(m: { id: string }): void { const all = { log: this.log }; this.put(all.log); }`)[0],
     ).toBe('append to log { id: "" }');
     expect(
-      lowered(
+      analysed(
         `${FIELDS}@On() h(m: { id: string }): void { const { append } = this.log; append({ id: m.id }); }`,
       ).join(),
-    ).toContain("not understood");
+    ).toContain("opaque");
   });
 });
 
@@ -47,33 +47,34 @@ describe("timers", () => {
     }
     @After("due") due(id: string): void { this.lost.delete(id); }
     @After("again") again(): void {}`;
-    expect(lowered(FIELDS + body)).toEqual([
+    expect(analysed(FIELDS + body)).toEqual([
       "set timer timers.due[m.id] after m.wait ms",
       "clear timer timers.due[m.id]",
       "set timer timers.again after 10 ms",
       "clear timer timers.again",
+      expect.stringMatching(/^may throw: .*delay/),
     ]);
   });
 
-  it("may not have a key that may be missing", () => {
+  it("are opaque with an optional key", () => {
     expect(
-      lowered(`${FIELDS}@On() h(m: { id: string | undefined }): void { this.timers.due.clear(m.id); }`).at(-1),
-    ).toMatch(/^not understood: a key of the timer `due`/);
+      analysed(`${FIELDS}@On() h(m: { id: string | undefined }): void { this.timers.due.clear(m.id); }`).at(-1),
+    ).toMatch(/^opaque: a key of the timer `due`/);
   });
 
-  it("may not be chosen by a name that is computed", () => {
+  it("are opaque with a computed name", () => {
     expect(
-      lowered(`${FIELDS}@On() h(m: { name: "due" | "again" }): void { this.timers[m.name].set(1); }`).join(),
-    ).toContain("not understood: a computed property");
+      analysed(`${FIELDS}@On() h(m: { name: "due" | "again" }): void { this.timers[m.name].set(1); }`).join(),
+    ).toContain("opaque: a computed property");
   });
 
-  it("hand their key to their handler", () => {
+  it("pass their key to their handler", () => {
     expect(
-      lowered(`${FIELDS}@After("due") h(id: string): void { this.lost.delete(id); this.clients.at(id).no(); }`),
+      analysed(`${FIELDS}@After("due") h(id: string): void { this.lost.delete(id); this.clients.at(id).no(); }`),
     ).toEqual(["delete lost[the timer's key]", "send Client.no to clients[the timer's key]"]);
   });
 
-  it("are effects that a cut leaves where they are", () => {
+  it("are effects of their statements", () => {
     const { root } = bodyOf(
       `${FIELDS}@On() h(m: { id: string }): void { this.timers.due.set(1, m.id); for (const c of this.clients) c.no(); }`,
     );
@@ -88,7 +89,7 @@ describe("roles", () => {
     ({ name }) => name === "Node",
   );
 
-  it("know which of their fields survive", () => {
+  it("list their durable fields", () => {
     expect(node?.fields.filter(({ durable }) => durable).map(({ name }) => name)).toEqual(["kept"]);
     expect(node?.fields.filter(({ name }) => name === "log" || name === "timers").map(({ is }) => is)).toEqual([
       { kind: "journal" },
@@ -96,7 +97,7 @@ describe("roles", () => {
     ]);
   });
 
-  it("know what starts their handlers", () => {
+  it("list the triggers of their handlers", () => {
     expect(node?.handlers.map(({ name, trigger, payload }) => ({ name, trigger, payload }))).toMatchObject([
       {
         name: "due",
@@ -111,14 +112,14 @@ describe("roles", () => {
 describe("forEach of a map", () => {
   it("gives the callback a value and its key", () => {
     const body = `${FIELDS}@On() w(m: { id: string }): void { this.kept.delete(m.id); } @On() h(): void { this.kept.forEach((value, id) => { this.lost.set(id, value); this.log.append({ id }); }); }`;
-    expect(lowered(body).slice(0, 2)).toEqual([
+    expect(analysed(body).slice(0, 2)).toEqual([
       "set lost[each all of kept, in order] kept[each all of kept, in order]  when all of kept, in order",
       "append to log { id: each all of kept, in order }  when all of kept, in order",
     ]);
   });
 
-  it("mixes what its turns leave in variables around it", () => {
+  it("makes a variable that iterations assign opaque", () => {
     const body = `${FIELDS}@On() w(m: { id: string }): void { this.kept.delete(m.id); } @On() h(): void { let last = ""; this.kept.forEach((value) => { this.lost.set(last, value); last = value; }); }`;
-    expect(lowered(body)[0]).toMatch(/^set lost\[mix\(/);
+    expect(analysed(body)[0]).toMatch(/^set lost\[mix\(/);
   });
 });

@@ -66,14 +66,14 @@ describe("a key that is a function", () => {
     ["a function of the protocol", "(m) => prefix(m.key)", ["prefix(m.key)"]],
     ["a constant function", "(m) => bucketOf(m.slot)", ["bucketOf(m.slot)"]],
     ["a function of another module, under another name", "(m) => sum(m.key)", ["checksum(m.key)"]],
-    ["a promised function", "(m) => folded(m.key)", ["folded(m.key)"]],
+    ["a `pure` function", "(m) => folded(m.key)", ["folded(m.key)"]],
     ["an injective one", "(m) => entryOf(m.slot, m.key)", ["entryOf(m.slot, m.key)"]],
     ["a function that makes a template of parts", "(m) => orderOf(m)", ["`${}/${}`(m.order.shop, m.order.sku)"]],
     ["a template", "(m) => `${m.slot}/${m.key}`", ["`${}/${}`(m.slot, m.key)"]],
-    ["the text of a list", "(m) => JSON.stringify([m.slot, m.key])", ["JSON.stringify(array(m.slot, m.key))"]],
+    ["a serialized list", "(m) => JSON.stringify([m.slot, m.key])", ["JSON.stringify(array(m.slot, m.key))"]],
     ["operators", "(m) => (m.slot >>> 4) % 8", ["%(>>>(m.slot, 4), 8)"]],
     ["methods", "(m) => m.key.slice(0, WIDTH).toLowerCase()", [".toLowerCase(.slice(m.key, 0, 3))"]],
-    ["a part of a text", '(m) => m.key.split("/")[0]', ['.0(.split(m.key, "/"))']],
+    ["a part of a string", '(m) => m.key.split("/")[0]', ['.0(.split(m.key, "/"))']],
   ])("may be %s", (_, by, expected) => {
     expect(read(by)).toEqual({ keys: expected, diagnostics: [] });
   });
@@ -85,7 +85,7 @@ describe("a key that is a function", () => {
 
   it.each([
     ["idOf(m)", "(m) => idOf(m)", "`hidden` is not exported"],
-    ["hidden", "(m) => hidden(m.key)", "the name hidden, which is not declared"],
+    ["hidden", "(m) => hidden(m.key)", "the name `hidden`"],
     ["salt", "(m) => salted(m.key)", "every node in the process shares it"],
     ["m", "(m) => m", "the whole message cannot be a key"],
     ['"x"', '(m) => "x"', "not a supported function"],
@@ -93,7 +93,7 @@ describe("a key that is a function", () => {
     ["[]", "(m) => []", "a key needs at least one column"],
     ["{ id: m.key }", "(m) => ({ id: m.key })", "not a supported function"],
     ["m.tags.map", "(m) => m.tags.map((tag) => tag + m.key).join()", "not a supported function"],
-    ["Math.random()", "(m) => m.key + Math.random()", "it is not a function of the message and the state"],
+    ["Math.random()", "(m) => m.key + Math.random()", "which is not a function of the message and the state"],
     ["throw", "(m) => strict(m.key)", "a sender must not fail"],
     ["prefix", "prefix", "a literal or an inline function"],
   ])("is refused at %s", (_, by, message) => {

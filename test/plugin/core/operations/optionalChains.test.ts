@@ -1,9 +1,9 @@
-/** What comes behind a `?.` happens only when there is something in front of it. */
-import { lowered } from "./lowered.ts";
+/** The rest of an optional chain runs only if its receiver is present. */
+import { analysed } from "../analysed.ts";
 
 const FIELDS = `private readonly ballots = new Map<string, { voters: Set<string>; by: Map<string, Set<string>> }>();`;
 const effects = (body: string): readonly string[] =>
-  lowered(`${FIELDS}@On() h(m: { id: string; voter: string }): void { ${body} }`).filter((line) =>
+  analysed(`${FIELDS}@On() h(m: { id: string; voter: string }): void { ${body} }`).filter((line) =>
     line.startsWith("add"),
   );
 

@@ -1,18 +1,18 @@
-import { bodyOf, lowered, protocolOf } from "./lowered.ts";
+import { bodyOf, analysed, protocolOf } from "../analysed.ts";
 
 describe("writes and reads of keyed state", () => {
   const VOTES = "private readonly votes = new Map<string, Set<string>>();";
 
-  it("sees through get-or-create with ??", () => {
+  it("follows get-or-create with ??", () => {
     expect(
-      lowered(`${VOTES}
+      analysed(`${VOTES}
       @On() h(m: { id: string }, from: Ref<Other>): void {
         const voters = this.votes.get(m.id) ?? new Set<string>();
         this.votes.set(m.id, voters.add(from.id));
         if (voters.size === this.others.size) this.only.take({ id: m.id });
       }`),
     ).toEqual([
-      "add votes[m.id][from.id]",
+      "add votes[m.id][from.id]  when votes[m.id]",
       "set votes[m.id] ??(votes[m.id], set(from.id))",
       "send Other.take to only { id: m.id }  when ===(votes[m.id].size, this.others.size)",
       "reads votes[m.id]",
@@ -20,9 +20,9 @@ describe("writes and reads of keyed state", () => {
     ]);
   });
 
-  it("sees through get-or-create with if, and knows that the new object became the state", () => {
+  it("follows get-or-create with `if`, where the new object becomes state", () => {
     expect(
-      lowered(`${VOTES}
+      analysed(`${VOTES}
       @On() h(m: { id: string }, from: Ref<Other>): void {
         let voters = this.votes.get(m.id);
         if (voters === undefined) {
@@ -38,9 +38,9 @@ describe("writes and reads of keyed state", () => {
     ]);
   });
 
-  it("sees through get-or-create in a helper, with ??= on a record used as a map", () => {
+  it("follows get-or-create in a helper, with ??= on a record used as a map", () => {
     expect(
-      lowered(`private readonly count: Record<string, number[]> = {};
+      analysed(`private readonly count: Record<string, number[]> = {};
       private list(key: string): number[] { return (this.count[key] ??= []); }
       @On() h({ order: { sku }, n }: { order: { sku: string }; n: number }): void { this.list(sku).push(n); }`),
     ).toEqual([
@@ -53,7 +53,7 @@ describe("writes and reads of keyed state", () => {
 
   it("follows aliases of records, at any depth, under any name", () => {
     expect(
-      lowered(`private readonly log = new Map<number, { acks: Set<string>; n: number }>();
+      analysed(`private readonly log = new Map<number, { acks: Set<string>; n: number }>();
       @On() h(m: { slot: number }, from: Ref<Other>): void {
         const { log } = this;
         const entry = this.log.get(m.slot);
@@ -64,21 +64,21 @@ describe("writes and reads of keyed state", () => {
         if (++entry.n === 3) this.only.take({ id: from.id, n: entry.n });
       }`).filter((line) => !line.startsWith("reads")),
     ).toEqual([
-      'add log[m.slot]["acks"][from.id]  when not !(log[m.slot])',
-      'increment log[m.slot]["n"] 1  when not !(log[m.slot])',
-      'set log[m.slot]["n"] +(log[m.slot]["n"], 1)  when not !(log[m.slot])',
-      'send Other.take to only { id: from.id, n: log[m.slot]["n"] }  when not !(log[m.slot]) and ===(+(log[m.slot]["n"], 1), 3)',
+      'add log[m.slot]["acks"][from.id]  when log[m.slot]',
+      'increment log[m.slot]["n"] 1  when log[m.slot]',
+      'set log[m.slot]["n"] +(log[m.slot]["n"], 1)  when log[m.slot]',
+      'send Other.take to only { id: from.id, n: log[m.slot]["n"] }  when log[m.slot] and ===(+(log[m.slot]["n"], 1), 3)',
     ]);
   });
 
-  it("knows that objects name their properties by strings, and maps do not", () => {
+  it("converts the keys of records to strings, but not those of maps", () => {
     expect(
-      lowered(`private readonly byName: Record<string, number> = {}; private readonly byNumber = new Map<number, number>();
+      analysed(`private readonly byName: Record<string, number> = {}; private readonly byNumber = new Map<number, number>();
       @On() h(m: { n: number; s: string }): void { this.byName[m.n] = 1; this.byName[m.s] = 2; this.byNumber.set(m.n, 3); delete this.byName[m.n]; }`),
     ).toEqual(["set byName[String(m.n)] 1", "set byName[m.s] 2", "set byNumber[m.n] 3", "delete byName[String(m.n)]"]);
   });
 
-  it("tells an entry from the whole collection", () => {
+  it("distinguishes an entry from the whole collection", () => {
     const reads = bodyOf(`private readonly m1 = new Map<string, number>(); private readonly s1 = new Set<string>();
       @On() h(m: { id: string }): void {
         this.m1.set("a", this.m1.size);
@@ -94,7 +94,7 @@ describe("writes and reads of keyed state", () => {
 describe("conditions", () => {
   it("turns early returns into guards of what follows, also nested and in helpers", () => {
     expect(
-      lowered(`private n = 0;
+      analysed(`private n = 0;
       private busy(): boolean { if (this.n > 3) return true; return false; }
       @On() h(m: { a: boolean; b: boolean }): void {
         if (m.a) { if (m.b) return; this.n = 1; }
@@ -103,13 +103,13 @@ describe("conditions", () => {
       }`).filter((line) => !line.startsWith("reads")),
     ).toEqual([
       "set n 1  when m.a and not m.b",
-      'send Other.take to only { id: "x" }  when not &&(m.a, m.b) and not ?:(>(n, 3), true, false)',
+      'send Other.take to only { id: "x" }  when not &&(m.a, m.b) and not >(n, 3)',
     ]);
   });
 
   it("keeps both values of a variable that a branch assigns, with the condition", () => {
     expect(
-      lowered(`@On() h(m: { a: boolean; x: string; y: string }): void {
+      analysed(`@On() h(m: { a: boolean; x: string; y: string }): void {
         let id = m.x;
         if (m.a) id = m.y;
         this.only.take({ id });
@@ -119,22 +119,22 @@ describe("conditions", () => {
 
   it("guards the clauses of a switch, with fall-through and default", () => {
     expect(
-      lowered(`private n = 0;
+      analysed(`private n = 0;
       @On() h(m: { k: string }): void {
         switch (m.k) { case "a": this.n = 1; case "b": this.n = 2; break; default: this.n = 3; }
         this.n = 4;
       }`),
     ).toEqual([
       'set n 1  when ===(m.k, "a")',
-      'set n 2  when ||(===(m.k, "a"), ===(m.k, "b"))',
-      'set n 3  when !(||(===(m.k, "a"), ===(m.k, "b")))',
+      'set n 2  when not &&(!==(m.k, "a"), !==(m.k, "b"))',
+      'set n 3  when not ===(m.k, "a") and not ===(m.k, "b")',
       "set n 4",
     ]);
   });
 
-  it("guards what optional chaining and short circuits guard", () => {
+  it("turns optional chains and short circuits into guards", () => {
     expect(
-      lowered(`private readonly sets = new Map<string, Set<string>>();
+      analysed(`private readonly sets = new Map<string, Set<string>>();
       @On() h(m: { id: string; ok: boolean }, from: Ref<Client>): void {
         this.sets.get(m.id)?.delete(from.id);
         m.ok && from.no();
@@ -149,14 +149,14 @@ describe("conditions", () => {
 
 describe("loops", () => {
   it("sends to every member of a configuration, unconditionally", () => {
-    expect(lowered(`@On() h(m: { id: string }): void { for (const o of this.others) o.take({ id: m.id }); }`)).toEqual([
-      "send Other.take to each of others { id: m.id }",
-    ]);
+    expect(analysed(`@On() h(m: { id: string }): void { for (const o of this.others) o.take({ id: m.id }); }`)).toEqual(
+      ["send Other.take to each of others { id: m.id }"],
+    );
   });
 
-  it("knows nodes in a list of nodes, and which of them a filter keeps", () => {
+  it("sends to a filtered list of nodes under the filter's condition", () => {
     expect(
-      lowered(`private readonly alive = new Set<string>();
+      analysed(`private readonly alive = new Set<string>();
       @On() h(m: { id: string }): void {
         this.alive.add(m.id);
         for (const o of [...this.others].filter((one) => this.alive.has(one.id))) o.take({ id: m.id });
@@ -164,7 +164,7 @@ describe("loops", () => {
     ).toEqual([expect.stringMatching(/^send Other\.take to each of others \{ id: m\.id \} {2}when .*has alive\[/)]);
   });
 
-  it("finds what a callback without a block takes from the state", () => {
+  it("lists the state operands of a concise callback", () => {
     const { root } = bodyOf(`private n = 0;
       @On() h(m: { id: string }): void { this.n = 1; this.others.ids.forEach((id) => this.others.at(id).take({ id, n: this.n })); }`);
     expect(
@@ -172,19 +172,19 @@ describe("loops", () => {
     ).toEqual([[], [["n"]]]);
   });
 
-  it("knows that a key from a loop is not the key before it", () => {
+  it("makes a key that a loop assigns opaque", () => {
     expect(
-      lowered(`private readonly seen = new Map<string, number>();
+      analysed(`private readonly seen = new Map<string, number>();
       @On() h(m: { id: string; list: readonly string[] }): void {
         let key = m.id;
         for (const next of m.list) { this.seen.set(key, 1); key = next; }
       }`),
-    ).toEqual(["set seen[mix(m.list, each m.list, m.id)] 1  when m.list"]);
+    ).toEqual(["set seen[mix(m.list, each m.list)] 1  when m.list"]);
   });
 
-  it("knows the same of callbacks", () => {
+  it("makes a key that a callback assigns opaque", () => {
     expect(
-      lowered(`private readonly seen = new Map<string, number>();
+      analysed(`private readonly seen = new Map<string, number>();
       @On() h(m: { id: string; list: readonly string[] }): void {
         let key = m.id;
         m.list.forEach((next) => { this.seen.set(key, 1); key = next; });
@@ -194,41 +194,40 @@ describe("loops", () => {
 
   it("makes what follows a break depend on it", () => {
     expect(
-      lowered(`private readonly seen = new Set<string>();
+      analysed(`private readonly seen = new Set<string>();
       @On() h(m: { list: readonly string[]; stop: string }): void {
         for (const one of m.list) { if (one === m.stop) break; this.seen.add(one); }
       }`)[0],
-    ).toContain("and not mix(===(each m.list, m.stop))");
+    ).toContain("and not mix(m.list, each m.list, m.stop) and not ===(each m.list, m.stop)");
   });
 
   it.each([
-    ["what it goes through", "for (const _ of this.seen) return;", ".some(all of seen, in order, true)"],
+    ["the collection", "for (const _ of this.seen) return;", "not .some(all of seen, true)"],
     [
-      "the elements of that",
+      "the elements",
       "for (const one of m.list) if (this.seen.has(one)) return;",
-      ".some(m.list, has seen[each m.list])",
+      "not .some(m.list, has seen[each m.list])",
     ],
     [
       "every member of a configuration",
       "for (const { id } of this.others) if (!this.seen.has(id)) return;",
-      ".some(this.others.ids, !(has seen[each this.others.ids]))",
+      "not .some(this.others.ids, !(has seen[each this.others.ids]))",
     ],
-    ["its condition", 'while (this.seen.size > 3) if (m.stop === "") return;', '&&(>(seen.size, 3), ===(m.stop, ""))'],
+    ["its condition", 'while (this.seen.size > 3) if (m.stop === "") return;', "mix(seen.size, m.stop)"],
     [
-      "its condition, if there is a second turn",
+      "its condition, after the first iteration",
       'do if (m.stop === "") return; while (this.seen.size > 3);',
-      '&&(mix(>(seen.size, 3)), ===(m.stop, ""))',
+      "not mix(m.stop, seen.size)",
     ],
-    ["nothing but the exit, if it has no end", 'for (;;) if (m.stop === "") return;', '===(m.stop, "")'],
-  ])("makes what follows a loop that is left depend on %s", (_what, loop, condition) => {
+  ])("makes the code after an early exit depend on %s", (_what, loop, condition) => {
     expect(
-      lowered(`private readonly seen = new Set<string>();
+      analysed(`private readonly seen = new Set<string>();
       @On() add(m: { id: string }): void { this.seen.add(m.id); }
       @On() h(m: { list: readonly string[]; stop: string }): void { ${loop} this.only.take({ id: m.stop }); }`),
-    ).toContainEqual(`send Other.take to only { id: m.stop }  when not ${condition}`);
+    ).toContainEqual(`send Other.take to only { id: m.stop }  when ${condition}`);
   });
 
-  it("makes a variable depend on what says how often it is assigned", () => {
+  it("makes a variable depend on the conditions that decide how often it is assigned", () => {
     const isFull = "this.seen.size > 3";
     const ways = [
       `for (const _ of [1, 2]) { if (${isFull}) continue; n += 1; }`,
@@ -250,7 +249,7 @@ describe("loops", () => {
       "[...this.seen].forEach(() => { n += 1; });",
     ];
     for (const loop of ways) {
-      const [send] = lowered(`private readonly seen = new Set<string>();
+      const [send] = analysed(`private readonly seen = new Set<string>();
       @On() h(m: { id: string }): void { let n = 0; ${loop} this.only.take({ id: m.id, n }); }
       @On() add(m: { id: string }): void { this.seen.add(m.id); }`);
       expect(send).toMatch(/^send Other\.take to only \{ id: m\.id, n: .*seen/);
@@ -262,18 +261,18 @@ describe("loops", () => {
     ["for (const _ of [1, 2]) { if (this.seen.size > 3) continue; return true; }", "seen.size"],
     ["for (const _ of [1, 2]) { if (this.seen.size > 3) break; return true; }", "seen.size"],
     ["switch (1 + 1) { case 2: if (this.seen.size > 3) break; return true; }", "seen.size"],
-  ])("makes what a helper returns from a loop depend on that, too: %s", (loop, condition) => {
+  ])("makes a result from inside a loop depend on the loop's conditions: %s", (loop, condition) => {
     expect(
-      lowered(`private readonly seen = new Set<string>();
+      analysed(`private readonly seen = new Set<string>();
       private isAny(): boolean { ${loop} return false; }
       @On() h(m: { id: string }): void { if (this.isAny()) this.only.take({ id: m.id }); }
       @On() add(m: { id: string }): void { this.seen.add(m.id); }`)[0],
     ).toContain(condition);
   });
 
-  it("makes what follows a loop depend on when a turn ends before it leaves", () => {
+  it("makes the code after a loop depend on a `continue` before its exit", () => {
     const loop = "for (const _ of [1, 2]) { if (this.seen.size > 3) continue; return; }";
-    const [send] = lowered(`private readonly seen = new Set<string>();
+    const [send] = analysed(`private readonly seen = new Set<string>();
       @On() h(m: { id: string }): void { ${loop} this.only.take({ id: m.id }); }
       @On() add(m: { id: string }): void { this.seen.add(m.id); }`);
     expect(send).toMatch(/^send Other\.take to only .* when not .*seen\.size/);
@@ -287,12 +286,12 @@ describe("loops", () => {
         for (const [id, voters] of this.log) voters.delete(m.id);
         if (this.others.ids.every((id) => this.done.has(id)) && [...this.log].length > 0) this.only.take({ id: m.id });
       }`).reads.map((access) => `${access.cell.field}.${access.cell.aspect}`);
-    expect(aspects).toEqual(["log.order", "done.has", "log.order", "log.value"]);
+    expect(aspects).toEqual(["log.order", "log.value", "done.has", "log.order", "log.value"]);
   });
 
   it("runs a while loop under its condition, on state that it changes", () => {
     expect(
-      lowered(`private next = 0; private readonly log = new Map<number, string>();
+      analysed(`private next = 0; private readonly log = new Map<number, string>();
       @On() h(m: { slot: number; id: string }): void {
         this.log.set(m.slot, m.id);
         while (this.log.has(this.next)) { this.only.take({ id: this.log.get(this.next) ?? "" }); this.next++; }
@@ -308,7 +307,7 @@ describe("loops", () => {
 describe("functions", () => {
   it("keeps the name of a function that only computes, and executes one that touches the state", () => {
     expect(
-      lowered(
+      analysed(
         `private readonly seen = new Map<string, number>();
       @On() h(m: { id: string; v: string }): void {
         const touch = (k: string): void => { this.seen.set(k, 1); };
@@ -318,14 +317,10 @@ describe("functions", () => {
         `const digest = pure((v: string): string => v + "!");
          function shorten(v: string, n: number): string { return v.slice(0, n); }`,
       ),
-    ).toEqual([
-      "set seen[digest(m.v)] 1",
-      "set seen[shorten(m.v, 3)] 1",
-      "may throw: it may split a surrogate pair, which messages cannot encode",
-    ]);
+    ).toEqual(["set seen[digest(m.v)] 1", "set seen[shorten(m.v, 3)] 1"]);
   });
 
-  it("tells template keys with different text apart and equal ones together", () => {
+  it("distinguishes template keys with different text", () => {
     const keys = bodyOf(`private readonly a = new Set<string>();
       @On() h(m: { t: string; u: string }): void { this.a.add(\`\${m.t}:\${m.u}\`); this.a.add(\`\${m.t}-\${m.u}\`); }`).effects;
     expect(keys.map((effect) => (effect.kind === "write" ? JSON.stringify(effect.cell.keys) : ""))).toHaveLength(2);
@@ -335,7 +330,7 @@ describe("functions", () => {
   });
 });
 
-describe("what is not followed", () => {
+describe("opaque code", () => {
   it.each([
     [
       "an escaping this",
@@ -349,47 +344,16 @@ describe("what is not followed", () => {
       "declare function outside(n: number): number;",
     ],
     [
-      "an alias of a container in two places",
-      "private a = new Map<string, Set<string>>(); private b = new Map<string, Set<string>>(); @On() h(m: { id: string }): void { const s = this.a.get(m.id); if (s) this.b.set(m.id, s); }",
-      "",
-    ],
-    [
-      "a copy that shares a container",
-      "private a = new Map<string, { s: Set<string> }>(); @On() h(m: { id: string; to: string }): void { const e = this.a.get(m.id); if (e) this.a.set(m.to, { ...e }); }",
-      "",
-    ],
-    [
-      "one object in two places",
-      "private a = new Map<string, Set<string>>(); @On() h(m: { id: string; to: string }): void { const s = new Set<string>(); this.a.set(m.id, s); this.a.set(m.to, s); }",
-      "",
-    ],
-    [
       "module state",
       "private n = 0; @On() h(): void { this.n = counter; }",
       "let counter = 0; export function bump(): void { counter++; }",
     ],
     ["a clock", "private n = 0; @On() h(): void { this.n = Date.now(); }", ""],
-    ["chance", "private n = 0; @On() h(): void { this.n = Math.random(); }", ""],
+    ["randomness", "private n = 0; @On() h(): void { this.n = Math.random(); }", ""],
     ["a changed payload", 'private n = 0; @On() h(m: { list: string[] }): void { m.list.push("x"); }', ""],
-    [
-      "recursion",
-      "private n = 0; private walk(n: number): number { return n === 0 ? this.n : this.walk(n - 1); } @On() h(): void { this.n = this.walk(3); }",
-      "",
-    ],
-    ["try", "private n = 0; @On() h(): void { try { this.n = 1; } catch { this.n = 2; } }", ""],
-    [
-      "a class instance in the state",
-      "private b = new Box(); @On() h(): void { this.b.open(); }",
-      "class Box { open(): void {} }",
-    ],
-    [
-      "an alias that moves in a loop",
-      "private m1 = new Map<string, Set<string>>(); @On() h(m: { ids: readonly string[] }): void { let s = new Set<string>(); for (const id of m.ids) { s.add(id); s = this.m1.get(id) ?? new Set(); } }",
-      "",
-    ],
     ["eval", 'private n = 0; @On() h(): void { eval("this.n = 1"); }', ""],
     ["a generator's state", "private it = [1].values(); @On() h(): void { this.it.next(); }", ""],
-  ])("says so: %s", (_name, body, top) => {
+  ])("includes %s", (_name, body, top) => {
     const handler = bodyOf(body, top);
     expect(handler.opaque.length).toBeGreaterThan(0);
     for (const one of handler.opaque) expect(one.span.line).toBeGreaterThan(0);
@@ -397,7 +361,7 @@ describe("what is not followed", () => {
 });
 
 describe("fields", () => {
-  it("are configuration when no handler writes them, unless something is not understood", () => {
+  it("are configuration when no handler writes them, unless a handler is opaque", () => {
     const kinds = (handler: string): string =>
       protocolOf(
         `private readonly limit = new Map<string, number>(); constructor(private readonly f: number) {} ${handler}`,

@@ -1,6 +1,6 @@
 /** Calls on the lattices of the library are the effects and observations of the containers that they consist of. */
 import { findRole } from "../../../../plugin/model/protocol.ts";
-import { bodyOf, lowered, protocolOf } from "./lowered.ts";
+import { bodyOf, analysed, protocolOf } from "../analysed.ts";
 
 const FIELDS = `
   private readonly seen = new GrowSet<string>();
@@ -13,7 +13,7 @@ const FIELDS = `
   private readonly done = new Once<string>();
 `;
 const handler = (body: string): readonly string[] =>
-  lowered(
+  analysed(
     `${FIELDS}@On() h(m: { id: string; n: number; ids: readonly string[]; ballot: readonly [number, string] }, from: Ref<Client>): void { ${body} }`,
   );
 
@@ -33,27 +33,26 @@ describe("shapes", () => {
       ["replies", { kind: "map", value: set, lattice: "GrowMap" }],
       ["highs", { kind: "map", value: register, lattice: "GrowMap" }],
       ["deep", { kind: "map", value: { kind: "map", value: once, lattice: "GrowMap" }, lattice: "GrowMap" }],
-      ["weight", { kind: "map", value: { kind: "scalar" }, lattice: "Counter" }],
+      ["weight", { kind: "map", value: { kind: "scalar", gives: "number" }, lattice: "Counter" }],
       ["votes", { kind: "map", value: { kind: "set" }, lattice: "Tally" }],
       ["done", once],
     ]);
   });
 
-  it("are not guessed where the library has no such lattice", () => {
+  it("are opaque for a subclass of a lattice", () => {
     const own = "class Votes extends Tally<string> {}";
     const body = (type: string): string =>
       `private readonly s = new ${type}(); @On() h(m: { id: string }): void { this.s.add(m.id, m.id); }`;
-    expect(lowered(body("Tally<string>"))).toEqual(["add s[m.id][m.id]"]);
-    expect(lowered(body("Votes"), own).join()).toContain("not understood");
-    expect(lowered(body("Tally<{ id: string }>")).join()).toContain("not understood");
+    expect(analysed(body("Tally<string>"))).toEqual(["add s[m.id][m.id]"]);
+    expect(analysed(body("Votes"), own).join()).toContain("opaque");
   });
 });
 
 describe("GrowSet", () => {
-  it("adds, asks and counts", () => {
+  it("supports `add`, `has` and `size`", () => {
     expect(handler("this.seen.add(m.id);")).toEqual(["add seen[m.id]"]);
     expect(handler("if (!this.seen.has(m.id)) from.no();")).toEqual([
-      "send Client.no to the sender   when !(has seen[m.id])",
+      "send Client.no to the sender   when not has seen[m.id]",
       "reads has seen[m.id]",
     ]);
     expect(handler("if (this.seen.size >= 2) from.no();")).toEqual([
@@ -67,17 +66,17 @@ describe("GrowSet", () => {
     ]);
   });
 
-  it("merges lists, and other sets, of which it observes no order", () => {
+  it("merges lists and other sets", () => {
     expect(handler("this.seen.merge(m.ids);")).toEqual(["add seen[each m.ids]  when m.ids"]);
     expect(handler("this.seen.merge(this.others.ids);")).toEqual(["add seen[each this.others.ids]"]);
     expect(handler("this.seen.merge(this.replies.at(m.id));")).toEqual([
       "putIfAbsent replies[m.id] set()",
-      "add seen[each all of replies[m.id]]  when all of replies[m.id]",
-      "reads all of replies[m.id]",
+      "add seen[each all of replies[m.id], in order]  when all of replies[m.id], in order",
+      "reads all of replies[m.id], in order",
     ]);
   });
 
-  it("is observed in order by who iterates over it", () => {
+  it("is read in order by an iteration", () => {
     expect(handler("for (const id of this.seen) this.only.take({ id });")).toEqual([
       "send Other.take to only { id: each all of seen, in order }  when all of seen, in order",
       "reads all of seen, in order",
@@ -86,15 +85,15 @@ describe("GrowSet", () => {
 });
 
 describe("MaxReg", () => {
-  it("takes the greater value, and is asked for it", () => {
+  it("keeps and returns the greater value", () => {
     expect(handler("this.ballot.merge(m.ballot);")).toEqual(['max ballot["value"] m.ballot']);
     expect(handler("from.done({ id: m.id, value: this.ballot.value });")).toEqual([
-      'send Client.done to the sender { id: m.id, value: ballot["value"] }',
-      'reads ballot["value"]',
+      'send Client.done to the sender { id: m.id, value: all of ballot["value"], in order }',
+      'reads all of ballot["value"], in order',
     ]);
   });
 
-  it("takes the value of another one", () => {
+  it("merges another register", () => {
     expect(handler("this.highs.at(m.id).merge(this.highs.at(from.id));")).toEqual([
       "putIfAbsent highs[m.id] { value: the start() }",
       "putIfAbsent highs[from.id] { value: the start() }",
@@ -105,7 +104,7 @@ describe("MaxReg", () => {
 });
 
 describe("GrowMap", () => {
-  it("makes an entry when it is asked for, and gives an alias", () => {
+  it("creates a missing entry, and returns an alias", () => {
     expect(handler("const all = this.replies.at(m.id); all.add(from.id); if (all.size > 2) from.no();")).toEqual([
       "putIfAbsent replies[m.id] set()",
       "add replies[m.id][from.id]",
@@ -121,7 +120,7 @@ describe("GrowMap", () => {
     ]);
   });
 
-  it("looks for one", () => {
+  it("looks up an entry", () => {
     expect(
       handler("if (this.replies.has(m.id) && this.replies.size < 3) this.replies.get(m.id)?.add(from.id);"),
     ).toEqual([
@@ -136,6 +135,7 @@ describe("GrowMap", () => {
     expect(handler("for (const [id, all] of this.replies) if (all.has(m.id)) from.done({ id });")).toEqual([
       "send Client.done to the sender { id: each all of replies, in order }  when all of replies, in order and has replies[each all of replies, in order][m.id]",
       "reads all of replies, in order",
+      "reads replies[each all of replies, in order]",
       "reads has replies[each all of replies, in order][m.id]",
     ]);
   });
@@ -149,7 +149,7 @@ describe("Counter", () => {
     ]);
   });
 
-  it("is asked for the sum, in no particular order, and for one source", () => {
+  it("reads the sum without an order, and one source by its key", () => {
     expect(handler("if (this.weight.value > this.weight.of(from.id)) from.no();")).toEqual([
       "send Client.no to the sender   when >(sum(all of weight), ??(weight[from.id], 0))",
       "reads all of weight",
@@ -159,7 +159,7 @@ describe("Counter", () => {
 });
 
 describe("Tally", () => {
-  it("adds a source to the set of a key, and asks for thresholds", () => {
+  it("adds a source to the set of a key, and tests thresholds", () => {
     expect(
       handler("this.votes.add(m.id, from.id); if (this.votes.reached(m.id, this.others.size)) from.no();"),
     ).toEqual([
@@ -179,7 +179,7 @@ describe("Tally", () => {
 });
 
 describe("Once", () => {
-  it("is a guard that adds its key, around what is done", () => {
+  it("guards its action and adds its key", () => {
     expect(handler("this.done.do(m.id, () => from.no());")).toEqual([
       "add done[m.id]  when not has done[m.id]",
       "send Client.no to the sender   when not has done[m.id]",
@@ -198,12 +198,12 @@ describe("Once", () => {
     ).toEqual([
       "add done[m.id]  when not has done[m.id]",
       "send Client.no to the sender   when not has done[m.id] and not ===(m.n, 0)",
-      'send Client.done to the sender { id: ?:(has done[m.id], "no", mix("no", m.id, has done[m.id])) }',
+      'send Client.done to the sender { id: ?:(has done[m.id], "no", m.id) }',
       "reads has done[m.id]",
     ]);
   });
 
-  it("has the statements of what is done inside of its own", () => {
+  it("nests the statements of its action in its region", () => {
     const { root } = bodyOf(
       `${FIELDS}@On() h(m: { id: string }, from: Ref<Client>): void { this.done.do(m.id, () => { from.no(); from.done({ id: m.id }); }); }`,
     );
@@ -215,18 +215,19 @@ describe("Once", () => {
     ]);
   });
 
-  it("takes what is written there, nothing else", () => {
-    expect(
-      handler("const act = [() => undefined][0]; if (act !== undefined) this.done.do(m.id, act);").join(),
-    ).toContain("not understood");
+  it("accepts an action from a variable", () => {
+    expect(handler("const act = [() => undefined][0]; if (act !== undefined) this.done.do(m.id, act);")).toEqual([
+      "add done[m.id]  when not has done[m.id]",
+      "reads has done[m.id]",
+    ]);
   });
 });
 
-describe("what does not grow", () => {
+describe("unsupported uses of lattices", () => {
   it.each(["this.votes.merge(new Tally());", "this.replies.merge(this.replies);", "new GrowSet<string>().add(m.id);"])(
-    "%s is not understood",
+    "%s is opaque",
     (body) => {
-      expect(handler(body).join()).toContain("not understood");
+      expect(handler(body).join()).toContain("opaque");
     },
   );
 });

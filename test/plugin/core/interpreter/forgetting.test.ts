@@ -1,5 +1,5 @@
 /** `@Forget` on a field is a deletion at the end of each handler that writes an entry of it. */
-import { bodyOf, lowered } from "./lowered.ts";
+import { bodyOf, analysed } from "../analysed.ts";
 
 const FIELDS = `
   @Forget((ballot: { voters: Set<string>; decided: boolean }) => ballot.decided)
@@ -10,7 +10,7 @@ const FIELDS = `
 `;
 const TOP = "function isNothing(n: number): boolean { return n <= 0; }";
 const handler = (body: string): readonly string[] =>
-  lowered(`${FIELDS}@On() h(m: { id: string; voter: string; n: number }): void { ${body} }`, TOP).filter(
+  analysed(`${FIELDS}@On() h(m: { id: string; voter: string; n: number }): void { ${body} }`, TOP).filter(
     (line) => !line.startsWith("reads"),
   );
 
@@ -19,8 +19,8 @@ describe("@Forget", () => {
     expect(
       handler("const known = this.ballots.get(m.id); if (known !== undefined) known.voters.add(m.voter);"),
     ).toEqual([
-      'add ballots[m.id]["voters"][m.voter]  when !==(ballots[m.id], undefined)',
-      'forget ballots[m.id]  when !==(ballots[m.id], undefined) and ballots[m.id]["decided"]',
+      'add ballots[m.id]["voters"][m.voter]  when not ===(ballots[m.id], undefined)',
+      'forget ballots[m.id]  when not ===(ballots[m.id], undefined) and ballots[m.id]["decided"]',
     ]);
     expect(handler("this.acks.add(m.id, m.voter); this.acks.add(m.id, m.id);")).toEqual([
       "add acks[m.id][m.voter]",
@@ -33,7 +33,7 @@ describe("@Forget", () => {
     ]);
   });
 
-  it("asks once for each entry, and under the conditions of its writes", () => {
+  it("tests each entry once, under the conditions of its writes", () => {
     expect(handler("if (m.n > 1) this.acks.add(m.id, m.voter); else this.acks.add(m.id, m.id);")).toEqual([
       "add acks[m.id][m.voter]  when >(m.n, 1)",
       "add acks[m.id][m.id]  when not >(m.n, 1)",
@@ -45,14 +45,14 @@ describe("@Forget", () => {
     ]);
   });
 
-  it("has nothing to do with what is read, deleted, or in other fields", () => {
+  it("ignores reads, deletions and other fields", () => {
     expect(handler("if (this.ballots.has(m.id)) this.rest.set(m.id, m.n); this.ballots.delete(m.voter);")).toEqual([
       "set rest[m.id] m.n  when has ballots[m.id]",
       "delete ballots[m.voter]",
     ]);
   });
 
-  it("is observed, and belongs to no statement", () => {
+  it("records its reads, and belongs to no statement", () => {
     const { effects, reads, root } = bodyOf(
       `${FIELDS}@On() h(m: { id: string; voter: string }): void { this.acks.add(m.id, m.voter); }`,
       TOP,
@@ -63,10 +63,10 @@ describe("@Forget", () => {
     expect(root.effects).toEqual([0]);
   });
 
-  it("is not understood where the field is assigned, or the condition does something else", () => {
-    expect(handler("this.stock = {};").join()).toContain("not understood: an assignment to `stock`");
+  it("is opaque if the field is assigned or the condition is nondeterministic", () => {
+    expect(handler("this.stock = {};").join()).toContain("opaque: an assignment to `stock`");
     const odd = `@Forget((n: number) => Date.now() > n) private readonly due = new Map<string, number>();
       @On() h(m: { id: string }): void { this.due.set(m.id, 1); }`;
-    expect(lowered(odd).join()).toContain("not understood");
+    expect(analysed(odd).join()).toContain("opaque");
   });
 });

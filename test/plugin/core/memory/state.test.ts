@@ -1,12 +1,11 @@
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
-import { lowered } from "./lowered.ts";
+import { analysed } from "../analysed.ts";
 
-const notFollowed = (lines: readonly string[]): readonly string[] =>
-  lines.filter((line) => line.startsWith("not understood"));
+const opaqueIn = (lines: readonly string[]): readonly string[] => lines.filter((line) => line.startsWith("opaque"));
 
-test("a helper that gives a column as it is gives that column", () => {
-  const lines = lowered(
+test("an identity function yields its argument", () => {
+  const lines = analysed(
     `private readonly seen = new Set<string>();
      @On() h(m: { id: string }): void { this.seen.add(idOf(m.id)); }`,
     "const idOf = (text: string): string => text;",
@@ -14,18 +13,18 @@ test("a helper that gives a column as it is gives that column", () => {
   expect(lines).toEqual(["add seen[m.id]"]);
 });
 
-test("of a function with several signatures the body counts", () => {
-  const lines = lowered(
+test("an overloaded function is analysed by its implementation", () => {
+  const lines = analysed(
     `@On() h(m: { id: string }): void { if (half(2) > 0) this.only.take({ id: m.id, n: half("x") }); }`,
     `function half(x: number): number;
      function half(x: string): number;
      function half(x: number | string): number { return typeof x === "number" ? x / 2 : x.length / 2; }`,
   );
-  expect(notFollowed(lines)).toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
   expect(lines[0]).toMatch(/^send Other\.take to only /);
 });
 
-test("a module is a name for what it exports", () => {
+test("a namespace import resolves to the exports of its module", () => {
   const protocol = readProtocol(
     openInMemory({
       "quorum.ts": "export const EXTRA = 1; export function of(n: number): number { return n / 2 + EXTRA; }",
@@ -56,9 +55,12 @@ test.each([
   ["this.n = Object.values(RULES).reduce((sum, rule) => sum + rule.max, 0);"],
   ["this.n = maxOf(RULES.low);"],
   ["this.kept.set(m.id, ZERO);"],
+  ["for (const rule of Object.values(RULES)) this.rules.set(m.id, rule);"],
+  ["const rule = TABLE.get(m.id); if (rule) this.rules.set(m.id, rule);"],
+  ["this.rules.set(m.id, { ...RULES.low });"],
   ["this.kept.set(m.id, this.kept.get(m.id) ?? ZERO);"],
-])("an object of a module may be looked at: %s", (statement) => {
-  expect(notFollowed(lowered(BODY(statement), `${RULES} ${HELPERS}`))).toEqual([]);
+])("an object of a module may be read or stored: %s", (statement) => {
+  expect(opaqueIn(analysed(BODY(statement), `${RULES} ${HELPERS}`))).toEqual([]);
 });
 
 test.each([
@@ -70,13 +72,11 @@ test.each([
   ["RULES.low.max = 3;"],
   ["[RULES.low.max] = [3];"],
   ["for (const rule of Object.values(RULES)) rule.max++;"],
-  ["for (const rule of Object.values(RULES)) this.rules.set(m.id, rule);"],
-  ["const rule = TABLE.get(m.id); if (rule) this.rules.set(m.id, rule);"],
-  ["this.rules.set(m.id, { ...RULES.low });"],
-  ["TABLE.forEach((rule) => this.rules.set(m.id, rule));"],
+  ["this.rules.set(m.id, { ...RULES.low }); this.rules.get('x')?.of?.push(1);"],
+  ["TABLE.forEach((rule) => this.rules.set(m.id, rule)); for (const rule of this.rules.values()) rule.max++;"],
   ["raise(RULES.low);"],
-])("an object of a module may not be changed, or kept: %s", (statement) => {
-  expect(notFollowed(lowered(BODY(statement), `${RULES} ${HELPERS}`))).not.toEqual([]);
+])("an object of a module may not be modified: %s", (statement) => {
+  expect(opaqueIn(analysed(BODY(statement), `${RULES} ${HELPERS}`))).not.toEqual([]);
 });
 
 const HELPERS = `const maxOf = (rule: { max: number }): number => rule.max;
@@ -92,8 +92,8 @@ function BODY(statement: string): string {
 const QUEUES = `private readonly waiting = new Map<string, { op: string; n: number }[]>();
   private readonly busy = new Map<string, { op: string; n: number }>();`;
 
-test("what nobody changes may go from one place in the state to another", () => {
-  const lines = lowered(`${QUEUES}
+test("an immutable object may be stored in two places", () => {
+  const lines = analysed(`${QUEUES}
     @On() h(m: { id: string }): void {
       const job = this.waiting.get(m.id)?.shift();
       if (job !== undefined) this.busy.set(m.id, job);
@@ -101,14 +101,17 @@ test("what nobody changes may go from one place in the state to another", () => 
       this.waiting.get(m.id)?.push(made);
       this.busy.set(m.id, made);
     }`);
-  expect(notFollowed(lines)).toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
 });
+
+const inexactIn = (lines: readonly string[]): readonly string[] => lines.filter((line) => line.startsWith("inexact"));
 
 test.each([
   ["here", "const job = this.busy.get(m.id); if (job) job.n++;", "h"],
   ["in another handler", "", "g"],
-])("what is changed %s may not", (_, statement, handler) => {
-  const lines = lowered(`${QUEUES}
+])("an object in two places that is modified %s makes a handler inexact", (_, statement, handler) => {
+  const lines = analysed(
+    `${QUEUES}
     @On() h(m: { id: string }): void {
       const job = this.waiting.get(m.id)?.shift();
       if (job !== undefined) this.busy.set(m.id, job);
@@ -116,19 +119,22 @@ test.each([
     }
     @On() ${handler === "g" ? "g" : "other"}(m: { id: string }): void {
       for (const jobs of this.waiting.values()) for (const job of jobs) ${handler === "g" ? "job.n = 0" : "job.op.at(0)"};
-    }`);
-  expect(notFollowed(lines)).not.toEqual([]);
+    }`,
+    "",
+    handler,
+  );
+  expect(inexactIn(lines)).not.toEqual([]);
 });
 
-test("what is taken out of a local list of objects is one of them", () => {
-  const lines = lowered(`private readonly lists = new Map<string, { n: number }[]>();
+test("an element may be removed from a list of objects", () => {
+  const lines = analysed(`private readonly lists = new Map<string, { n: number }[]>();
     @On() h(m: { id: string; n: number }): void {
       const list = this.lists.get(m.id) ?? [];
       list.push({ n: m.n });
       if (list.length > 3) list.shift();
       this.lists.set(m.id, list);
     }`);
-  expect(notFollowed(lines)).toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
 });
 
 const RECURSIVE = `interface Tree { readonly weight: number; readonly children?: readonly Tree[] }
@@ -139,10 +145,10 @@ function collect(tree: Tree, into: number[]): void { into.push(tree.weight); tre
 function add(set: Set<string>, tree: Tree): void { set.add(String(tree.weight)); tree.children?.forEach((child) => add(set, child)); }`;
 
 test.each([["this.n = weigh(m.tree);"], ["if (isEven(m.tree.weight)) this.n = 1;"]])(
-  "a function of a module may call itself: %s",
+  "pure recursion is exact: %s",
   (statement) => {
-    const lines = lowered(`private n = 0; @On() h(m: { id: string; tree: Tree }): void { ${statement} }`, RECURSIVE);
-    expect(notFollowed(lines)).toEqual([]);
+    const lines = analysed(`private n = 0; @On() h(m: { id: string; tree: Tree }): void { ${statement} }`, RECURSIVE);
+    expect(opaqueIn(lines)).toEqual([]);
   },
 );
 
@@ -150,24 +156,25 @@ test.each([
   ["const all: number[] = []; collect(m.tree, all); this.n = all.length;"],
   ["add(this.set, m.tree);"],
   ["this.again(m.tree);"],
-])("one that does more may not: %s", (statement) => {
-  const lines = lowered(
+])("recursion with effects is inexact: %s", (statement) => {
+  const lines = analysed(
     `private n = 0; private readonly set = new Set<string>();
      private again(tree: Tree): void { this.n += 1; for (const child of tree.children ?? []) this.again(child); }
      @On() h(m: { id: string; tree: Tree }): void { ${statement} }`,
     RECURSIVE,
   );
-  expect(notFollowed(lines)).not.toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
+  expect(inexactIn(lines)).not.toEqual([]);
 });
 
-test("what is spliced out of a list of the state is a list of its elements", () => {
-  const lines = lowered(
+test("`splice` on state returns a list of its elements", () => {
+  const lines = analysed(
     `private readonly log: { readonly id: string; readonly n: number }[] = [];
      @On() h(m: { id: string }): void {
        if (this.log.length > 2) this.only.take({ id: m.id, all: this.log.splice(0, 3).map(({ id }) => id) });
      }`,
   );
-  expect(notFollowed(lines)).toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
   expect(lines.find((line) => line.startsWith("clear log"))).toBeDefined();
 });
 
@@ -176,13 +183,13 @@ test.each([
   ["const all = this.waiting.get(m.id) ?? []; all.forEach((one) => this.others.at(one.op).take({ id: m.id }));"],
   ["this.waiting.get(m.id)?.forEach((one) => this.others.at(one.op).take({ id: m.id }));"],
   ["for (const one of this.waiting.get(m.id) ?? []) this.others.at(one.op).take({ id: m.id });"],
-])("what is done for each element is done once, also where there may be none: %s", (statement) => {
-  const lines = lowered(`${QUEUES} @On() h(m: { id: string }): void { ${statement} }`);
+])("a loop over an optional list has one effect: %s", (statement) => {
+  const lines = analysed(`${QUEUES} @On() h(m: { id: string }): void { ${statement} }`);
   expect(lines.filter((line) => line.startsWith("send "))).toHaveLength(1);
-  expect(notFollowed(lines)).toEqual([]);
+  expect(opaqueIn(lines)).toEqual([]);
 });
 
-test("an object of a module may not be kept where a helper of another folder changes such objects", () => {
+test("an object of a module is module state if a helper in another folder modifies it", () => {
   const protocol = readProtocol(
     openInMemory({
       "../lib/raise.ts": "export function raise(kept: { a: number }): void { kept.a += 1; }",
@@ -196,5 +203,5 @@ test("an object of a module may not be kept where a helper of another folder cha
         }`,
     }),
   );
-  expect(protocol.roles[0]?.handlers[0]?.body?.opaque).not.toEqual([]);
+  expect(protocol.roles[0]?.handlers[1]?.body?.opaque).not.toEqual([]);
 });

@@ -1,9 +1,9 @@
-import type { HandlerBody } from "../../../../plugin/model/effect.ts";
-import { printEffect } from "../../../../plugin/model/effect.ts";
-import { printCell, termSignature } from "../../../../plugin/model/term.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
-import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
-import type { Protocol } from "../../../../plugin/model/protocol.ts";
+import type { HandlerBody } from "../../../plugin/model/effect.ts";
+import { printEffect } from "../../../plugin/model/effect.ts";
+import { printCell, termSignature } from "../../../plugin/model/term.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
+import type { Protocol } from "../../../plugin/model/protocol.ts";
 
 const PRELUDE = `
 import {
@@ -18,7 +18,7 @@ export class Other {
 }
 `;
 
-/** A protocol whose role `Node` has this class body; `top` goes above it. */
+/** Reads a protocol whose role `Node` has this class body; `top` goes above it. */
 export function protocolOf(body: string, top = ""): Protocol {
   const text = `${PRELUDE}${top}\n@Role()\nexport class Node {
   private readonly clients = peers(() => Client);
@@ -30,7 +30,7 @@ ${body}
   return readProtocol(openInMemory({ "protocol.ts": text }));
 }
 
-/** What the only handler called `h` of that class body is lowered to. */
+/** Analyses a handler of that class body. */
 export function bodyOf(body: string, top = "", handler = "h"): HandlerBody {
   const found = protocolOf(body, top)
     .roles.find((role) => role.name === "Node")
@@ -39,13 +39,14 @@ export function bodyOf(body: string, top = "", handler = "h"): HandlerBody {
   return found;
 }
 
-/** The same as lines: effects, then reads, then what was not understood, then what may throw. */
-export function lowered(body: string, top = "", handler = "h"): readonly string[] {
+/** Prints the result as lines: effects, reads, opaque and inexact constructs, and throw sites. */
+export function analysed(body: string, top = "", handler = "h"): readonly string[] {
   const found = bodyOf(body, top, handler);
   return [
     ...found.effects.map((effect) => printEffect(effect, termSignature).trim()),
     ...found.reads.map((access) => `reads ${printCell(access.cell, termSignature)}`),
-    ...found.opaque.map((one) => `not understood: ${one.why}`),
+    ...found.opaque.map((one) => `opaque: ${one.why}`),
+    ...found.inexact.map((one) => `inexact: ${one.why}`),
     ...found.throws.map((one) => `may throw: ${one.why}`),
   ];
 }

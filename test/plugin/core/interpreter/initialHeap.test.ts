@@ -1,0 +1,66 @@
+import { findRole } from "../../../../plugin/model/protocol.ts";
+import { analysed, protocolOf } from "../analysed.ts";
+
+const SEEN = "private readonly seen = new Set<string>();";
+
+function blockersOf(body: string, top = ""): readonly string[] {
+  const role = findRole(protocolOf(body, top), "Node");
+  return [role?.opaque, ...(role?.handlers ?? []).map(({ body: one }) => one?.opaque)].flatMap((all = []) =>
+    all.map(({ why }) => why),
+  );
+}
+
+describe("constructors", () => {
+  it.each(["undefined", "{ n: 0 }", "shared"])("may start a field that is only replaced with %s", (initial) => {
+    const body = `private latest: { n: number } | undefined = ${initial};
+      @On() h({ n }: { n: number }): void { this.latest = { n }; }`;
+    expect(blockersOf(body, "const shared = { n: 0 };")).toEqual([]);
+  });
+
+  it("may not start a field that is modified with an object of a module", () => {
+    const body = "private readonly latest = shared; @On() h(m: { n: number }): void { this.latest.n = m.n; }";
+    expect(blockersOf(body, "const shared = { n: 0 };")).toContainEqual(expect.stringContaining("module object"));
+  });
+
+  it("may not write to a module object", () => {
+    const body = `constructor() { made.push(1); } @On() h(): void {}`;
+    expect(blockersOf(body, "const made: number[] = [];")).toContainEqual(expect.stringContaining("module object"));
+  });
+
+  it("make configuration from their arguments", () => {
+    const body = `${SEEN} private readonly prefix: string;
+      constructor(name: string) { this.prefix = name + "/"; }
+      @On() h(m: { id: string }): void { this.seen.add(this.prefix + m.id); }`;
+    expect(analysed(body)).toEqual(["add seen[+(this.prefix, m.id)]"]);
+  });
+
+  it("make a write inexact if two fields share its object, and list it under both", () => {
+    const lines = analysed(`${SEEN} private readonly other = this.seen;
+      @On() h(m: { id: string }): void { this.other.add(m.id); }`);
+    expect(lines).toContainEqual(expect.stringMatching(/^set seen /));
+    expect(lines).toContainEqual(expect.stringMatching(/^inexact: /));
+  });
+});
+
+describe("modules", () => {
+  const LOOKUP = `${SEEN} @On() h(m: { id: string }): void { this.seen.add(TABLE.get(m.id) ?? ""); }`;
+  const TABLE = "const TABLE = new Map<string, string>();";
+
+  it.each([
+    ["is filled while its module loads", 'for (const id of ["a", "b"]) TABLE.set(id, id + "!");'],
+    ["an exported function only reads", "export const look = (id: string) => TABLE.get(id)?.length;"],
+  ])("may have a table that %s", (_, code) => {
+    expect(blockersOf(LOOKUP, `${TABLE} ${code}`)).toEqual([]);
+  });
+
+  it.each([
+    ["is filled at random", 'TABLE.set("a", String(Math.random()));'],
+    ["is passed to unknown code", "declare function keep(x: object): void; keep(TABLE);"],
+    ["an exported function modifies", "export function configure(id: string): void { TABLE.set(id, id); }"],
+    ["an asynchronous function mentions", "export async function reload(): Promise<void> { TABLE.clear(); }"],
+    ["an exported class modifies", "export class Admin { reset(): void { TABLE.clear(); } }"],
+    ["a returned function modifies", "export const resetter = () => () => TABLE.clear();"],
+  ])("may not have a table that %s", (_, code) => {
+    expect(blockersOf(LOOKUP, `${TABLE} ${code}`)).not.toEqual([]);
+  });
+});

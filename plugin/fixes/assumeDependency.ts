@@ -1,5 +1,6 @@
 /** Proposes `@Determines` where a fire-once send depends on a column that its key may in fact determine. */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import type { Effect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import { termsWithin, type Term } from "../model/term.ts";
 import { termsOf } from "../analysis/footprints/inferFootprints.ts";
@@ -42,8 +43,10 @@ function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreemen
     (one) => one.span.start === span.start && one.span.end === span.end && one.span.file === span.file,
   );
   if (effect === undefined || effect.kind !== "send") return [];
+  const guardsSend = ({ guard }: Effect): boolean =>
+    guard.length > 0 && guard.every(({ term }) => effect.guard.some((own) => own.term === term));
   const marks = effects.flatMap((one) =>
-    one.kind === "write" && one.operation === "add" && one.guard.length > 0 ? one.cell.keys.slice(-1) : [],
+    one.kind === "write" && one.operation === "add" && guardsSend(one) ? one.cell.keys.slice(-1) : [],
   );
   const keys = new Set(marks.flatMap(columnsIn));
   const others = new Set(

@@ -153,18 +153,37 @@ function valueOf(
 ): { readonly value: Value } | undefined {
   if (term.kind === "literal" && term.value === undefined) return { value: undefined };
   const i = components.findIndex((component) => isStoredValue(term, component));
-  if (i >= 0) return { value: stored[i] ?? (term.kind === "pure" && term.name === "??" ? defaults[i] : undefined) };
+  const own = components[i];
+  if (own !== undefined) return { value: stored[i] ?? (defaultOf(term, own) === undefined ? undefined : defaults[i]) };
   const j = components.findIndex((component) => sameTerm(component.next, term));
   return j < 0 ? undefined : { value: next[j] };
 }
 
+type Stored = Pick<Component, "stored"> & { readonly isOptional?: boolean; readonly orNull?: boolean };
+
+/** Returns `d` of `stored ?? d`, or of a choice that is equivalent to it. */
+function defaultOf(term: Term, { stored, isOptional, orNull }: Stored): Term | undefined {
+  const [first, second, third] = term.kind === "pure" ? term.args : [];
+  if (term.kind !== "pure" || first === undefined || second === undefined) return undefined;
+  if (term.name === "??") return isStoredValue(first, { stored }) ? second : undefined;
+  if (term.name !== "?:" || third === undefined || orNull !== false) return undefined;
+  const isRead = (one: Term): boolean => one.kind === "read" && isStoredValue(one, { stored });
+  const isMissing = (one?: Term): boolean => one?.kind === "literal" && one.value === undefined;
+  // `(entries.get(k) ?? { n: 0 }).n`
+  if (isOptional === false && isEnclosingEntry(first, stored) && isRead(second) && !isMissing(third)) return third;
+  // `const { n = 0 } = this`
+  const isTest = first.kind === "pure" && first.name === "===" && first.args[0] === third && isMissing(first.args[1]);
+  return isTest && isRead(third) ? second : undefined;
+}
+
 /** Tests whether a term reads the stored component, possibly with a constant default. */
-export function isStoredValue(term: Term, { stored }: Pick<Component, "stored">): boolean {
+export function isStoredValue(term: Term, component: Stored): boolean {
+  const { stored } = component;
+  const fallback = defaultOf(term, component);
+  if (fallback !== undefined) return isConstant(fallback);
   if (term.kind === "read") return term.cell.field === stored.field && sameKeys(term.cell.keys, stored.keys);
   if (term.kind !== "pure") return false;
   const [first, second, third] = term.args;
-  if (term.name === "??" && first !== undefined && second !== undefined)
-    return isStoredValue(first, { stored }) && isConstant(second);
   if (term.name === "?:" && first !== undefined && second !== undefined && third !== undefined)
     return (
       isEnclosingEntry(first, stored) &&
@@ -198,13 +217,9 @@ function isConstant(term: Term): boolean {
 }
 
 /** Collects the constants that stand in for missing stored components. */
-export function defaultsIn(term: Term, components: readonly Pick<Component, "stored">[]): readonly Term[] {
-  const defaultOf = (one: Term): Term | undefined => {
-    const [first, second] = one.kind === "pure" && one.name === "??" ? one.args : [];
-    return first !== undefined && components.some((component) => isStoredValue(first, component)) ? second : undefined;
-  };
-  const inside = (one: Term): readonly Term[] => (defaultOf(one) === undefined ? subterms(one) : []);
-  return termsWithin(term, inside).flatMap((one) => defaultOf(one) ?? []);
+export function defaultsIn(term: Term, components: readonly Stored[]): readonly Term[] {
+  const own = (one: Term): readonly Term[] => components.flatMap((component) => defaultOf(one, component) ?? []);
+  return termsWithin(term, (one) => (own(one).length === 0 ? subterms(one) : [])).flatMap(own);
 }
 
 function compare(left: Value, is: Comparison, right: Value): boolean {

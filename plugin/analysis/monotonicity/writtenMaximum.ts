@@ -30,12 +30,13 @@ export function writtenMaximum(
 ): WrittenMaximum | undefined {
   const { cell } = view.effect;
   if (value.kind === "pure" && value.name === "Math.max") {
-    const others = value.args.filter((arg) => !isStoredValue(arg, { stored: cell }));
+    const own = { stored: cell, isOptional: isOptional(role, cell), orNull: mayBeNull(role, cell) };
+    const others = value.args.filter((arg) => !isStoredValue(arg, own));
     if (others.length !== value.args.length - 1 || others.some(readsState)) return undefined;
     if (typeAt(role, cell) !== "number") return undefined;
     const parts = others.map((next) => ({ stored: cell, next }));
     if (!parts.every((part) => isOrdered(role, view, part))) return undefined;
-    const [start] = defaultsIn(value, parts);
+    const [start] = defaultsIn(value, parts.length === 0 ? [] : [own]);
     if (start === undefined && isOptional(role, cell)) return undefined;
     // No number is below minus infinity, so any first value is accepted.
     const isLowest = start?.kind === "literal" && start.value === -Infinity;

@@ -69,7 +69,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
-          if (declaration.open && schema.kind === "object") object.flags.add("open");
+          if (declaration.open && schema.kind === "object" && schema.index?.key.kind !== "string")
+            object.flags.add("open");
           if (schema.kind === "object") object.tags = tagsOf(schema.properties);
           // A recursive type reaches this object again, so its members are added after it exists.
           for (const { name, type } of membersOf(schema, declaration, (one, inner) => declaredType(one, inner))) {

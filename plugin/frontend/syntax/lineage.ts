@@ -1,6 +1,5 @@
 /** Resolves the members of a class across its base classes. */
-import type { ClassDeclaration, ClassMemberTypes, GetAccessorDeclaration, MethodDeclaration, Node } from "ts-morph";
-import { isInvariant } from "./riven/isInvariant.ts";
+import type { ClassDeclaration, MethodDeclaration, Node } from "ts-morph";
 
 export interface Lineage {
   /** The class, followed by its base classes within the project. */
@@ -26,37 +25,6 @@ export function lineageOf(node: ClassDeclaration): Lineage {
 /** Maps each name to the most derived instance method, which is abstract only if no class implements it. */
 export function instanceMethods(owner: ClassDeclaration): ReadonlyMap<string, MethodDeclaration> {
   return nearest(owner, (node) => node.getInstanceMethods());
-}
-
-/** Finds the most derived getter with this name. */
-export function instanceGetter(owner: ClassDeclaration, name: string): GetAccessorDeclaration | undefined {
-  return lineageOf(owner)
-    .classes.map((node) => node.getGetAccessor(name))
-    .find((getter) => getter !== undefined && !getter.isStatic());
-}
-
-/**
- * Lists the members of the class and then of its base classes, except overridden members, abstract members and
- * invariants.
- */
-export function membersOf(owner: ClassDeclaration): readonly ClassMemberTypes[] {
-  const known = new Set<string>();
-  return lineageOf(owner).classes.flatMap((node) => {
-    const own = node
-      .getMembers()
-      .filter((member) => !isInvariant(member) && !known.has(keyOf(member)) && !isAbstract(member));
-    for (const member of own) known.add(keyOf(member));
-    return own;
-  });
-}
-
-/** An accessor hides both the getter and the setter of a base class. */
-function keyOf(member: ClassMemberTypes): string {
-  return "getName" in member ? member.getName() : "constructor";
-}
-
-function isAbstract(member: ClassMemberTypes): boolean {
-  return "isAbstract" in member && member.isAbstract();
 }
 
 /** Selects the declarations of each class that no subclass overrides. */

@@ -2,7 +2,7 @@ import { Node, ts } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
 
 /** Visits a node and its evaluated descendants. Skips types, decorators and invariants, which no handler runs. */
-export function walk(root: Node, visit: (node: Node) => void): void {
+function walk(root: Node, visit: (node: Node) => void): void {
   if (isNotEvaluated(root)) return;
   visit(root);
   root.forEachChild((child) => {
@@ -40,19 +40,8 @@ export function ownIn(root: Node): readonly Node[] {
   return nodes;
 }
 
-/** Lists a node and its descendants in source order. ts-morph's own methods also wrap every token. */
-export function nodesIn(root: Node): readonly Node[] {
-  const nodes: Node[] = [];
-  const visit = (node: Node): void => {
-    nodes.push(node);
-    node.forEachChildAsArray().forEach(visit);
-  };
-  visit(root);
-  return nodes;
-}
-
 /**
- * Like {@link nodesIn}, but on raw compiler nodes, which is ten times faster.
+ * Visits a node and its descendants as raw compiler nodes, which is ten times faster than ts-morph's traversal.
  *
  * @param excluded Subtrees to skip.
  */
@@ -64,27 +53,13 @@ export function visitTree(root: ts.Node, visit: (node: ts.Node) => void, exclude
   });
 }
 
-/** Lists the evaluated nodes that satisfy a predicate on raw compiler nodes; see {@link nodesWhere}. */
-export function evaluatedWhere(root: Node, test: (node: ts.Node) => boolean): readonly Node[] {
-  return nodesWhere(root, test, isNotEvaluated);
-}
-
 /**
- * Lists the nodes that satisfy a predicate on raw compiler nodes, in source order. Wrapping costs more than any
+ * Lists the evaluated nodes that satisfy a predicate on raw compiler nodes, in source order. Wrapping costs more than any
  * predicate, so only the matches, their ancestors and the siblings of both become ts-morph nodes.
- *
- * @param isSkipped Tests whether to skip a subtree.
- * @param excluded Subtrees to skip without testing them.
  */
-export function nodesWhere(
-  root: Node,
-  test: (node: ts.Node) => boolean,
-  isSkipped: (node: Node) => boolean,
-  excluded?: ReadonlySet<ts.Node>,
-): readonly Node[] {
+export function evaluatedWhere(root: Node, test: (node: ts.Node) => boolean): readonly Node[] {
   const [matches, around] = [new Set<ts.Node>(), new Set<ts.Node>()];
   const look = (node: ts.Node): boolean => {
-    if (excluded?.has(node) === true) return false;
     let isAround = test(node);
     if (isAround) matches.add(node);
     ts.forEachChild(node, (child) => {
@@ -96,7 +71,7 @@ export function nodesWhere(
   look(root.compilerNode);
   const found: Node[] = [];
   const collect = (node: Node): void => {
-    if (!around.has(node.compilerNode) || isSkipped(node)) return;
+    if (!around.has(node.compilerNode) || isNotEvaluated(node)) return;
     if (matches.has(node.compilerNode)) found.push(node);
     node.forEachChild(collect);
   };

@@ -109,8 +109,8 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [false, false],
     expected: [
-      "not-monotone in h1: return; / this.only.take({ id: m.id })",
-      "not-monotone in h1: return; / this.done.add(m.id)",
+      "not-monotone in h1: !(this.count === 2) || !(!this.done.has(m.id)) / this.only.take({ id: m.id })",
+      "not-monotone in h1: !(this.count === 2) || !(!this.done.has(m.id)) / this.done.add(m.id)",
     ],
   },
   {
@@ -152,8 +152,8 @@ export const REGRESSIONS: readonly Regression[] = [
     forwarded: [true, false],
     expected: [
       "deletes in h1: this.ready.delete(m.id) / this.ready.add(m.id)",
-      "not-monotone in h1: return; / this.only.take({ id: 'x' })",
-      "not-monotone in h1: return; / this.over.add(m.id)",
+      "not-monotone in h1: !(this.ready.size === 0) || !(!this.over.has(m.id)) / this.only.take({ id: 'x' })",
+      "not-monotone in h1: !(this.ready.size === 0) || !(!this.over.has(m.id)) / this.over.add(m.id)",
     ],
   },
   {
@@ -161,7 +161,9 @@ export const REGRESSIONS: readonly Regression[] = [
       "if (m.n > 1) this.flag = true; if (!(this.flag === false) || !(!this.ready.has(m.id))) return; this.only.take({ id: String(this.names.get(m.id)) }); this.ready.add(m.id);",
     ],
     forwarded: [false],
-    expected: ["not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })"],
+    expected: [
+      "not-monotone in h0: !(this.flag === false) || !(!this.ready.has(m.id)) / this.only.take({ id: String(this.names.get(m.id)) })",
+    ],
   },
   {
     bodies: [
@@ -231,8 +233,8 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [true],
     expected: [
-      "not-monotone in h0: return; / this.only.take({ id: String(this.names.get(m.id)) })",
-      "edge-triggered in h0: return; / this.names.set(m.id, 'x')",
+      "not-monotone in h0: !(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined) / this.only.take({ id: String(this.names.get(m.id)) })",
+      "edge-triggered in h0: !(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined) / this.names.set(m.id, 'x')",
       "not-a-join in h0: this.names.set(m.id, 'x') / this.names.set(m.id, 'x')",
     ],
   },
@@ -286,8 +288,8 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [false, true],
     expected: [
-      "not-monotone in h1: return; / this.only.take({ id: 'x' })",
-      "not-monotone in h1: return; / this.flags.set('all', true)",
+      "not-monotone in h1: !((this.entries.get(m.id)?.votes.size ?? 0) >= 2 && this.entries.get(m.id)?.open === true) || !(this.flags.get('all') === undefined) / this.only.take({ id: 'x' })",
+      "not-monotone in h1: !((this.entries.get(m.id)?.votes.size ?? 0) >= 2 && this.entries.get(m.id)?.open === true) || !(this.flags.get('all') === undefined) / this.flags.set('all', true)",
     ],
   },
   {
@@ -297,8 +299,8 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [false, false],
     expected: [
-      "not-monotone in h0: return; / this.only.take({ id: 'x' })",
-      "not-monotone in h0: return; / this.names.set('all', 'x')",
+      "not-monotone in h0: !(true) || !(this.names.get('all') === undefined) / this.only.take({ id: 'x' })",
+      "not-monotone in h0: !(true) || !(this.names.get('all') === undefined) / this.names.set('all', 'x')",
       "not-of-key in h1: this.names.set(m.id, 'x') / this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined",
       "not-of-key in h1: this.only.take({ id: 'x' }) / this.state === 'gone' && this.state === 'gone' && this.names.get(m.id) === undefined",
     ],

@@ -208,7 +208,7 @@ describe("recovery", () => {
       "reads another field under the same key",
       "for (const [id, { tries }] of this.records) if (tries < 3 && this.marks.has(id)) for (const c of this.clients) c.ok({ id });",
     ],
-    ["uses a callback", "this.records.forEach((entry, id) => { this.timers.due.set(entry.tries, id); });"],
+    ["uses a callback", "this.records.forEach((entry, id) => { if (entry.tries < 3) this.timers.due.set(5, id); });"],
     [
       "uses a helper",
       "for (const id of this.records.keys()) this.again(id); } private again(id: string): void { this.timers.due.set(1, id); for (const c of this.clients) c.ok({ id });",

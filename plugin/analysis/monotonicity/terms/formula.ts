@@ -1,7 +1,7 @@
 /** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
 import { memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
-import { isFixed, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
+import { isFixed, isUndefined, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
 
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
@@ -102,9 +102,9 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
         const kind = negated ? "and" : "or";
         // `a && b` and `a || b` take this form when their operands are not plain data.
         const name = nameTerm(first, []);
-        if (name === nameTerm(third, [])) return both(true, second);
-        if (name === nameTerm(second, [])) return { kind, of: [of(first), of(third)] };
-        return isFalse(third) ? both(true, second) : { kind, of: [both(true, second), both(false, third)] };
+        if (name === nameTerm(third, []) || entails(first, third, false)) return both(true, second);
+        if (name === nameTerm(second, []) || entails(first, second, true)) return { kind, of: [of(first), of(third)] };
+        return { kind, of: [both(true, second), both(false, third)] };
       }
       break;
     case "in":
@@ -145,8 +145,12 @@ function loosely(term: Term): Term {
   return term.kind === "literal" && term.value === null ? { kind: "literal", value: undefined } : term;
 }
 
-function isFalse(term: Term): boolean {
-  return term.kind === "literal" && !term.value;
+/** Tests whether a term certainly has a truth value when a condition has it. */
+function entails(condition: Term, term: Term, truth: boolean): boolean {
+  if (term.kind === "literal") return Boolean(term.value) === truth;
+  if (condition === term) return true;
+  const isJunction = condition.kind === "pure" && condition.name === (truth ? "&&" : "||");
+  return isJunction && condition.args.some((part) => entails(part, term, truth));
 }
 
 function readTest(term: Extract<Term, { kind: "read" }>, negated: boolean, meaning: CellMeaning): Formula {
@@ -177,7 +181,16 @@ function compare(given: Omit<Extract<Test, { kind: "compare" }>, "kind">, meanin
   if (!isEquality(is)) return plain;
   if (right.kind === "literal" && typeof right.value === "boolean" && isTruthValue(left))
     return formulaOf(left, (is === "===") !== right.value, meaning);
+  const [entry, inner, missing] = left.kind === "pure" && left.name === "?:" ? left.args : [];
+  // `entry?.state === "busy"` and `entry?.state !== undefined` hold only if the entry exists.
+  if (entry !== undefined && inner !== undefined && isUndefined(missing) && right.kind === "literal") {
+    const isNull = [missing, right].some((side) => side?.kind === "literal" && side.value === null);
+    const ifMissing = (right.value === undefined) === (is === "===");
+    const parts = [formulaOf(entry, ifMissing, meaning), compare({ ...given, left: inner }, meaning)];
+    if (!isNull) return { kind: ifMissing ? "or" : "and", of: parts };
+  }
   if (left.kind !== "read") return plain;
+  if (left.cell.aspect !== "value" && isUndefined(right)) return { kind: is === "===" ? "or" : "and", of: [] };
   if (left.cell.aspect === "size" && is === "!==" && right.kind === "literal" && right.value === 0)
     return test({ kind: "compare", left, is: ">", right });
   if (left.cell.aspect !== "value") return plain;

@@ -35,7 +35,7 @@ export function isNeverNaN(term: Term): boolean {
  * NaN.
  */
 function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
-  if (["array", "?:", "??", "===", "String"].includes(name) || name.startsWith("`")) return true;
+  if (["array", "?:", "??", "===", "==", "!==", "!=", "String"].includes(name) || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;
   return (
     (name === "+" || name === "-") &&

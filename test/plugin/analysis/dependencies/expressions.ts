@@ -29,11 +29,11 @@ export const MESSAGES: readonly unknown[] = ["", "ab", "1/2"].flatMap((s) =>
 
 export interface Expressions {
   readonly handler: Handler;
-  /** @throws Error if the expression was not among those that were lowered. */
+  /** @throws Error if the expression was not among those that were analysed. */
   readonly termOf: (expression: string) => Term;
 }
 
-/** Lowers expressions in a handler of the message `m`. */
+/** Analyses each expression in a handler of the message `m`. */
 export function readExpressions(expressions: readonly string[]): Expressions {
   const { protocol } = readSource(`
 @Role({ external: true })
@@ -43,20 +43,17 @@ export abstract class Client {
 
 @Role()
 export class Node {
-  @On() ask(m: ${MESSAGE}, from: Ref<Client>): void {
-    from.told({ ${expressions.map((text, i) => `e${String(i)}: ${text}`).join(", ")} });
-  }
+${expressions.map((text, i) => `  @On() ask${String(i)}(m: ${MESSAGE}, from: Ref<Client>): void { from.told({ e: ${text} }); }`).join("\n")}
 }
 `);
-  const handler = handlerOf(roleOf(protocol, "Node"), "ask");
-  const [payload] = (handler.body?.effects ?? []).flatMap((effect) => (effect.kind === "send" ? [effect.payload] : []));
-  const fields = payload?.kind === "record" ? payload.fields : {};
+  const role = roleOf(protocol, "Node");
   return {
-    handler,
+    handler: handlerOf(role, "ask0"),
     termOf: (expression) => {
-      const term = fields[`e${String(expressions.indexOf(expression))}`];
-      if (term === undefined) throw new Error(`Not read: ${expression}`);
-      return term;
+      const { body, span } = handlerOf(role, `ask${String(expressions.indexOf(expression))}`);
+      const [payload] = (body?.effects ?? []).flatMap((effect) => (effect.kind === "send" ? [effect.payload] : []));
+      const term = payload?.kind === "record" ? payload.fields["e"] : undefined;
+      return term ?? { kind: "opaque", id: 0, inputs: [], why: "an expression that always throws", span };
     },
   };
 }

@@ -72,8 +72,7 @@ const NOT_KNOWN: readonly string[] = [
 const { handler, termOf } = readExpressions([...COMPUTABLE, ...FAILS.map(([text]) => text), ...NOT_KNOWN]);
 
 function isComputable(term: Term): boolean {
-  if (term.kind !== "pure") throw new Error("That is no function.");
-  return isRouteFunction(handler, term);
+  return term.kind === "pure" && isRouteFunction(handler, term);
 }
 
 describe("isRouteFunction", () => {

@@ -15,7 +15,7 @@ const { protocol } = readSource(`
   private readonly store = new Map<string, number>();
   private readonly clients = peers(() => Client);
   @On() put(m: { id: string }): void { if (this.store.has(m.id)) this.add(m.id); }
-  @On() odd(m: { id: string }): void { eval(m.id); }
+  @On() odd(m: { id: string }): void { Symbol(m.id); }
   private add(id: string): void { this.store.set(id, 1); }
 }
 @Role() export class Limited {

@@ -49,7 +49,7 @@ const AS_ONE: readonly (readonly [body: string, reason: string, at: string, posi
     "cross-iteration",
     "this",
   ],
-  ["for (const id of this.tags) this.members.at(id).tell({ id: [id].map(String).join(), n: 0 });", "opaque", "\\[id"],
+  ["for (const id of this.tags) this.members.at(id).tell({ id: Symbol(id).toString(), n: 0 });", "opaque", "Symbol"],
   // Values that one iteration passes to the next.
   [
     `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${SEND} }`,

@@ -39,15 +39,13 @@ describe("operands and repetition of effects", () => {
     "an entry with a monotone property": {
       body: `private readonly names = new Map<string, { name: string; n: number }>(); @On() learn(${M}) { let e = this.names.get(m.id); if (!e) { e = { name: m.id + "!", n: 0 }; this.names.set(m.id, e); } if (m.n > e.n) e.n = m.n; } @On() ask(${M}) { const e = this.names.get(m.id); if (e !== undefined) this.clients.at(m.id).done({ id: e.name, value: e }); }`,
       direct: ["ask"],
-      expected: [
-        "state-in-output in ask: this.clients.at(m.id).done({ id: e.name, value: e }) / this.clients.at(m.id).done({ id: e.name, value: e })",
-      ],
+      expected: ["state-in-output in ask: this.clients.at(m.id).done({ id: e.name, value: e }) / e"],
     },
     "a whole entry after a presence test": {
       body: `private readonly names = new Map<string, { n: number }>(); @On() learn(${M}) { const e = this.names.get(m.id) ?? { n: 0 }; this.names.set(m.id, e); if (m.n > e.n) e.n = m.n; } @On() ask(${M}) { if (this.names.has(m.id)) this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }); }`,
       direct: ["ask"],
       expected: [
-        "state-in-output in ask: this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }) / this.names.has(m.id)",
+        "state-in-output in ask: this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }) / this.names.get(m.id)",
       ],
     },
     "a stored value guarded by another cell": {
@@ -135,7 +133,7 @@ describe("exceptions", () => {
     },
     "an entry created for some messages and required for others": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (m.n > 1 && !this.votes.has(m.id)) this.votes.set(m.id, new Set()); if (m.client === "x") this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["opaque in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!.add"],
     },
     "a read of state that may throw": {
       body: `private text = "0"; private readonly s = new Set<string>(); @On() h(${M}) { if (m.id > this.text) this.text = m.id; if (this.s.has(m.id)) return; BigInt(this.text); }`,
@@ -143,28 +141,28 @@ describe("exceptions", () => {
     },
     "an entry that another handler must create": {
       body: `private readonly votes = new Map<string, Set<string>>(); private readonly s = new Set<string>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.s.add(m.id); this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["opaque in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!.add"],
     },
     "an entry read before its creation": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { const v = this.votes.get(m.id); if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); v!.add(from.id); }`,
-      expected: ["opaque in h: v!"],
+      expected: ["opaque in h: v!.add(from.id)"],
     },
     "a deleted entry": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { this.votes.delete(m.id); this.votes.get(m.id)!.add(from.id); }`,
       expected: [
         "deletes in h: this.votes.delete(m.id) / this.votes.get(m.id)!.add(from.id)",
-        "opaque in h: this.votes.get(m.id)!",
+        "opaque in h: this.votes.get(m.id)!.add",
       ],
     },
     "an entry created for only some messages": {
       body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (m.n > 1 && !this.votes.has(m.id)) this.votes.set(m.id, new Set()); this.votes.get(m.id)!.add(from.id); }`,
-      expected: ["opaque in h: this.votes.get(m.id)!"],
+      expected: ["opaque in h: this.votes.get(m.id)!.add"],
     },
     "a present key with a missing value": {
       body: `private readonly names = new Map<string, string>(); private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, m.id + "!"); this.votes.get(this.names.get(m.id)!)!.add(from.id); }`,
       expected: [
         "state-in-output in h: this.votes.get(this.names.get(m.id)!)!.add(from.id) / this.names.get(m.id)",
-        "opaque in h: this.votes.get(this.names.get(m.id)!)!",
+        "opaque in h: this.votes.get(this.names.get(m.id)!)!.add",
       ],
     },
     "an exception that depends only on the message": {

@@ -144,7 +144,7 @@ describe("cells that must be present", () => {
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
         "not-monotone in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.done.add(m.id)",
         "not-monotone in h: !(this.votes.get(m.id)!.size < 2) && !this.done.has(m.id) / this.only.take({ id: m.id })",
-        "opaque in h: this.votes.get(m.id)!",
+        "opaque in h: this.votes.get(m.id)!.size",
       ],
     },
     "a tally with a vote": {
@@ -187,36 +187,42 @@ describe("dead state", () => {
     "deleted at the decision while another handler tests one vote": {
       body: `private readonly votes: Record<string, Record<string, true>> = {}; ${S("done")} ${S("over")} @On() h(${M}) { if (this.done.has(m.id)) return; (this.votes[m.id] ??= {})[from.id] = true; if (Object.keys(this.votes[m.id]!).length >= 2) { ${ONCE} delete this.votes[m.id]; } } @On() ask(${M}) { if (this.votes[m.id]?.[m.client]) this.over.add(m.id); }`,
       expected: [
-        "not-monotone in h: return; / (this.votes[m.id] ??= {})[from.id] = true",
-        "deletes in h: this.votes[m.id] / this.votes[m.id] ??= {}",
+        "not-monotone in h: this.done.has(m.id) / this.votes[m.id] ??= {}",
+        "not-monotone in h: this.done.has(m.id) / (this.votes[m.id] ??= {})[from.id] = true",
+        "deletes in h: delete this.votes[m.id] / this.votes[m.id] ??= {}",
         "edge-triggered in ask: this.votes[m.id]?.[m.client] / this.votes[m.id] ??= {}",
       ],
     },
     "a sum of contributions that have stopped": {
       body: `private readonly weight = new Counter(); ${S("done")} private told = false; @On() h(${M}) { if (this.done.has(m.id)) return; this.weight.add(m.id, m.n); if (m.n > 2) this.done.add(m.id); if (this.weight.value >= 3 && !this.told) { this.told = true; this.only.take({ id: "x" }); } }`,
       expected: [
-        "not-monotone in h: return; / this.weight.add(m.id, m.n)",
-        "not-monotone in h: return; / this.told = true",
-        'not-monotone in h: return; / this.only.take({ id: "x" })',
+        "not-monotone in h: this.done.has(m.id) / this.weight.add(m.id, m.n)",
+        "not-monotone in h: this.done.has(m.id) / this.told = true",
+        'not-monotone in h: this.done.has(m.id) / this.only.take({ id: "x" })',
       ],
     },
     "a handler that tests another key": {
       body: `${VOTES} ${S("over")} @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} } } @On() g(${M}) { if (this.done.has(m.client)) return; if ((this.votes.get(m.id)?.size ?? 0) >= 3) this.over.add(m.id); }`,
-      expected: ["not-monotone in h: return; / v.add(from.id)", "not-monotone in g: return; / this.over.add(m.id)"],
+      expected: [
+        "not-monotone in h: this.done.has(m.id) / v.add(from.id)",
+        "not-monotone in h: this.done.has(m.id) / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in g: this.done.has(m.client) / this.over.add(m.id)",
+      ],
     },
     "deleted while another handler writes without testing": {
       body: `${S("s")} ${S("done")} @On() h(${M}) { if (this.done.has(m.id)) return; this.s.add(m.id); if (m.ok) { this.done.add(m.id); this.s.delete(m.id); } } @On() g(${M}) { this.s.add(m.id); }`,
       expected: [
-        "not-monotone in h: return; / this.s.add(m.id)",
+        "not-monotone in h: this.done.has(m.id) / this.s.add(m.id)",
         "deletes in h: this.s.delete(m.id) / this.s.add(m.id)",
       ],
     },
     "cleared at one decision while another handler reads": {
       body: `${VOTES} private over = false; ${S("many")} @On() h(${M}) { if (this.over) return; ${VOTE} if (v.size >= 2) { this.over = true; this.only.take({ id: "x" }); this.votes.clear(); } } @On() ask(${M}) { if ((this.votes.get(m.id)?.size ?? 0) >= 2) this.many.add(m.id); }`,
       expected: [
-        "not-monotone in h: return; / v.add(from.id)",
+        "not-monotone in h: this.over / v.add(from.id)",
+        "not-monotone in h: this.over / this.votes.set(m.id, v.add(from.id))",
         "deletes in h: this.votes.clear() / v.add(from.id)",
-        "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 2 / v.add(from.id)",
+        "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 2 / this.votes.set(m.id, v.add(from.id))",
       ],
     },
   });

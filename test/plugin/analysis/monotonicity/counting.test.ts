@@ -44,15 +44,15 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "a negated bound that holds for a missing value": {
     body: `private readonly high: Record<string, number> = {}; private readonly done = new Set<string>(); @On() h(${M}) { if (m.n > (this.high[m.id] ?? 0)) this.high[m.id] = m.n; if (this.high[m.id] < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     expected: [
-      "not-monotone in h: return; / this.done.add(m.id)",
-      "not-monotone in h: return; / this.only.take({ id: m.id })",
+      "not-monotone in h: this.high[m.id] < 2 || this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in h: this.high[m.id] < 2 || this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "a negated size bound that holds for a missing set": {
     body: `private readonly votes: Record<string, Set<string>> = {}; private readonly done = new Set<string>(); @On() h(${M}) { (this.votes[m.id] ??= new Set()).add(from.id); if (!this.done.has(m.id) && this.votes[m.id].size >= 2) { ${ONCE} } } @On() g(${M}) { if (this.done.has(m.id) || this.votes[m.id]?.size < 2) return; ${ONCE} }`,
     expected: [
-      "not-monotone in g: return; / this.done.add(m.id)",
-      "not-monotone in g: return; / this.only.take({ id: m.id })",
+      "not-monotone in g: this.done.has(m.id) || this.votes[m.id]?.size < 2 / this.done.add(m.id)",
+      "not-monotone in g: this.done.has(m.id) || this.votes[m.id]?.size < 2 / this.only.take({ id: m.id })",
       "not-a-join in g: this.done.add(m.id) / this.done.add(m.id)",
     ],
   },
@@ -102,8 +102,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1; } @On() g(${M}) { if (this.entries.get(m.id)?.acks! < 2 || this.done.has(m.id)) return; ${ONCE} }`,
     direct: ["h", "g"],
     expected: [
-      "not-monotone in g: return; / this.done.add(m.id)",
-      "not-monotone in g: return; / this.only.take({ id: m.id })",
+      "not-monotone in g: this.entries.get(m.id)?.acks! < 2 || this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in g: this.entries.get(m.id)?.acks! < 2 || this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "a negated bound in a newly created entry": {
@@ -112,14 +112,14 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "a negated bound on an optional property": {
     body: `private readonly entries = new Map<string, { votes?: Set<string> }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); if (this.done.has(m.id) || e.votes?.size! < 2) return; ${ONCE} } @On() g(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); (e.votes ??= new Set()).add(from.id); }`,
     expected: [
-      "not-monotone in h: return; / this.done.add(m.id)",
-      "not-monotone in h: return; / this.only.take({ id: m.id })",
+      "not-monotone in h: this.done.has(m.id) || e.votes?.size! < 2 / this.done.add(m.id)",
+      "not-monotone in h: this.done.has(m.id) || e.votes?.size! < 2 / this.only.take({ id: m.id })",
     ],
   },
   "a negated bound in a parked handler": {
     body: `private readonly entries = new Map<string, { n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { n: 0 }; this.entries.set(m.id, e); if (m.n > e.n) e.n = m.n; if (e.n >= 2 && !this.done.has(m.id)) { ${ONCE} } } @On() g(${M}) { const e = this.entries.get(m.id); if (!e || e.n < 2) return; from.take({ id: m.id }); }`,
     direct: ["g"],
-    expected: ["not-once in g: from.take({ id: m.id }) / return;"],
+    expected: ["not-once in g: from.take({ id: m.id }) / !e || e.n < 2"],
   },
 
   // Exact thresholds.

@@ -86,7 +86,7 @@ describe("stale reads", () => {
     },
     "a new set that replaces one with a vote": {
       body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.vote(m.id, from.id); this.votes.set(m.id, v); } private vote(id: string, who: string) { const s = this.votes.get(id) ?? new Set<string>(); this.votes.set(id, s.add(who)); }`,
-      expected: ["not-a-join in h: this.votes.set(m.id, v) / this.votes.set(id, s.add(who))"],
+      expected: ["opaque in h: s.add(who)"],
     },
     "one absence test for a whole loop": {
       body: `${DONE} @On() h(m: { id: string; ns: readonly number[] }) { const isNew = !this.done.has(m.id); for (const _ of m.ns) if (isNew) { ${ONCE} } }`,

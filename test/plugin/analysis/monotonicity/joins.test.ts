@@ -100,14 +100,11 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ...[
     ["m.maybe === m.also", "m.maybe===m.also"],
     ["m.maybe === undefined", "m.maybe===undefined"],
-    ["m.maybe !== null", "m.maybe!==null"],
     ['typeof m.maybe === "undefined"', 'typeof(m.maybe)==="undefined"'],
     ["typeof m.maybe === m.s", "typeof(m.maybe)===m.s"],
-    ["typeof m.maybe !== undefined", "typeof(m.maybe)!==undefined"],
     ['typeof m.also === "number"', 'typeof(m.also)==="number"'],
     ["String(m.maybe) === m.s", "String(m.maybe)===m.s"],
     ['String(m.maybe) === "x"', 'String(m.maybe)==="x"'],
-    ["m.n !== undefined", "m.n!==undefined"],
     ["m.n === 3", "m.n===3"],
     ["m.maybe! >= undefined!", "m.maybe>=undefined"],
     ["(m.ok || m.n > 1)", "or(m.n>1,m.ok)"],
@@ -119,16 +116,24 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
         `blocker: overwrites if ${name} if value of high<m.maybe`,
       ] as const,
   ),
+  // The declared types decide these tests.
+  ...["m.maybe !== null", "typeof m.maybe !== undefined", "m.n !== undefined"].map(
+    (condition) =>
+      [
+        `if (${condition} && m.maybe! > this.high) this.high = m.maybe!;`,
+        "blocker: overwrites if value of high<m.maybe",
+      ] as const,
+  ),
   ["if (m.maybe! + 1 > this.high) this.high = m.maybe! + 1;", "blocker: overwrites if value of high<+(m.maybe,1)"],
   ["if (m.n > this.any) this.any = m.n;", "blocker: overwrites if value of any<m.n"],
   ["if ((m.both as number) > this.high) this.high = m.both as number;", "blocker: overwrites if value of high<m.both"],
   // Cells that may have no value yet.
   ["if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n);", "max highs*,0"],
-  ["if (m.n > (this.highs.get(m.id) ?? -Infinity)) this.highs.set(m.id, m.n);", "max highs*,-(Infinity())"],
+  ["if (m.n > (this.highs.get(m.id) ?? -Infinity)) this.highs.set(m.id, m.n);", "max highs*,-Infinity"],
   ["if (m.n > (this.highs.get(m.id) ?? this.limit)) this.highs.set(m.id, m.n);", "max highs*,this.limit"],
   [
     "if (m.n > (this.highs.get(m.id) ?? NaN)) this.highs.set(m.id, m.n);",
-    "blocker: overwrites if ??(value of highs[m.id],NaN())<m.n",
+    "blocker: overwrites if ??(value of highs[m.id],NaN)<m.n",
   ],
   [
     "if (m.n > (this.highs.get(m.id) ?? m.n - 1)) this.highs.set(m.id, m.n);",
@@ -137,8 +142,8 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ...[
     ["undefined!", "undefined"],
     ["0 / 0", "/(0,0)"],
-    ["Number.NaN", ".NaN(Number())"],
-    ["-NaN", "-(NaN())"],
+    ["Number.NaN", "NaN"],
+    ["-NaN", "NaN"],
   ].map(
     ([start = "", name = ""]) =>
       [
@@ -148,7 +153,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ),
   [
     "if (m.n > (this.highs.get(m.id) ?? Number.MIN_SAFE_INTEGER)) this.highs.set(m.id, m.n);",
-    "max highs*,.MIN_SAFE_INTEGER(Number())",
+    "max highs*,-9007199254740991",
   ],
   [
     "if (m.n > (this.highs.get(m.id) ?? 0) && m.n > (this.highs.get(m.id) ?? 5)) this.highs.set(m.id, m.n);",

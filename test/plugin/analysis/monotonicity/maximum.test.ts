@@ -205,7 +205,7 @@ describe("a read of a stored property", () => {
     ["another property of the entry", pure("?:", entry, at("rows", key, key), nothing)],
     ["a function of the value", pure("f", entry, value, nothing)],
     ["a default of undefined", pure("??", value, nothing)],
-    ["a default of NaN", pure("??", value, pure(".NaN", pure("Number")))],
+    ["a default of NaN", pure("??", value, literal(Number.NaN))],
     ["a quotient as the default", pure("??", value, pure("/", literal(0), literal(0)))],
     ["a difference as the default", pure("??", value, pure("-", pure("Infinity"), pure("Infinity")))],
     ["a root as the default", pure("??", value, pure("Math.sqrt", literal(-1)))],

@@ -172,7 +172,7 @@ describe("conditions on monotone state", () => {
 
   test.each<[string, ...(readonly string[])]>([
     ["this.a.has(m.id) && !this.b.has(m.id)", "has of a[m.id]", "has of b[m.id]"],
-    ["(this.votes.get(m.id)?.size ?? 5) > 1", "size of votes[m.id]"],
+    ["(this.votes.get(m.id)?.size ?? 5) > 1", "has of votes[m.id]", "size of votes[m.id]"],
     ["(this.votes.has(m.id) ? this.a.size : 5) > 1", "has of votes[m.id]", "size of a"],
     ["(this.levels.get(m.id) ? this.a.size : 0) > 1", "has of levels[m.id]", "size of a"],
     ["this.levels.get(m.id)! + 1 > 3", "value of levels[m.id]"],

@@ -136,7 +136,7 @@ const REFUSED: { readonly [name: string]: Case } = {
   "an effect suppressed once an entry exists": {
     body: `private readonly closed = new Set<string>(); private readonly s = new Set<string>(); @On() close(${M}) { this.closed.add(m.id); } @On() h(${M}) { if (this.closed.has(m.id)) return; this.s.add(m.id); } @On() ask(${M}) { if (this.s.has(m.id)) from.take({ id: m.id }); }`,
     direct: ["ask"],
-    expected: ["not-monotone in h: return; / this.s.add(m.id)"],
+    expected: ["not-monotone in h: this.closed.has(m.id) / this.s.add(m.id)"],
   },
   // not-once
   "a threshold without a mark": {
@@ -229,8 +229,8 @@ const REFUSED: { readonly [name: string]: Case } = {
       @On() make(${M}) { if (!this.entries.has(m.id)) this.entries.set(m.id, { votes: new Set() }); }
       @On() ask(${M}) { if (this.entries.get(m.id)?.votes && !this.done.has(m.id)) { this.done.add(m.id); this.only.take({ id: m.id }); } }`,
     expected: [
-      "edge-triggered in ask: this.entries.get(m.id)?.votes && !this.done.has(m.id) / this.entries.set(m.id, { votes: new Set() })",
-      "edge-triggered in ask: this.entries.get(m.id)?.votes && !this.done.has(m.id) / this.entries.set(m.id, { votes: new Set() })",
+      "not-monotone in ask: this.entries.get(m.id)?.votes && !this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in ask: this.entries.get(m.id)?.votes && !this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "an element created with its entry": {
@@ -279,7 +279,7 @@ const REFUSED: { readonly [name: string]: Case } = {
   "the first of a set": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); from.take({ id: [...this.s][0]! }); }`,
     direct: ["h"],
-    expected: ["order-observed in h: from.take({ id: [...this.s][0]! }) / ...this.s"],
+    expected: ["order-observed in h: from.take({ id: [...this.s][0]! }) / this.s"],
   },
   "sends in the order of entries": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); for (const id of this.s) this.only.take({ id }); }`,
@@ -288,22 +288,32 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
   ...Object.fromEntries(
     [
-      ["after a loop with an early exit", `for (const _ of this.s) return; from.take({ id: m.id });`],
-      ["through a helper that searches", `if (!this.isAny()) from.take({ id: m.id });`],
+      [
+        "after a loop with an early exit",
+        `for (const _ of this.s) return; from.take({ id: m.id });`,
+        "not-monotone in h: return; / from.take({ id: m.id })",
+      ],
+      [
+        "through a helper that searches",
+        `if (!this.isAny()) from.take({ id: m.id });`,
+        "not-monotone in h: !this.isAny() / from.take({ id: m.id })",
+      ],
       ["counted in a loop", `let n = 0; for (const _ of this.s) n += 1; if (n < 3) from.take({ id: m.id });`],
       [
         "recorded in a callback",
         `let is = false; this.s.forEach(() => { is = true; }); if (!is) from.take({ id: m.id });`,
       ],
-    ].map(([name = "", body = ""]): [string, Case] => [
-      `no entries, ${name}`,
-      {
-        body: `private readonly s = new Set<string>(); private isAny(): boolean { for (const _ of this.s) return true; return false; }
+    ].map(
+      ([name = "", body = "", blocker = "order-observed in h: from.take({ id: m.id }) / this.s"]): [string, Case] => [
+        `no entries, ${name}`,
+        {
+          body: `private readonly s = new Set<string>(); private isAny(): boolean { for (const _ of this.s) return true; return false; }
       @On() add(${M}) { this.s.add(m.id); } @On() h(${M}) { ${body} }`,
-        direct: ["h"],
-        expected: ["order-observed in h: from.take({ id: m.id }) / this.s"],
-      },
-    ]),
+          direct: ["h"],
+          expected: [blocker],
+        },
+      ],
+    ),
   ),
   "one reply if a set is not empty": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() add(${M}) { ${VOTE} } @On() h(${M}) { const v = this.votes.get(m.id); if (v === undefined) return; for (const _ of v) { from.take({ id: m.id }); return; } }`,
@@ -312,7 +322,7 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
   "a string in the order of entries": {
     body: `private readonly s = new Set<string>(); private t = ""; @On() h(${M}) { this.s.add(m.id); } @On() g() { this.t = [...this.s].join(); }`,
-    expected: ["order-observed in g: this.t = [...this.s].join() / ...this.s"],
+    expected: ["order-observed in g: this.t = [...this.s].join() / this.s"],
   },
   // timer and opaque
   "setting a timer": {
@@ -325,14 +335,11 @@ const REFUSED: { readonly [name: string]: Case } = {
   },
   "a required entry": {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.votes.get(m.id)!.add(from.id); }`,
-    expected: ["opaque in h: this.votes.get(m.id)!"],
+    expected: ["opaque in h: this.votes.get(m.id)!.add"],
   },
   "an exception that depends on state": {
     body: `private readonly s = new Set<string>(); private readonly t = new Set<string>(); @On() h(${M}) { this.s.add(m.id); if (this.s.size >= 3) throw new Error("full"); this.t.add(m.id); }`,
-    expected: [
-      'not-monotone in h: throw new Error("full"); / this.t.add(m.id)',
-      'opaque in h: throw new Error("full");',
-    ],
+    expected: ["not-monotone in h: this.s.size >= 3 / this.t.add(m.id)", 'opaque in h: throw new Error("full");'],
   },
   "a drain": {
     body: `private readonly log = new Map<number, string>(); private next = 0; @On() h(m: { slot: number }) { this.log.set(m.slot, String(m.slot)); while (this.log.has(this.next)) { this.only.take({ id: String(this.next) }); this.next += 1; } }`,

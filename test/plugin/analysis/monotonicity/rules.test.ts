@@ -22,7 +22,12 @@ describe("handlers that test the same condition", () => {
     "an entry written after the other is tested": {
       body: `${BOTH} @On() left(m: { id: string }) { this.a.add(m.id); this.check(m.id); } @On() right(m: { id: string }) { if (this.a.has(m.id) && !this.done.has(m.id)) { ${ONCE} } this.b.add(m.id); } ${CHECK}`,
     },
-    "cells tested in another order, with permuted keys": {
+    // This is safe, but `?.` also tests the outer entry, whose creation binds only one of the two keys.
+    "cells tested in another order, with permuted keys, which is not recognised": {
+      expected: [
+        "edge-triggered in left: this.a[m.x]?.[m.y] && this.b[m.y]?.[m.x] / this.b[m.y] ??= {}",
+        "edge-triggered in right: this.b[m.y]?.[m.x] && this.a[m.x]?.[m.y] / this.a[m.x] ??= {}",
+      ],
       body: `private readonly a: Record<string, Record<string, boolean>> = {}; private readonly b: Record<string, Record<string, boolean>> = {}; private readonly both = new Set<string>();
         @On() left(m: { x: string; y: string }) { (this.a[m.x] ??= {})[m.y] = true; if (this.a[m.x]?.[m.y] && this.b[m.y]?.[m.x]) this.both.add(m.x); }
         @On() right(m: { x: string; y: string }) { (this.b[m.y] ??= {})[m.x] = true; if (this.b[m.y]?.[m.x] && this.a[m.x]?.[m.y]) this.both.add(m.x); }`,
@@ -159,8 +164,8 @@ describe("entries that the activation creates or no longer reads", () => {
     "votes stopped by another key": {
       body: `${VOTES} @On() h(${M}) { if (this.done.has(m.client)) return; ${VOTE} if (v.size >= 2) { this.done.add(m.client); this.only.take({ id: m.client }); } }`,
       expected: [
-        "not-monotone in h: return; / v.add(from.id)",
-        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: this.done.has(m.client) / v.add(from.id)",
+        "not-monotone in h: this.done.has(m.client) / this.votes.set(m.id, v.add(from.id))",
         "not-of-key in h: this.done.add(m.client) / v.size >= 2",
         "not-of-key in h: this.only.take({ id: m.client }) / v.size >= 2",
       ],
@@ -170,24 +175,25 @@ describe("entries that the activation creates or no longer reads", () => {
       expected: [
         "edge-triggered in h: this.votes.size >= 2 && !this.many / this.votes.set(m.id, v.add(from.id))",
         "edge-triggered in h: this.votes.size >= 2 && !this.many / this.votes.set(m.id, v.add(from.id))",
-        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: this.done.has(m.id) / this.votes.set(m.id, v.add(from.id))",
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
       ],
     },
     "stopped votes that another handler reads": {
       body: `${VOTES} private readonly over = new Set<string>(); @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} } } @On() ask(${M}) { if ((this.votes.get(m.id)?.size ?? 0) >= 3) this.over.add(m.id); }`,
       expected: [
-        "not-monotone in h: return; / v.add(from.id)",
-        "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 3 / v.add(from.id)",
+        "not-monotone in h: this.done.has(m.id) / v.add(from.id)",
+        "not-monotone in h: this.done.has(m.id) / this.votes.set(m.id, v.add(from.id))",
+        "edge-triggered in ask: (this.votes.get(m.id)?.size ?? 0) >= 3 / this.votes.set(m.id, v.add(from.id))",
       ],
     },
     "stopped votes that another handler lists": {
       body: `${VOTES} private text = ""; @On() h(${M}) { if (this.done.has(m.id)) return; ${VOTE} if (v.size >= 2) { ${ONCE} this.votes.delete(m.id); } } @On() list(${M}) { this.text = [...this.votes.keys()].join(); }`,
       expected: [
-        "not-monotone in h: return; / v.add(from.id)",
-        "not-monotone in h: return; / this.votes.set(m.id, v.add(from.id))",
+        "not-monotone in h: this.done.has(m.id) / v.add(from.id)",
+        "not-monotone in h: this.done.has(m.id) / this.votes.set(m.id, v.add(from.id))",
         "deletes in h: this.votes.delete(m.id) / v.add(from.id)",
-        "order-observed in list: this.text = [...this.votes.keys()].join() / ...this.votes.keys()",
+        "order-observed in list: this.text = [...this.votes.keys()].join() / this.votes.keys()",
       ],
     },
   });

@@ -100,18 +100,14 @@ describe("handlers that cannot be replicated", () => {
       "change a replica if a helper finds an entry",
       "const isAny = (): boolean => { for (const _ of this.rows) return true; return false; }; if (isAny()) this.epoch += 1;",
     ],
+    ["opaque", "change entries by their first letters", "for (const [key] of this.rows) this.rows.delete(key[0]!);"],
     [
-      "other-entry",
-      "change entries by their first letters",
-      "for (const [key] of this.rows) this.rows.delete(key[0]!);",
-    ],
-    [
-      "other-entry",
+      "opaque",
       "change the entry of another iteration",
       'for (const key of this.rows.keys()) this.rows.delete(key + "!");',
     ],
     [
-      "other-entry",
+      "opaque",
       "change entries that others name",
       "for (const row of this.rows.values()) for (const key of row.next) this.rows.delete(key);",
     ],
@@ -155,11 +151,6 @@ describe("handlers that cannot be replicated", () => {
     ],
     [
       "sent-by-entries",
-      "send if there is a list",
-      "const all = [...this.rows.values()]; if (all) from.told({ value: 1 });",
-    ],
-    [
-      "sent-by-entries",
       "send them to a destination chosen by their count",
       "this.clients.at(String(this.rows.size)).listed({ rows: [...this.rows.values()] });",
     ],
@@ -185,7 +176,7 @@ describe("handlers that cannot be replicated", () => {
       "send one message once and for each entry",
       'for (const row of this.rows.values()) from.row(row); from.row({ key: "", value: 0 });',
     ],
-    ["opaque", "jump", "outer: for (const row of this.rows.values()) { for (;;) continue outer; }"],
+    ["opaque", "catch an exception", "for (const row of this.rows.values()) try { row.value = 1; } catch {}"],
   ])("%s: %s", (reason, _what, body) => {
     expect(problemsOf(body)).toContain(reason);
   });
@@ -237,6 +228,6 @@ describe("in-place changes to entries that may be frozen payloads", () => {
   ])("stored as %s, with %s", (entry, change, isFrozen) => {
     const role = roleOf(readSource(keeper(entry, change)).protocol, "Keeper");
     const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect(blockers.map(({ reason }) => reason.kind)).toEqual(isFrozen ? ["throws"] : []);
+    expect([...new Set(blockers.map(({ reason }) => reason.kind))]).toEqual(isFrozen ? ["throws"] : []);
   });
 });

@@ -445,8 +445,8 @@ describe("a receiver observes the merge order", () => {
   });
 
   it("when it finds the first matching row for each slot", () => {
-    const first = "const first = this.slots.find((of) => of.size > 1);";
-    const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of.size });`)}`;
+    const first = "const first = this.slots.find((of) => of?.size > 1);";
+    const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
     const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
     expect(orderSeen(keep, members, SLOTS)).toBeDefined();
     expect(orderSeen(keep, members.replace("first?.size ?? ", ""), SLOTS)).toBeUndefined();

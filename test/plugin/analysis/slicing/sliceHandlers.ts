@@ -1,12 +1,7 @@
 /** Handler bodies and their expected slices, for `sliceStatements.test.ts`. */
 export const HANDLERS: readonly (readonly [body: string, found: readonly string[]])[] = [
   ["this.votes.set(this.box.label, new Set([[...this.open].join()]));", ["stored-copy"]],
-  [
-    "const x = m.id; while (Number(BigInt(x)) + this.next > 1) { this.done.add(x); }",
-    [
-      "while (Number(BigInt(x)) + this.next > 1) { this.done.add(x); } <- x <- next = Number(BigInt(x)) + this.next > 1",
-    ],
-  ],
+  ["const x = m.id; while (Number(BigInt(x)) + this.next > 1) { this.done.add(x); }", ["this.done.add(x); <- x"]],
   [
     "this.members.at(this.careful(m.id)).tell({ id: this.both(m.value), n: this.epoch + this.next + m.n });",
     [
@@ -94,7 +89,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
     "if (m.list === m.list) { this.log.set(this.next++, { value: (m.n > 1 ? m.id : String(m.n)), acks: [m.value] }); } else { const n = m.n; for (let i1 = this.next; i1 < 3; i1++) { const x2 = (this.open.has(m.id) ? [...this.open].filter((x) => x > m.id).join() : m.id); this.votes.delete(String(i1)); } }",
     [
       "this.log.set(this.next++, { value: (m.n > 1 ? m.id : String(m.n)), acks: [m.value] }); <- m.n.id.value <- next = this.next++",
-      "for (let i1 = this.next; i1 < 3; i1++) { const x2 = (this.open.has(m.id) ? [...this.open].filter((x) => x > m.id).join() : m.id); this.votes.delete(String(i1)); } <- next = this.next <- open = this.open.has(m.id) ? [...this.open].filter((x) => x > m.id).join() : m.id",
+      "this.votes.delete(String(i1)); <- i1",
     ],
   ],
   [

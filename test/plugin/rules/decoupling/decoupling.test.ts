@@ -170,13 +170,13 @@ describe("mutually independent decoupling", () => {
   private limit = 3;
   @On() one(m: { id: string }): void { ${one} }
   @On() other(m: { id: string }): void { ${other} }
-  private run(text: string): void { eval(text); }
+  private run(text: string): void { Symbol(text); }
 }`;
     const plan = `plan(Opaque, { other: { moves: ["one"] } })`;
-    expect(codesOf(applySource(opaque("eval(m.id);", "eval(m.id);"), plan))).toEqual(["RVN212", "RVN212"]);
+    expect(codesOf(applySource(opaque("Symbol(m.id);", "Symbol(m.id);"), plan))).toEqual(["RVN212", "RVN212"]);
     expect(only(applySource(opaque("this.run(m.id);", "this.run(m.id);"), plan))).toMatchObject({
       code: "RVN212",
-      at: "eval(text)",
+      at: "Symbol(text)",
     });
   });
 
@@ -217,7 +217,7 @@ describe("mutually independent decoupling", () => {
 @Role() export class Tape { private last = ""; @Fifo() @On() write(m: { id: string }): void { this.last = m.id; } }`;
     const plan = `plan(Station, { notes: { moves: ["note"] } })`;
     expect(applySource(station("for (const t of this.tapes) t.write(m);"), plan).diagnostics).toEqual([]);
-    expect(only(applySource(station("eval(m.id);"), plan))).toMatchObject({ code: "RVN210", at: "from.append(m)" });
+    expect(only(applySource(station("Symbol(m.id);"), plan))).toMatchObject({ code: "RVN210", at: "from.append(m)" });
   });
 
   it("keeps handlers together that send to @Fifo handlers of one role", () => {
@@ -442,8 +442,8 @@ describe("functional decoupling", () => {
     ],
     [
       "RVN212",
-      "eval(m.id)",
-      `@On() go(m: { id: string }): void { eval(m.id); this.members.at(m.id).vote({ id: m.id, n: 1 }); }`,
+      "Symbol(m.id)",
+      `@On() go(m: { id: string }): void { Symbol(m.id); this.members.at(m.id).vote({ id: m.id, n: 1 }); }`,
     ],
   ])("refuses with %s at %s", (code, at, body) => {
     const found = only(applySource(withGo(body), OUT));
@@ -452,12 +452,12 @@ describe("functional decoupling", () => {
   });
 
   it("refuses if another, opaque handler could change the configuration", () => {
-    const body = `@On() go(m: { id: string }): void { this.members.at(m.id).vote({ id: m.id, n: 1 }); } @On() odd(m: { id: string }): void { eval(m.id); }`;
-    expect(only(applySource(withGo(body), OUT))).toMatchObject({ code: "RVN212", at: "eval(m.id)" });
+    const body = `@On() go(m: { id: string }): void { this.members.at(m.id).vote({ id: m.id, n: 1 }); } @On() odd(m: { id: string }): void { Reflect.set(this, m.id, 1); }`;
+    expect(only(applySource(withGo(body), OUT))).toMatchObject({ code: "RVN212", at: "Reflect.set" });
   });
 
   it("moves a send that uses no field, even if another handler is opaque", () => {
-    const body = `@On() go(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); } @On() odd(m: { id: string }): void { eval(m.id); }`;
+    const body = `@On() go(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); } @On() odd(m: { id: string }): void { Symbol(m.id); }`;
     const applied = applySource(withGo(body), `plan(Leader, { out: { moves: ["go -> Client.granted"] } })`);
     expect(applied.diagnostics).toEqual([]);
   });

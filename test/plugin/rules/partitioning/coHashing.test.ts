@@ -271,7 +271,7 @@ describe("co-hashing", () => {
       `@On() put(m: { id: string }): void { this.store.set(m.id, 1); } @OnStart() begin(): void { this.store.set("first", 0); }`,
       '"id"',
     ],
-    ["RVN315", "eval(m.id)", `@On() put(m: { id: string }): void { eval(m.id); }`, '"id"'],
+    ["RVN315", "Symbol(m.id)", `@On() put(m: { id: string }): void { Symbol(m.id); }`, '"id"'],
     ["RVN316", "", `@Every(10) tick(): void { this.seq += 1; }`, undefined],
     [
       "RVN301",
@@ -300,18 +300,18 @@ describe("co-hashing", () => {
     ],
     [
       "nested opaque constructs",
-      ["RVN315 eval(m.id)"],
-      "@On() put(m: { id: string }): void { (this as any)[eval(m.id)] = 1; }",
+      ["RVN315 Symbol(m.id)"],
+      "@On() put(m: { id: string }): void { (this as any)[Symbol(m.id)] = 1; }",
     ],
     [
       "a repeated opaque construct",
-      ["RVN315 eval(m.id)"],
-      "@On() put(m: { id: string }): void { eval(m.id); eval(`${m.id}1`); }",
+      ["RVN315 Symbol(m.id)"],
+      "@On() put(m: { id: string }): void { Symbol(m.id); Symbol(`${m.id}1`); }",
     ],
     [
       "each handler with an opaque construct",
-      ["RVN315 eval(m.id)", "RVN315 eval(m.x)"],
-      "@On() put(m: { id: string }): void { eval(m.id); } @On() drop(m: { x: string }): void { eval(m.x); }",
+      ["RVN315 Symbol(m.id)", "RVN315 Symbol(m.x)"],
+      "@On() put(m: { id: string }): void { Symbol(m.id); } @On() drop(m: { x: string }): void { Symbol(m.x); }",
     ],
   ])("reports one diagnostic for %s", (_what, refusals, body) => {
     expect(refusedBy(apply(body, undefined))).toEqual(refusals);

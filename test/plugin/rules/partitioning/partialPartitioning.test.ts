@@ -104,7 +104,8 @@ describe("seals", () => {
     ["let n = 0; for (const _ of this.log) n = 7; from.no({ ballot: n });", "RVN33"],
     ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN332"],
     ["for (const slot of this.log.keys()) { if (slot > 3) break; this.log.delete(slot); }", "RVN334"],
-    ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN334"],
+    ["for (const slot of [...this.log.keys()]) this.log.delete(slot - 1);", "RVN334"],
+    ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN315"],
     ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN331"],
   ])("refuses %s", (prepare, code) => {
     const diagnostics = refused(acceptor(prepare));
@@ -207,7 +208,7 @@ it("refuses a one-shot timer that writes replicated state", () => {
   const source = acceptor(
     SORTED_MAP,
     `private readonly timers = timers<"due">();
-  @On() wait(m: { slot: number }): void { this.timers.due.set(5, m.slot); }
+  @On() wait(m: { slot: number }): void { this.timers.due.set(5, String(m.slot)); }
   @After("due") due(): void { this.ballot += 1; }`,
   );
   expect(refused(source)).toEqual(["RVN330 due", "RVN338 due"]);

@@ -22,10 +22,10 @@ const STATE = `
 
 /** Conditions and their conjuncts. */
 const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
-  // Constants, negations and plain values.
+  // Constants, negations and plain values. A send under a condition that is certainly false is no effect.
   ["true"],
-  ["false", "or()"],
-  ["!true", "or()"],
+  ["false"],
+  ["!true"],
   ["m.ok", "m.ok"],
   ["!m.ok", "not m.ok"],
   ["Boolean(m.ok)", "m.ok"],
@@ -43,7 +43,7 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["!(this.votes.get(m.id) || this.busy)", "not has of votes[m.id]", "not has of busy"],
   // Defaults.
   ["this.flags.get(m.id) ?? false", "has of flags[m.id]"],
-  ["this.flags.get(m.id) ?? true", "??(value of flags[m.id],true)"],
+  ["this.flags.get(m.id) ?? true", "or(has of flags[m.id],not has of flags[m.id])"],
   ["this.votes.get(m.id)?.has('p') ?? false", "has of votes[m.id]", 'has of votes[m.id]["p"]'],
   // Comparisons of booleans.
   ["this.a.has(m.id) === true", "has of a[m.id]"],
@@ -54,11 +54,8 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["(this.a.size > 1) === false", "size of a<=1"],
   ["m.ok === true", "m.ok===true"],
   ["(this.flags.get(m.id) ?? m.ok) === true", "??(value of flags[m.id],m.ok)===true"],
-  [
-    "this.votes.get(m.id)?.has('p') === undefined",
-    '?:(value of votes[m.id],has of votes[m.id]["p"],undefined)===undefined',
-  ],
-  ["this.a.has(m.id) === undefined", "has of a[m.id]===undefined"],
+  ["this.votes.get(m.id)?.has('p') === undefined", "or(not has of votes[m.id],or())"],
+  ["this.a.has(m.id) === undefined"],
   ["!this.a.has(m.id) === true", "not has of a[m.id]"],
   ["this.members.some((p) => this.a.has(p)) === true", "some(this.members,has of a[each0(this.members)])"],
   // Sizes.
@@ -99,10 +96,10 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.highs.get(m.id) !== undefined", "has of highs[m.id]"],
   ["this.highs.get(m.id) == null", "not has of highs[m.id]"],
   ["this.highs.get(m.id)", "value of highs[m.id]"],
-  ["this.pair[0] !== undefined", "value of pair[0]!==undefined"],
+  ["this.pair[0] !== undefined"],
   ["this.current !== undefined", "value of current!==undefined"],
   ["this.current", "value of current"],
-  ["this.entries.get(m.id)?.votes !== undefined", 'value of entries[m.id]["votes"]!==undefined'],
+  ["this.entries.get(m.id)?.votes !== undefined", "has of entries[m.id]"],
   // Marks: a value that is only ever set to one constant.
   ["this.busy", "has of busy"],
   ["this.busy === true", "has of busy"],
@@ -121,22 +118,25 @@ const CONDITIONS: readonly (readonly [string, ...(readonly string[])])[] = [
   ["this.flags.get(m.id) === true", "has of flags[m.id]"],
   ["this.flags.get(m.id) === false", "value of flags[m.id]===false"],
   // A missing entry has neither value.
-  ["this.entries.get(m.id)?.closed", 'has of entries[m.id]["closed"]'],
-  ["!this.entries.get(m.id)?.closed", 'not has of entries[m.id]["closed"]'],
-  ["this.entries.get(m.id)?.extra", 'has of entries[m.id]["extra"]'],
-  ["this.signed[m.id]?.p", 'has of signed[m.id]["p"]'],
+  ["this.entries.get(m.id)?.closed", "has of entries[m.id]", 'has of entries[m.id]["closed"]'],
+  ["!this.entries.get(m.id)?.closed", 'or(not has of entries[m.id],not has of entries[m.id]["closed"])'],
+  ["this.entries.get(m.id)?.extra", "has of entries[m.id]", 'has of entries[m.id]["extra"]'],
+  ["this.signed[m.id]?.p", "has of signed[m.id]", 'has of signed[m.id]["p"]'],
   ["this.entries.get(m.id)?.open", "has of entries[m.id]", 'not has of entries[m.id]["open"]'],
-  ["!this.entries.get(m.id)?.open", 'or(has of entries[m.id]["open"],not has of entries[m.id])'],
+  [
+    "!this.entries.get(m.id)?.open",
+    'or(not has of entries[m.id],or(has of entries[m.id]["open"],not has of entries[m.id]))',
+  ],
   [
     "this.deep.get(m.id)?.get(m.id)?.open",
     "has of deep[m.id]",
     "has of deep[m.id][m.id]",
     'not has of deep[m.id][m.id]["open"]',
   ],
-  ["this.entries.get(m.id)?.state === 'busy'", 'has of entries[m.id]["state"]'],
+  ["this.entries.get(m.id)?.state === 'busy'", "has of entries[m.id]", 'has of entries[m.id]["state"]'],
   ["this.entries.get(m.id)?.state === 'idle'", "has of entries[m.id]", 'not has of entries[m.id]["state"]'],
-  ["this.entries.get(m.id)?.state === 'other'", 'value of entries[m.id]["state"]==="other"'],
-  ["this.current?.open", 'value of current["open"]'],
+  ["this.entries.get(m.id)?.state === 'other'", "has of entries[m.id]", 'value of entries[m.id]["state"]==="other"'],
+  ["this.current?.open", "value of current", 'value of current["open"]'],
 ];
 
 const asking = CONDITIONS.map(

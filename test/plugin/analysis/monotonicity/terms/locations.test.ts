@@ -114,8 +114,8 @@ const PLACES: { readonly [name: string]: Place } = {
     at: "es.*.open",
     truth: undefined,
   },
-  "an entry of any type that is created with only one value": {
-    fields: "private readonly any = new Map<string, unknown>();",
+  "a number that is created with only one value": {
+    fields: "private readonly any = new Map<string, number>();",
     writes: "this.any.set(m.id, 1);",
     at: "any.*",
     truth: "present",

@@ -11,7 +11,7 @@ it.each([
   [
     "a handler that uses a field",
     "go",
-    "@On() go(m: { id: string }): void { eval(m.id); } @On() odd(m: { id: string }): void { this.n += 1; }",
+    "@On() go(m: { id: string }): void { Symbol(m.id); } @On() odd(m: { id: string }): void { this.n += 1; }",
     "cannot separate `go` from `odd`",
     "changed `n`",
     "keep `go` and `odd` in one component.",
@@ -19,7 +19,7 @@ it.each([
   [
     "another opaque handler",
     "go",
-    "@On() go(m: { id: string }): void { eval(m.id); } @On() odd(m: { id: string }): void { eval(m.id); }",
+    "@On() go(m: { id: string }): void { Symbol(m.id); } @On() odd(m: { id: string }): void { Symbol(m.id); }",
     "cannot separate `go` from `odd`",
     "changed the state",
     "keep `go` and `odd` in one component.",
@@ -27,7 +27,7 @@ it.each([
   [
     "the rest of its handler",
     "seen",
-    "@On() go(m: { id: string }): void { this.n += 1; eval(m.id); this.seen.set(m.id, 1); }",
+    "@On() go(m: { id: string }): void { this.n += 1; Symbol(m.id); this.seen.set(m.id, 1); }",
     "cannot split `go`",
     "changed `n`",
     "keep all of `go` in one component.",

@@ -151,7 +151,7 @@ function analyseAlone(
   const known = moduleChanges(world);
   const role = prepare(world, declaration, declaration.name, definitions)();
   if (moduleChanges(world) !== known) return undefined;
-  const frozenWrites = [...world.findings.frozenWrites.values()];
+  const frozenWrites = [...world.violations.frozenWrites.values()];
   return { role, alone: { frozenWrites, called: [...world.called], executed: [...world.executed] } };
 }
 
@@ -161,7 +161,7 @@ function analyseTogether(world: World, declarations: Declarations): Analysis {
   );
   let known = moduleChanges(world);
   let results = roles.map((converge) => converge());
-  const frozenWrites = [...world.findings.frozenWrites.values()];
+  const frozenWrites = [...world.violations.frozenWrites.values()];
   runExports(world, declarations, [...world.called]);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
   while (known !== moduleChanges(world)) {
@@ -172,13 +172,13 @@ function analyseTogether(world: World, declarations: Declarations): Analysis {
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
-function moduleChanges({ heap, globals, findings }: World): number {
+function moduleChanges({ heap, globals, violations }: World): number {
   const objects = [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
   const captured = objects.flatMap(({ callee }) =>
     callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],
   );
   const escaped = [...objects, ...globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
-  return escaped.length + findings.modified.size;
+  return escaped.length + violations.modified.size;
 }
 
 function runExports(world: World, declarations: Declarations, called: readonly Span[]): void {
@@ -220,7 +220,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
     globals: new Map(),
     roles: declarations.roles.map(({ slot }) => slot),
     clock: 0,
-    findings: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
+    violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
     called: new Set(),
     executed: new Set(),
     trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
@@ -241,6 +241,9 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
   initializeModules(world, span);
   return world;
 }
+
+/** The heap is finite and only grows, so this bound is only a safeguard. */
+const MAX_ROUNDS = 64;
 
 function prepare(world: World, role: RoleDeclaration, key: string, known: () => Definitions): () => AnalysedRole {
   const definitions = known();
@@ -278,15 +281,16 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
     // The first round mostly discovers which fields are state, so it records no trace.
     for (const handler of role.handlers) activate(world, instance, role, handler, definitions, false);
-    for (
-      let stale = role.handlers;
-      stale.length > 0;
-      stale = role.handlers.filter((handler) => runs.get(handler)?.version !== heap.version)
-    ) {
+    for (let stale = role.handlers, round = 0; stale.length > 0; round += 1) {
       for (const handler of stale) {
         const { version } = heap;
-        runs.set(handler, { run: activate(world, instance, role, handler, definitions, true), version });
+        const run =
+          round < MAX_ROUNDS
+            ? activate(world, instance, role, handler, definitions, true)
+            : abandon(world, instance, handler, "state whose description does not converge");
+        runs.set(handler, { run, version });
       }
+      stale = round < MAX_ROUNDS ? role.handlers.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
     const handlers = new Map([...runs].map(([{ name }, { run }]) => [name, resultsOf(run)]));
     const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
@@ -384,11 +388,23 @@ function activate(
   const method = load(run, self, run.constant(handler.name));
   run.instruction = handler;
   [run.traces, run.discards] = [traces, true];
-  call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
+  try {
+    call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
+  }
   [run.traces, run.discards] = [false, false];
   accountForUntracked(run);
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
+  return run;
+}
+
+/** Returns an activation that may do anything. */
+function abandon(world: World, instance: Instance, { name, span }: HandlerDeclaration, why: string): Activation {
+  const run = new Activation(world, instance, "handler", name, span);
+  run.giveUp(why);
   return run;
 }
 

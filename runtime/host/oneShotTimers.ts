@@ -82,12 +82,8 @@ export class OneShotTimers {
     };
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {
-        if (!(milliseconds >= 0) || milliseconds === Infinity) {
-          throw new RangeError(
-            `${name} was set to ${String(milliseconds)} milliseconds. The delay must be finite and not negative.`,
-          );
-        }
-        change(key, milliseconds);
+        // No delay is an error, as with `setTimeout`: the rules rely on `set` never throwing.
+        change(key, milliseconds === Infinity ? undefined : milliseconds > 0 ? milliseconds : 0);
       },
       clear: (key?: string) => {
         change(key, undefined);

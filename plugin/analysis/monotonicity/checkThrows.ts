@@ -28,7 +28,7 @@ function dependsOnState(
 ): boolean {
   const guard = site.guard ?? [];
   if (site.unless === undefined) {
-    const isOnState = reads.some(({ span }) => contains(site.span, span));
+    const isOnState = site.causes?.some(readsState) ?? reads.length > 0;
     return isOnState || guard.some(({ term }) => readsState(term));
   }
   const present = guard.flatMap((condition) => guardsOf(condition, component.monotoneState.meaning));

@@ -107,7 +107,7 @@ function checkEffects(handler: Exact<Handler>, state: ExactState): ReplicationCh
   blockers.push(
     ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
     ...body.throws
-      .filter((site) => causesOfThrow(body, site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
+      .filter((site) => causesOfThrow(site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
       .map((site) => found(site.span, { kind: "throws", site })),
     ...frozenChanges(body, state).map((site) => found(site.span, { kind: "throws", site })),
   );

@@ -83,7 +83,7 @@ function findOrderUse(
     if (!isSafe) return effect.span;
     if (loop !== undefined) iterations.push({ effect, loop });
   }
-  const thrown = body.throws.find((site) => causesOfThrow(body, site)?.every(order.isFree) !== true);
+  const thrown = body.throws.find((site) => causesOfThrow(site)?.every(order.isFree) !== true);
   if (thrown !== undefined) return thrown.span;
   const seen =
     checkIterations(iterations, order) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;

@@ -1,7 +1,7 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { joinValues, timerCell } from "../../model/effect.ts";
-import { contains } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
 import { nameOperands } from "./freshNames.ts";
@@ -156,7 +156,12 @@ function operandBlocker(
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined);
-  if (evaluated === "sometimes" || isEarly || operand.conditional) return { kind: "conditional", operand, region };
+  // An expression that cannot throw inside a guarded loop may still do so before it. A path of fields never relies on that.
+  const leavesGuard = (loop: Span): boolean => contains(region.span, loop) && !contains(operand.span, loop);
+  const isGuarded =
+    operand.form?.kind !== "field" && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
+  if (evaluated === "sometimes" || isEarly || isGuarded || operand.conditional)
+    return { kind: "conditional", operand, region };
   return operand.value.unserializable === undefined && operand.value.node === undefined
     ? undefined
     : { kind: "no-data", what: operand, region };

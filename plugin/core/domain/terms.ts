@@ -16,6 +16,8 @@ export interface Iteration {
   readonly ofArray: boolean;
   /** The condition that an earlier iteration has left the loop. Undefined if none can. */
   stopped: Term | undefined;
+  /** The loop, unless its iterations know no more than its statement does. */
+  guardedAt: Span | undefined;
   closed: boolean;
 }
 

@@ -16,7 +16,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
   const completes = terms.pending(why);
   let isUnknown = false;
   const unknown = (): ReturnType<typeof terms.opaque> =>
-    isUnknown && run.phase !== "handler" ? terms.unknown(why) : terms.opaque(why, []);
+    isUnknown && run.phase !== "handler" ? terms.unknown(why) : terms.opaque(why, [terms.payload([])]);
   branch(
     run,
     completes,
@@ -44,6 +44,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       carried.widenObjects(run, unknown, run.scope, () => true);
       const error = run.site("record", "caught", (object) => {
         object.prototype = "Error";
+        object.flags.add("open");
         object.properties.set("message", primitive(STRING)).set("name", primitive(STRING));
       });
       const foreign = isUnknown ? [run.foreign({ why, span: run.span, reported: run.phase === "handler" })] : [];

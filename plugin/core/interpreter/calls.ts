@@ -4,7 +4,7 @@
  */
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
-import { samePath } from "../domain/choices.ts";
+import { leavesOf, samePath } from "../domain/choices.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, type Callee, type HeapObject } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
@@ -14,7 +14,7 @@ import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { contentsOf, observe, peek } from "../memory/observe.ts";
+import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { summarise } from "../memory/publish.ts";
 import { inspect, isState, primitiveOf, useEscaped } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
@@ -79,7 +79,7 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
       case "closure": {
         const { kind } = callee.closure.code();
         if (kind === "base" || kind === "derived") return run.fail("a class throws if it is called without `new`");
-        return name === undefined || !isPrimitive(self)
+        return name === undefined || bitsOf(self) !== run.undefined.bits
           ? enter(run, inline, callee.closure, self, args)
           : callNamed(run, inline, callee.closure, name, args);
       }
@@ -175,6 +175,8 @@ function isQuiet(events: readonly Event[], { born }: Mark): boolean {
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.born > born;
     if (event.kind === "mutate") return event.object.born > born;
+    // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
+    if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
     return event.kind !== "effect" && event.kind !== "read" && event.kind !== "opaque";
   });
 }
@@ -275,32 +277,27 @@ function callTrusted(
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.since(mark);
   const isAnalysed = events.every(({ kind }) => kind !== "opaque") && run.reachable;
-  const acts = !isQuiet(
-    events.filter(({ kind }) => kind !== "read" && kind !== "opaque"),
-    mark,
-  );
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
-  if (isAnalysed && (acts || (hasState && !isPrimitive(result)) || (!hasState && !isQuiet(events, mark))))
+  // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
+  const seen = events.filter(
+    ({ kind }) => kind !== "opaque" && (isAnalysed || !hasState || (kind !== "read" && kind !== "touch")),
+  );
+  if (!isQuiet(seen, mark) || (isAnalysed && hasState)) {
+    run.events.push(...run.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit));
     return result;
+  }
   const type = !isAnalysed
     ? declared
     : isPrimitive(result)
       ? { bits: bitsOf(result), objects: [] }
       : summarise(run, result);
-  const explicit = isAnalysed ? events.filter((event) => event.kind === "throw" && event.explicit) : [];
-  const hidden = isAnalysed && hasState ? events.filter(({ kind }) => kind === "read") : [];
   run.rewind(mark);
-  if (explicit.length > 0) run.mayThrow("this function throws for some arguments");
+  if (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit))
+    run.mayThrow("this function throws for some arguments");
+  const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
+  if (allArguments(args).some(hasFunction))
+    return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  // A function among the arguments has read the state on its own.
-  if (
-    hidden.length > 0 &&
-    allArguments(args).some(
-      (arg) => !isPrimitive(arg) && [...contentsOf(run, arg).locals].some(({ closure }) => closure !== undefined),
-    )
-  ) {
-    return unanalysed(run, "a function that is passed to a `pure` function and reads the state", allArguments(args));
-  }
   const { objects } = type;
   const fresh = {
     ...type,
@@ -318,6 +315,7 @@ interface Generic {
   readonly operands: (Value | Widened)[];
   readonly result: Widened;
   isRunning: boolean;
+  recurs: boolean;
   hasGrown: boolean;
   isQuiet: boolean;
   mayThrow: boolean;
@@ -334,7 +332,7 @@ interface Calls {
 const callsOf = new WeakMap<Activation, Calls>();
 
 /** A function is inlined this often in any case, and without limit as long as the activation is small. */
-const [MAX_INLINED, SMALL_ACTIVATION, MAX_DEPTH] = [16, 5000, 120];
+const [MAX_INLINED, SMALL_ACTIVATION, MAX_DEPTH] = [16, 5000, 80];
 
 function enter(run: Activation, inline: Inline, closure: Closure, receiver: Value, args: Given, target?: Value): Value {
   const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), generics: new Map() };
@@ -352,8 +350,12 @@ function enter(run: Activation, inline: Inline, closure: Closure, receiver: Valu
     active.some((one) => one.closure === closure && one.instruction === run.instruction);
   const isCommon =
     !isModel && !hasCallback && count > MAX_INLINED && run.steps > SMALL_ACTIVATION && capturesOnlyConstants(closure);
+  // A generic execution has a fixed number of arguments, and creates no instance.
+  const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
+  if (recurs && !isFixed && !isModel)
+    return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
   active.push({ closure, instruction: run.instruction });
-  const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && target === undefined && !("spread" in args);
+  const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
   const result = isGeneric
     ? callGeneric(run, inline, generics, closure, [receiver, ...args])
     : inline(run, closure, receiver, args, target);
@@ -378,13 +380,16 @@ function callGeneric(
   const isValid =
     known !== undefined &&
     (known.isRunning ||
-      (known.witness !== undefined && run.events.includes(known.witness) && capturesOnlyConstants(closure)));
+      (known.witness !== undefined &&
+        run.events.includes(known.witness) &&
+        [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
   const generic: Generic = isValid
     ? known
     : {
         operands: [],
         result: new Widened(),
         isRunning: false,
+        recurs: false,
         hasGrown: true,
         isQuiet: true,
         mayThrow: false,
@@ -416,8 +421,9 @@ function callGeneric(
           }) || generic.hasGrown;
     }
   }
+  generic.recurs ||= generic.isRunning;
   if (generic.isRunning) run.mayThrow(`${closure.code().name} is recursive and may overflow the stack`);
-  else if (generic.hasGrown) execute(run, inline, generic, closure, unknown);
+  else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
   else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
   if (
     !generic.isQuiet ||
@@ -426,6 +432,12 @@ function callGeneric(
   )
     run.inexact(why);
   return generic.result.value(run, unknown, run.scope);
+}
+
+function closuresIn({ terms }: Activation, values: readonly Value[]): readonly Closure[] {
+  return values
+    .flatMap((value) => leavesOf(terms, value))
+    .flatMap((leaf) => (leaf.kind === "local" ? (leaf.object.closure ?? []) : []));
 }
 
 /** A local object is summarised, because its content may differ between the calls. A function has no content. */
@@ -447,7 +459,14 @@ function isSame(a: Value, b: Value): boolean {
 }
 
 /** Runs a function until its operands and its result cover all recursive calls. No fact about the caller is assumed. */
-function execute(run: Activation, inline: Inline, generic: Generic, closure: Closure, unknown: () => Term): void {
+function execute(
+  run: Activation,
+  inline: Inline,
+  generics: Map<Closure, Generic>,
+  generic: Generic,
+  closure: Closure,
+  unknown: () => Term,
+): void {
   const mark = run.mark();
   generic.isRunning = true;
   const { traces } = run;
@@ -466,8 +485,9 @@ function execute(run: Activation, inline: Inline, generic: Generic, closure: Clo
       after: 0,
       scope: undefined,
     };
-    if (generic.result.add(run, result, boundary))
-      generic.hasGrown ||= run.since(mark).some((event) => event.kind === "throw");
+    if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
+    // A function in the same cycle of calls has used the smaller result.
+    if (generic.hasGrown) for (const [key, other] of generics) if (!other.isRunning) generics.delete(key);
   }
   const events = run.since(mark);
   for (const event of events) {

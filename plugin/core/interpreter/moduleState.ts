@@ -60,7 +60,7 @@ export function callExports(
       escape(run, leavesOf(run.terms, result).filter(isFunction), [], cause);
     }
   }
-  for (const [subject, span] of world.findings.modified) {
+  for (const [subject, span] of world.violations.modified) {
     const cause = { why: "a write to module state, which every node in the process shares", span, reported: false };
     if ("id" in subject) world.heap.markEscaped(subject, cause);
     else subject.escape ??= cause;
@@ -90,5 +90,7 @@ export function modifiedAt(world: World, slot: Slot, property?: string): Span | 
   const start =
     property === undefined ? objects : objects.flatMap((one) => one.properties.get(property)?.objects ?? []);
   const binding = property === undefined ? world.globals.get(slot) : undefined;
-  return [binding, ...reachable(start)].map((subject) => subject && world.findings.modified.get(subject)).find(Boolean);
+  return [binding, ...reachable(start)]
+    .map((subject) => subject && world.violations.modified.get(subject))
+    .find(Boolean);
 }

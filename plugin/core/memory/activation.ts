@@ -23,7 +23,7 @@ export interface FrozenWrite {
 }
 
 /** The violations of the language that executions have met. The frontend words them. */
-export interface Findings {
+export interface Violations {
   /** A write to each variable or object of a module that changes after the modules have loaded. */
   readonly modified: Map<HeapObject | Binding, Span>;
   readonly frozenWrites: Map<Span, FrozenWrite>;
@@ -33,7 +33,7 @@ export interface Findings {
 
 /** What all executions of one program share. */
 export interface World {
-  readonly findings: Findings;
+  readonly violations: Violations;
   /** The functions that have been executed. */
   readonly called: Set<Span>;
   /** All code that has run, in any phase. */

@@ -1,11 +1,11 @@
 /** Looks up keys in local objects, and follows a local object to its place in the state. */
 import type { Term } from "../../model/term.ts";
-import { at, under } from "../domain/choices.ts";
+import { at, flatten, under } from "../domain/choices.ts";
 import { conjunct, holds, type Conjunct } from "../domain/guard.ts";
 import { INDEX, isWritten, type Name } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/types.ts";
-import { loopsOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, loopsOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { pick } from "./instantiate.ts";
 import { cellAt, isAt, placeAt } from "./state.ts";
@@ -191,6 +191,21 @@ function fold(
   found: (value: Value) => Value,
   missing = run.undefined as Value,
 ): Omit<Found, "mayBeAbsent"> {
+  // A large table of primitives needs no choice for each of its entries.
+  const values =
+    layers.length > 64
+      ? [oldest, ...layers.map((layer) => (layer.value === undefined ? missing : found(layer.value)))]
+      : [];
+  const flat = values.flatMap((one) => (one.kind !== "local" && isPrimitive(one) ? [flatten(run.terms, one)] : []));
+  if (flat.length > 0 && flat.length === values.length) {
+    return {
+      value: run.data(
+        run.terms.opaque("an entry", [...inputs, ...flat.map(({ term }) => term)]),
+        flat.reduce<Type>(union, NOTHING),
+      ),
+      isExact: false,
+    };
+  }
   const value = layers.reduceRight((older, layer) => {
     const own = layer.value === undefined ? missing : found(layer.value);
     return layer.when === undefined ? run.anyOf([older, own], inputs) : under(run.terms, layer.when, own, older);

@@ -96,6 +96,7 @@ function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
     fixed: over?.fixed ?? true,
     ofArray: over?.ofArray ?? false,
     stopped: undefined,
+    guardedAt: span,
     closed: false,
   };
   terms.scope = iteration;

@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
-import { isUnstable, isWithin } from "../domain/terms.ts";
+import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
   isPrimitive,
@@ -25,6 +25,8 @@ interface Walk {
   /** A `copy` describes the value a second time, and leaves it where it is. */
   readonly mode: "store" | "copy" | "escape";
   readonly seen: Set<Local>;
+  /** The loops that have stored the enclosing objects. An object from outside one of them is stored repeatedly. */
+  readonly loops?: readonly Iteration[];
 }
 
 /**
@@ -69,17 +71,19 @@ function unstable(run: Activation): Type {
   return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
 }
 
-function visitData({ run, mode }: Walk, value: Data, path: readonly Term[] | undefined): Type {
+function visitData({ run, mode, loops = [] }: Walk, value: Data, path: readonly Term[] | undefined): Type {
   const type = { bits: value.bits, objects: value.objects };
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
   if (path !== undefined && value.objects.some(({ origin }) => origin === "message"))
-    run.world.findings.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
+    run.world.violations.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
     return run.giveUp("a `Ref`, a timer or a journal in the state");
   }
-  if (run.phase === "handler" || value.objects.some((object) => run.published.has(object))) share(run, type);
+  const isRepeated =
+    loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
+  if (run.phase === "handler" || isRepeated) share(run, type);
   for (const object of value.objects) run.published.add(object);
   return type;
 }
@@ -89,6 +93,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   const { site, stored } = object;
   const type = pointerTo(site);
   if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
+    escape(run, [{ kind: "local", object }], [], { why: "a stored function", span: run.span, reported: true });
     return run.giveUp(
       `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
     );
@@ -123,9 +128,13 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   }
   if (object.kind === "iterator") markUnstable(run, [site]);
   const prototype = typeof object.prototype === "object" ? typeOfPrototype(walk, object.prototype) : object.prototype;
+  const before = site.prototype;
   site.prototype =
     typeof prototype === "object" && typeof site.prototype === "object" ? union(site.prototype, prototype) : prototype;
+  if (site.prototype !== before) run.heap.version += 1;
   mergeLog(walk, object, path);
+  if (mode === "store" && (isElsewhere || walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true))
+    share(run, type);
   return type;
 }
 
@@ -163,13 +172,8 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
   const inside = (entry: Entry, value: Value, key: Term | undefined): Type => {
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
-    const type =
-      isPrimitive(value) || path === undefined ? visit(walk, value, undefined) : visit(walk, value, [...path, own]);
-    // An object that was created outside a loop is the same in each of its iterations.
-    const isRepeated = leavesOf(terms, value).some((leaf) =>
-      loops.some((loop) => leaf.kind === "data" || !isWithin(leaf.object.scope, loop)),
-    );
-    if (isRepeated && walk.mode === "store") share(run, type);
+    const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops] };
+    const type = visit(inner, value, isPrimitive(value) || path === undefined ? undefined : [...path, own]);
     return run.phase !== "handler" && layoutOf([entry]).some(isUnstable) ? union(type, unstable(run)) : type;
   };
   entries.forEach((entry, i) => {

@@ -111,7 +111,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
   }
   const detached = detachedAt(run, place, false);
-  const inner = detached === undefined ? placeAt(run, path) : { ...place, path };
+  const inner = detached === undefined ? placeAt(run, path) : { ...place, path, after: detached };
   const cell = cellAt(path, aspect);
   // Reaching a container that is never replaced observes nothing.
   const isFixed =
@@ -227,15 +227,15 @@ export function update(run: Activation, container: Data, { key, name, operation,
 }
 
 /** Notes a change of a module's variable or object. */
-export function noteModified({ world: { findings }, phase, span }: Activation, subject: HeapObject | Binding): void {
-  if (phase !== "module" && !findings.modified.has(subject)) findings.modified.set(subject, span);
+export function noteModified({ world: { violations }, phase, span }: Activation, subject: HeapObject | Binding): void {
+  if (phase !== "module" && !violations.modified.has(subject)) violations.modified.set(subject, span);
 }
 
 function noteFrozenWrite(run: Activation, container: Data): void {
   const { place, objects } = container;
   const received = objects.filter(({ origin, flags }) => origin === "message" && flags.has("frozen"));
   if (received.length === 0) return;
-  const { frozenWrites, stored } = run.world.findings;
+  const { frozenWrites, stored } = run.world.violations;
   const [storedAt] =
     [...stored].find(
       ([, one]) =>

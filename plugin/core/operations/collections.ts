@@ -1,7 +1,7 @@
 /** The methods of maps, sets and arrays that the analysis implements itself. */
 import type { Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
-import { ABSENT, BIGINT, BOOLEAN, NOTHING, NUMBER, primitive, union } from "../domain/types.ts";
+import { ABSENT, BIGINT, BOOLEAN, FALSY, NOTHING, NUMBER, primitive, TRUTHY, union } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
 import type { RearrangeRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -40,9 +40,10 @@ export function includes(run: Activation, collection: Case, key: Data): Value {
   if (collection.kind === "data") {
     const holdsObjects = collection.objects.every(({ elements }) => (elements.bits & ~ABSENT) === 0);
     const found = holdsObjects ? currentRead(run, collection, key.term) : undefined;
-    // An object that has just been looked up is there exactly if the key is, and one term shows that to the rules.
-    if (found !== undefined) return boolean(run, run.terms.not(run.terms.not(found)));
-    return query(run, collection, { key: key.term, aspect: "has", type: primitive(BOOLEAN), pure });
+    const result = query(run, collection, { key: key.term, aspect: "has", type: primitive(BOOLEAN), pure });
+    // An object that has just been looked up is there exactly if the key is.
+    if (found !== undefined) run.terms.imply(found, { subject: result.term, whenTrue: TRUTHY, whenFalse: FALSY });
+    return result;
   }
   const { value, isExact } = lookup(
     run,

@@ -94,12 +94,13 @@ export function knownElements(run: Activation, given: Value): readonly Value[] |
 
 /** Executes `for (item of iterable) body(item)`. */
 export function forEach(run: Activation, iterable: Value, target: object, body: (item: Value) => void): void {
+  const { entry } = run;
   const cursor = cursorOf(iterable);
   const span = run.siteOf(iterable.site === undefined && cursor !== undefined ? cursor.source : iterable);
   withSource(run, iterable, span, (source) => {
     const { over, leading } = source;
     const mark = run.mark();
-    const changing = leavesOf(run.terms, cursor?.source ?? iterable);
+    const changing = collectionsOf(run, iterable);
     repeat(run, { target, span, over, leading }, (element = over.term) => {
       const item = source.enter(element);
       // A comprehension keeps the order of its source, so the reversal must show in whatever this loop builds.
@@ -107,10 +108,20 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
       const index = (): Value =>
         run.data(run.terms.opaque("an index", [element, over.term, ...source.inputs]), primitive(NUMBER));
       if (cursor !== undefined) cursor.position = index;
+      if (run.scope !== undefined && run.guard.conjuncts.length === entry.conjuncts.length + 1)
+        run.scope.guardedAt = undefined;
       if (run.reachable) body(item);
     });
     const isChanged = checkUnchanged(run, changing, run.since(mark), over.term);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
+  });
+}
+
+/** Lists the collections behind a value, which may be an iterator or a choice of iterators. */
+function collectionsOf(run: Activation, value: Value): readonly Case[] {
+  return leavesOf(run.terms, value).flatMap((leaf) => {
+    const cursor = cursorOf(leaf);
+    return cursor === undefined ? [leaf] : collectionsOf(run, cursor.source);
   });
 }
 
@@ -341,7 +352,10 @@ function localSource(run: Activation, object: Local, view: NonNullable<View>, sp
   }
   const fused = fuse(run, object, entries, view, span);
   if (fused !== undefined) return fused;
-  const term = peek(run, reference);
+  const content = peek(run, reference);
+  // In a guard, a sorted list marks the order of a fused loop, and is not a loop of its own.
+  const term =
+    content.kind === "pure" && content.name === ".toSorted" ? terms.opaque("a sorted list", [content]) : content;
   const holes = object.kind === "array" && mayHaveHoles(entries);
   const isPair = object.kind === "map" || object.kind === "record";
   const enter = (element: Term): Value => {

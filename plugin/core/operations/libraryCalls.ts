@@ -6,12 +6,12 @@ import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { contentsOf, observe } from "../memory/observe.ts";
+import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import * as collections from "./collections.ts";
 import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
+import { binary, boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
 import { define, has, kindOf, load, moveElements } from "./properties.ts";
 import { callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
@@ -36,8 +36,8 @@ export function callLibrary(
       return run.giveUp(`\`${name}\`, which is not a function of the message and the state`);
     case "sink":
       for (const value of allArguments(args)) {
-        const hasAccessor = [...contentsOf(run, value).inner].some(({ kind }) => kind === "accessor");
-        if (hasAccessor) unanalysed(run, "a log of an object with a getter", [value]);
+        const code = isPrimitive(value) ? undefined : codeWithin(contentsOf(run, value));
+        if (code !== undefined) unanalysed(run, `a log of ${code}`, [value]);
         else observe(run, value);
       }
       return run.undefined;
@@ -169,7 +169,7 @@ function callPrimitive(
         run,
         error,
         run.constant("message"),
-        bitsOf(arg(0)) === run.undefined.bits ? run.constant("") : toText(run, arg(0)),
+        run.choose(peek(run, binary(run, "===", arg(0), run.undefined)), run.constant(""), toText(run, arg(0))),
         true,
       );
       if (!isPrimitive(arg(1)))

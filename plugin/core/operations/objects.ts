@@ -61,13 +61,17 @@ function prototypeOf(name: string): object | undefined {
   return typeof value === "function" ? (value.prototype as object) : undefined;
 }
 
+/** The properties that the library defines on instances, where no prototype shows them. */
+const OWN_PROPERTIES: ReadonlySet<string> = new Set(["Error.stack", "RegExp.lastIndex", "Function.prototype"]);
+
 /** Returns a member that an object inherits from a class of the library. Returns undefined if it has no such member. */
 export function libraryMember(run: Activation, owner: string, name: string): Data | undefined {
   const real = prototypeOf(owner);
   const isError = real === Error.prototype || real instanceof Error;
   if (isError && name === "name") return run.constant(owner);
   const own = `${owner}.prototype.${name}`;
-  if (findRow(own) !== undefined || (isError && name === "stack")) return libraryValue(run, own);
+  const isOwn = OWN_PROPERTIES.has(`${isError ? "Error" : owner}.${name}`);
+  if (findRow(own) !== undefined || isOwn) return libraryValue(run, own);
   if (real !== undefined && !(name in real)) return undefined;
   const isInherited =
     name in Object.prototype &&

@@ -156,9 +156,11 @@ export function binary(run: Activation, operator: BinaryOperator, left: Value, r
   const [x, y] = operator === "+" ? [a.bits & ~STRING, b.bits & ~STRING] : [a.bits, b.bits];
   const areBigints = (x & BIGINT) !== 0 && (y & BIGINT) !== 0;
   const areMixed = ((x & BIGINT) !== 0 && (y & ~BIGINT) !== 0) || ((y & BIGINT) !== 0 && (x & ~BIGINT) !== 0);
-  const isDivisor = (operator === "/" || operator === "%") && b.term.kind === "literal" && Boolean(constantOf(b.term));
+  const constant = b.term.kind === "literal" ? Number(constantOf(b.term)) : NaN;
+  const isSafe =
+    operator === "/" || operator === "%" ? Boolean(constant) : operator !== ">>>" && constant >= 0 && constant <= 1024;
   if (areMixed) run.mayThrow(`\`${operator}\` throws for a bigint and a number`);
-  else if (areBigints && !isDivisor && ["/", "%", "**", ">>>"].includes(operator))
+  else if (areBigints && !isSafe && ["/", "%", "**", "<<", ">>", ">>>"].includes(operator))
     run.mayThrow(`\`${operator}\` on bigints throws for some operands`);
   const bits =
     (isText ? STRING : 0) | (areBigints ? BIGINT : 0) | ((x & ~BIGINT) !== 0 && (y & ~BIGINT) !== 0 ? NUMBER : 0);

@@ -12,6 +12,7 @@ import {
   present,
   primitive,
   STRING,
+  TRUTHY,
   UNDEFINED,
   union,
   type Type,
@@ -93,10 +94,19 @@ export function unanalysedQuietly(run: Activation, values: readonly Value[], unk
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {
   return access(run, object, key, [], false, (one, name) => {
-    const found = find(run, one, name);
+    const found = withInherited(run, find(run, one, name), name);
     if (!leavesOf(run.terms, found).some(isGetter)) return found;
     return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
   });
+}
+
+/** A computed name may find a member of `Object.prototype`, so the result may be truthy even if no own property is. */
+function withInherited(run: Activation, found: Value, key: Data): Value {
+  if (nameOf(key) !== undefined || (key.bits & STRING) === 0 || (bitsOf(found) & TRUTHY) !== 0) return found;
+  return run.data(
+    run.terms.opaque("an inherited property", [peek(run, found), key.term]),
+    primitive(bitsOf(found) | STRING),
+  );
 }
 
 function isGetter(leaf: Case): boolean {
@@ -362,7 +372,11 @@ function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term |
   const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
   if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
   const event = run.events.findLast((one) => one.kind === "read" && one.term === old);
-  if (event?.kind !== "read" || event.access.after !== run.effects || !samePath(old.cell.keys, path.slice(1)))
+  if (
+    event?.kind !== "read" ||
+    event.access.after !== run.effects ||
+    !samePath([run.terms.literal(old.cell.field), ...old.cell.keys], path)
+  )
     return undefined;
   event.dropped = true;
   if (term.name === "+") return amount;

@@ -116,6 +116,7 @@ function typeOf(run: Activation, result: Result): Type {
           .set("0", primitive(STRING))
           .set("index", primitive(NUMBER | ABSENT))
           .set("input", primitive(STRING | ABSENT));
+        properties.set("indices", union(run.heap.anyData("indices", "message"), primitive(ABSENT)));
         properties.set("groups", { bits: UNDEFINED | ABSENT, objects: [groups] });
       });
     case "matches":

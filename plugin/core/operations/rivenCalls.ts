@@ -1,6 +1,6 @@
 /** Sends, timers, journals and lattices: the calls that the runtime implements. */
 import type { Destination } from "../../model/effect.ts";
-import { termsWithin, type Term } from "../../model/term.ts";
+import type { Term } from "../../model/term.ts";
 import type { Handle, HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
@@ -157,11 +157,6 @@ function callHandle(
     run.giveUp(`a key of the timer \`${handle.name}\` that ${problem}`);
   }
   const milliseconds = method === "setTimer" ? operand(run, argumentAt(run, args, 0)).term : undefined;
-  // A delay that depends only on configuration fails in every activation or in none, which a first run shows.
-  const isFixed =
-    milliseconds === undefined ||
-    termsWithin(milliseconds).every(({ kind }) => kind === "literal" || kind === "configuration" || kind === "pure");
-  if (!isFixed) run.mayThrow("a timer throws for a negative or infinite delay");
   const key = isKeyless ? undefined : peek(run, given);
   run.perform({
     kind: "timer",

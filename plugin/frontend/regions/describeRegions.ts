@@ -203,7 +203,8 @@ function usesOf(
     const isReassigned = assignments.length > 0;
     const type = isTyped ? seen.types.ofVariable(identifiers[0], declaration) : "unknown";
     // A forward carries the id of a node, from which the receiver recovers the node.
-    const isWhole = !isTyped || value.primitive || isSender || value.node?.field !== undefined;
+    const isWhole =
+      !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;
     const columns = isWhole ? undefined : columnsOf(identifiers, type, seen);
     return {
       name: symbol.name,

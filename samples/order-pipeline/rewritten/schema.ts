@@ -141,7 +141,8 @@ export const schema: ProtocolSchema = {
               {"name": "ok", "schema": {"kind": "boolean"}}
             ]
           },
-          "senders": ["Payments"]
+          "senders": ["Payments"],
+          "unproven": ["Payments"]
         },
         "handedOver": {
           "payload": {"kind": "object", "properties": [{"name": "order", "schema": {"kind": "string"}}]},
@@ -199,7 +200,8 @@ export const schema: ProtocolSchema = {
               {"name": "quantity", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"]
+          "senders": ["Orders"],
+          "unproven": ["Orders"]
         },
         "giveBack": {
           "payload": {
@@ -209,7 +211,8 @@ export const schema: ProtocolSchema = {
               {"name": "sku", "schema": {"kind": "string"}}
             ]
           },
-          "senders": ["Orders"]
+          "senders": ["Orders"],
+          "unproven": ["Orders"]
         },
         "restock": {
           "payload": {
@@ -263,7 +266,8 @@ export const schema: ProtocolSchema = {
               {"name": "cents", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"]
+          "senders": ["Orders"],
+          "unproven": ["Orders"]
         },
         "consent": {
           "payload": {
@@ -292,7 +296,8 @@ export const schema: ProtocolSchema = {
               {"name": "quantity", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"]
+          "senders": ["Orders"],
+          "unproven": ["Orders"]
         }
       }
     }

@@ -32,11 +32,11 @@ export const schema: ProtocolSchema = {
               {"name": "leader", "schema": {"kind": "string"}, "optional": true}
             ]
           },
-          "senders": ["Proposer", "Replica"]
+          "senders": ["Proposer"]
         },
         "refused": {
           "payload": {"kind": "object", "properties": [{"name": "sequence", "schema": {"kind": "number"}}]},
-          "senders": ["Proposer", "Replica"]
+          "senders": ["Proposer"]
         }
       }
     },
@@ -218,18 +218,15 @@ export const schema: ProtocolSchema = {
         },
         "preempted": {
           "payload": {"kind": "object", "properties": [{"name": "ballot", "schema": {"kind": "number"}}]},
-          "senders": ["Acceptor", "Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Acceptor"]
         },
         "heartbeat": {
           "payload": {"kind": "object", "properties": [{"name": "ballot", "schema": {"kind": "number"}}]},
-          "senders": ["Proposer", "Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Proposer"]
         },
         "savedBelow": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Replica"]
         }
       }
     },
@@ -363,8 +360,7 @@ export const schema: ProtocolSchema = {
         },
         "truncate": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Proposer", "Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Proposer"]
         }
       }
     },
@@ -442,13 +438,11 @@ export const schema: ProtocolSchema = {
               }
             ]
           },
-          "senders": ["Proposer", "Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Proposer", "Replica"]
         },
         "reportedBelow": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
-          "senders": ["Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Replica"]
         },
         "install": {
           "payload": {

@@ -20,11 +20,13 @@ module.exports = {
   moduleNameMapper: {
     "^ts-morph$": "<rootDir>/test/support/jest/tsMorph.cjs",
     "^magic-string$": "<rootDir>/test/support/jest/magicString.cjs",
+    "^@peculiar/x509$": "<rootDir>/test/support/jest/x509.cjs",
     "^chokidar$": "<rootDir>/test/support/jest/chokidar.cjs",
     "^@hpcc-js/wasm-graphviz$": "<rootDir>/test/support/jest/graphviz.cjs",
     "^fast-check$": "<rootDir>/test/support/jest/fastCheck.cjs",
     "^riven$": "<rootDir>/decorators/index.ts",
     "^riven/runtime$": "<rootDir>/tools/cluster/index.ts",
+    "^riven/testing$": "<rootDir>/tools/cluster/testing.ts",
     "^riven/simulator$": "<rootDir>/tools/simulator/index.ts",
     "^riven/linearizability$": "<rootDir>/tools/linearizability/index.ts",
     "^riven/verify$": "<rootDir>/tools/verify/index.ts",

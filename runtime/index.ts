@@ -1,4 +1,34 @@
 /** The entry file of the runtime. Tools import the runtime only through this file. */
+export {
+  type Answer,
+  type CallOptions,
+  type Client,
+  NotSent,
+  OutcomeUnknown,
+  type SendOptions,
+} from "./client/client.ts";
+export { certifiedId, connect, type ConnectOptions, openClients } from "./client/connect.ts";
+export { type EmbeddedSystem, start, type StartOptions } from "./client/start.ts";
+export {
+  checkClusterFile,
+  CLUSTER_FILE,
+  type ClusterFile,
+  type ClusterProcess,
+  nodeOfInstance,
+  nodeOfProcess,
+  parseAddress,
+  readClusterFile,
+  requireProcess,
+} from "./cluster/clusterFile.ts";
+export { type Contract, contractOf, findIncompatibility } from "./cluster/contract.ts";
+export {
+  declaredMembership,
+  deployMembership,
+  type Placement,
+  placeProcesses,
+  type Program,
+  serverInstances,
+} from "./cluster/deployCluster.ts";
 export type { HostCoordination } from "./coordination/hostCoordination.ts";
 export { mergePayloads } from "./coordination/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./durability/dataDirectory.ts";
@@ -9,9 +39,15 @@ export { describeProblems, inspectData, readRecords } from "./durability/inspect
 export type { JournalEntry } from "./durability/journals.ts";
 export { readJournal } from "./durability/readJournal.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
-export type { Guard } from "./host/hostOptions.ts";
+export { createCounters, type Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export type { TimerClock } from "./host/oneShotTimers.ts";
+export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";
+export { NodeProcess, nodeShapeOf, type ProcessStore } from "./process/nodeProcess.ts";
+export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./process/operator.ts";
+export { type ProcessRecord, readProcessRecord, writeProcessRecord } from "./process/processDirectory.ts";
+export { jsonLog, type RunningNode, startNode, type StartNodeOptions } from "./process/startNode.ts";
+export { BackPressure } from "./relay/backPressure.ts";
 export { Relay } from "./relay/relay.ts";
 export { partitionOf } from "./routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./routing/roleHandlers.ts";
@@ -30,15 +66,24 @@ export { digest } from "./routing/tableVersion.ts";
 export { readBuiltSchema } from "./schema/builtSchema.ts";
 export { createValidator, findMismatch } from "./schema/findMismatch.ts";
 export { InputError, roleSchemaOf } from "./schema/inputRules.ts";
+export { isWidening } from "./schema/isWidening.ts";
 export { printMismatch } from "./schema/printMismatch.ts";
 export { withoutUndeclared } from "./schema/withoutUndeclared.ts";
 export { FieldSlot } from "./state/membraneFields.ts";
 export type { CellAspect, CellPath, CellStep, StateObserver } from "./state/stateObserver.ts";
-export { holdLock } from "./storage/directoryLock.ts";
+export { holdLock, lockDirectory } from "./storage/directoryLock.ts";
 export { type ExchangeOptions, type ExchangeResult, type LogExchange, exchangeLogs } from "./storage/exchange.ts";
+export { diskFiles, replaceFile } from "./storage/fileOperations.ts";
 export { readWholeLog } from "./storage/fileLog.ts";
 export { addressOfLog, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
-export { type ComponentLayout, type Layout, componentName, layoutOf } from "./storage/layout.ts";
+export {
+  type ComponentLayout,
+  type Layout,
+  componentName,
+  layoutOf,
+  readLayout,
+  writeLayout,
+} from "./storage/layout.ts";
 export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./storage/logRecord.ts";
 export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./storage/readLog.ts";
 export type { Storage } from "./storage/storage.ts";
@@ -76,12 +121,12 @@ export {
   instances,
   system,
 } from "./system/system.ts";
-export { BackPressure } from "./transport/backPressure.ts";
-export { INITIAL_EPOCH, type ProcessEpoch } from "./transport/handshake.ts";
+export type { AccessOptions } from "./transport/clusterAccess.ts";
+export type { Security } from "./transport/connection.ts";
 export { MemoryTransport } from "./transport/memoryTransport.ts";
-export { type ProcessAddress, TcpTransport } from "./transport/tcpTransport.ts";
+export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
+export type { Endpoint, TcpTransport } from "./transport/tcpTransport.ts";
 export type { Log } from "./transport/transport.ts";
-export { UnreachableError } from "./transport/dialer.ts";
 export {
   type DeployedInstance,
   type DeployedNode,

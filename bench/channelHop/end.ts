@@ -1,8 +1,8 @@
 /** The child process. The front hosts the hub's main component, and the back hosts all other instances. */
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../runtime/system/deployment.ts";
-import { NodeRuntime } from "../../runtime/host/nodeRuntime.ts";
-import { TcpTransport } from "../../runtime/transport/tcpTransport.ts";
+import type { DeployedInstance } from "../../runtime/wire/address.ts";
+import { LoopbackEnd } from "../messageCost/loopbackEnd.ts";
 import { createPing, hopSystem, rewrittenHop, type Variant } from "./hopSystem.ts";
 
 export type ToEnd =
@@ -23,62 +23,34 @@ export type FromEnd = { readonly kind: "listening"; readonly port: number } | { 
 
 class End {
   readonly #deployment = deploy(hopSystem, { rewritten: rewrittenHop });
-  readonly #isFront: boolean;
-  readonly #runtime: NodeRuntime;
-  readonly #transport: TcpTransport;
+  readonly #end: LoopbackEnd;
   #dropping = false;
   #answered = 0;
 
   constructor(isFront: boolean) {
-    this.#isFront = isFront;
-    const deployment = this.#deployment;
-    const instances = deployment.instances.filter(({ number }) => this.#numbers(isFront).includes(number));
-    const transports: TcpTransport[] = [];
-    const log = (line: string): void => {
-      process.stderr.write(`${line}\n`);
-    };
-    this.#runtime = new NodeRuntime({
-      deployment,
-      instances,
-      transport: (receive, events) => {
-        const transport = new TcpTransport({
-          deployment,
-          instances,
-          events,
-          log,
-          receive: (delivery) => {
-            if (delivery.handler === "done") {
-              this.#answered++;
-              if (this.#dropping) return;
-            }
-            receive(delivery);
-          },
-        });
-        transports.push(transport);
-        return transport;
+    this.#end = new LoopbackEnd(
+      this.#deployment,
+      this.#instances(isFront),
+      this.#instances(!isFront),
+      ({ handler }) => {
+        if (handler !== "done") return true;
+        this.#answered++;
+        return !this.#dropping;
       },
-      log,
-    });
-    const [transport] = transports;
-    if (transport === undefined) throw new Error("The runtime created no transport.");
-    this.#transport = transport;
-    this.#runtime.start();
+    );
   }
 
   listen(): Promise<number> {
-    return this.#transport.listen(0);
+    return this.#end.listen();
   }
 
   connect(port: number): Promise<void> {
-    return this.#transport.join([
-      { instances: this.#numbers(this.#isFront), port: 0 },
-      { instances: this.#numbers(!this.#isFront), port },
-    ]);
+    return this.#end.connect(port);
   }
 
   serve(count: number, variant: Variant): void {
     this.#dropping = false;
-    const player = this.#runtime.hosts.find(({ instance }) => instance.role === "Player");
+    const player = this.#end.runtime.hosts.find(({ instance }) => instance.role === "Player");
     const [starter] = this.#deployment.roles.get("Starter")?.nodes ?? [];
     if (player === undefined || starter === undefined) throw new Error("This process does not host the sender.");
     for (let n = 0; n < count; n++)
@@ -99,10 +71,10 @@ class End {
     };
   }
 
-  #numbers(front: boolean): readonly number[] {
-    return this.#deployment.instances
-      .filter(({ role, component }) => role !== "Starter" && (role === "Hub" && component === "main") === front)
-      .map(({ number }) => number);
+  #instances(front: boolean): readonly DeployedInstance[] {
+    return this.#deployment.instances.filter(
+      ({ role, component }) => role !== "Starter" && (role === "Hub" && component === "main") === front,
+    );
   }
 }
 

@@ -13,8 +13,8 @@ import type { PartitionGate } from "./partitionGate.ts";
 export interface CoordinationContext {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
-  /** The number of times that the node has lost its volatile state. */
-  readonly incarnation: number;
+  /** Returns the node incarnation, on which siblings agree only after their hosts have recovered. */
+  readonly incarnation: () => number;
   /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
   /** Sends a forward from the running activation. */

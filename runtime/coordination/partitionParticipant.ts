@@ -113,7 +113,7 @@ export class PartitionParticipant implements Participant {
     if (send === "each") return SEND_WHOLE;
     const ordinal = ++running.sealedMessages;
     const of = this.#partitions;
-    const epoch = this.#context.incarnation;
+    const epoch = this.#context.incarnation();
     return { leaves: true, fragment: { epoch, round, ordinal, partition, partitions: of, by: handler.name } };
   }
 

@@ -3,7 +3,7 @@ import type { Server } from "node:net";
 import { resolve } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
 import { findOpaque } from "../schema/findOpaque.ts";
-import { lockDirectory } from "../storage/directoryLock.ts";
+import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
 import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
@@ -21,8 +21,10 @@ export interface DataDirectory {
   /**
    * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
    * have opened their logs, and before they handle anything.
+   *
+   * @param starting True while other instances may still be opening their logs.
    */
-  recordLogs(): void;
+  recordLogs(starting?: boolean): void;
   /**
    * Must be called before instances open their logs again during a run.
    *
@@ -36,10 +38,15 @@ export interface DataDirectory {
 /**
  * Locks and checks a data directory for a run. Without a path, it creates a temporary one.
  *
+ * @param held The directory's lock, if the caller has it already. The caller then releases it after a failure.
  * @throws Error when another run uses the directory, a log is missing or damaged, or the data does not fit the
  *   deployment. The data is then unchanged.
  */
-export async function takeDataDirectory(deployment: Deployment, path: string | undefined): Promise<DataDirectory> {
+export async function takeDataDirectory(
+  deployment: Deployment,
+  path: string | undefined,
+  held?: DirectoryLock,
+): Promise<DataDirectory> {
   if (path === undefined) {
     const isDurable = ({ role }: InstanceAddress): boolean =>
       deployment.roles.get(role)?.components.some(({ durable }) => durable.length > 0) === true;
@@ -50,7 +57,7 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
   requireComparableTypes(deployment);
   const directory = resolve(path);
   diskFiles.makeDirectory(directory);
-  const lock = await lockDirectory(directory);
+  const lock = held ?? (await lockDirectory(directory));
   try {
     finishExchange(diskFiles, directory);
     const { recordEnds, ...claim } = claimLayout(deployment, directory);
@@ -62,7 +69,7 @@ export async function takeDataDirectory(deployment: Deployment, path: string | u
     };
     return { path: directory, lock: lock.server, ...claim, release };
   } catch (error) {
-    lock.release();
+    if (held === undefined) lock.release();
     throw error;
   }
 }
@@ -106,7 +113,7 @@ function claimLayout(deployment: Deployment, directory: string): Claim {
   const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
   announceStart();
   return {
-    recordLogs: () => record({ ...layoutOf(deployment, markLogs(directory, layout)), starting: false }),
+    recordLogs: (starting = false) => record({ ...layoutOf(deployment, markLogs(directory, layout)), starting }),
     requireLogs: (instances) => {
       const lost = instances.flatMap((instance) => {
         const path = logPath(instance);

@@ -97,7 +97,8 @@ function findDeliveryProblem(
     return `${instance.role}.${name} is no longer a replicated handler of ${instance.component}`;
   }
   const sender = roles.get(senderRole);
-  if (sender?.instances.has(senderId) !== true) return `its sender ${senderRole}/${senderId} is not part of this run`;
+  if (sender === undefined || !(sender.isOpen || sender.instances.has(senderId)))
+    return `its sender ${senderRole}/${senderId} is not part of this run`;
   const problem = sender.external ? handler?.input?.read(senderRole, payload).problem : undefined;
   return problem && `${instance.role}.${name} no longer accepts its message (${problem})`;
 }

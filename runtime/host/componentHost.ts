@@ -382,7 +382,8 @@ export class ComponentHost {
   }
 
   #coordinate(component: number): Participant | undefined {
-    const { instance, incarnation = 0 } = this.#options;
+    const { instance } = this.#options;
+    const incarnation = (): number => this.#options.incarnation ?? 0;
     const find = (address: LogicalAddress): DeployedNode | undefined => {
       const reference = this.#references.find(address);
       return reference && NodeReference.targetOf(reference).node;

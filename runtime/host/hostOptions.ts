@@ -45,7 +45,7 @@ export interface ComponentHostOptions {
   readonly clock?: TimerClock | undefined;
   readonly channels?: Partial<Pick<HostChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
   /**
-   * The number of times that the node has lost its volatile state.
+   * The node incarnation, which increases whenever the node loses its volatile state. Only activations read it.
    *
    * @defaultValue 0
    */

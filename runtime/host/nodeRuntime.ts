@@ -6,10 +6,11 @@ import { printInstance, printLogical, type DeployedInstance, type LogicalAddress
 import { printRejection } from "../schema/inputRules.ts";
 import { instanceDirectory } from "../storage/instanceDirectory.ts";
 import { FileLog } from "../storage/fileLog.ts";
-import type { ChannelEvents, Delivery, Log, Transport } from "../transport/transport.ts";
+import type { Backlog, ChannelEvents, Delivery, Log, Transport } from "../transport/transport.ts";
 import { ComponentHost, type ActivationFailure, type DeadLetter, type HostCounters } from "./componentHost.ts";
 import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters } from "./hostOptions.ts";
+import { FragmentSpans } from "./fragmentSpans.ts";
 import { Mailbox } from "./mailbox.ts";
 import type { Incoming } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
@@ -30,15 +31,11 @@ export interface NodeRuntimeOptions {
    * uncaught exception.
    */
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
-  /**
-   * The number of times that the hosted nodes have lost their volatile state in this run.
-   *
-   * @defaultValue 0
-   */
-  readonly incarnation?: number | undefined;
+  /** Receives the duration of each sync of a log, in milliseconds. */
+  readonly onSync?: ((milliseconds: number) => void) | undefined;
 }
 
-export class NodeRuntime {
+export class NodeRuntime implements Backlog {
   readonly transport: Transport;
   readonly hosts: readonly ComponentHost[];
   readonly #byNumber: (ComponentHost | undefined)[] = [];
@@ -50,9 +47,15 @@ export class NodeRuntime {
   readonly #logs: FileLog[] = [];
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
-  /** The nodes of external roles in other processes. The runtime validates their messages on arrival. */
-  readonly #untrusted: ReadonlySet<LogicalAddress>;
+  readonly #externalRoles: ReadonlySet<string>;
+  /** The runtime validates the messages of all other external nodes on arrival. */
+  readonly #localNodes: ReadonlySet<LogicalAddress>;
+  readonly #spans = new FragmentSpans();
+  /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
+  readonly handled = new Map<string, { activations: number; failures: number }>();
+  #incarnation = 0;
   #problems = 0;
+  #problemsSince = 0;
 
   /**
    * Constructs the instances and restores their durable state.
@@ -61,14 +64,14 @@ export class NodeRuntime {
    */
   constructor(options: NodeRuntimeOptions) {
     this.#options = options;
-    const { nodes, roles } = options.deployment;
-    const local = new Set(options.instances.map(({ node }) => node));
-    this.#untrusted = new Set(nodes.filter((node) => roles.get(node.role)?.external === true && !local.has(node)));
+    const roles = [...options.deployment.roles.values()];
+    this.#externalRoles = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
+    this.#localNodes = new Set(options.instances.map(({ node }) => node));
     this.#mailbox = new Mailbox(
       (delivery) => this.#handle(delivery),
       () => {
         this.#channels.acknowledge();
-        this.transport.flush();
+        this.transport.flush(this);
       },
     );
     this.#channels = new ProcessChannels({
@@ -84,15 +87,23 @@ export class NodeRuntime {
     }
   }
 
-  /** Runs the start (or recovery) handlers, sets the timers, and begins to handle messages. */
-  start(): void {
+  /**
+   * Runs the start (or recovery) handlers, sets the timers, and begins to handle messages.
+   *
+   * @param incarnation The node incarnation.
+   */
+  start(incarnation = 0): void {
+    this.#incarnation = incarnation;
     for (const host of this.hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
       this.#unstarted.add(host);
       if (host.coordination?.isStopped !== true) this.#resume(host);
       for (const { handler, milliseconds } of host.timers) {
         const fire = (): void => {
-          if (host.channels?.isFull !== true && host.coordination?.isStopped !== true) host.fire(handler);
+          if (host.channels?.isFull !== true && host.coordination?.isStopped !== true) {
+            this.#countsOf(handler).activations++;
+            host.fire(handler);
+          }
         };
         this.#timers.push(setLongInterval(fire, milliseconds));
       }
@@ -124,11 +135,13 @@ export class NodeRuntime {
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
     this.#channels.stop();
-    await this.transport.close();
     this.#mailbox.close();
-    await Promise.all(this.#logs.map((log) => log.close()));
-    // Handlers that ran while the transport closed may have set timers, which would keep the process alive.
-    for (const clock of this.#clocks.values()) clock.stop();
+    await Promise.all([this.transport.close(), ...this.#logs.map((log) => log.close())]);
+  }
+
+  /** Schedules a turn, which ends by flushing the transport. */
+  wake(): void {
+    this.#mailbox.wake();
   }
 
   /** The total number of write-ahead log syncs. */
@@ -150,22 +163,44 @@ export class NodeRuntime {
     return this.#mailbox.depth;
   }
 
+  /** See {@link Backlog.held}. */
+  get held(): number {
+    let held = 0;
+    for (const host of this.hosts) held += host.held + (host.channels?.unacknowledged ?? 0);
+    return held;
+  }
+
+  #countsOf(handler: string): { activations: number; failures: number } {
+    let counts = this.handled.get(handler);
+    if (counts === undefined) this.handled.set(handler, (counts = { activations: 0, failures: 0 }));
+    return counts;
+  }
+
   #createHost(instance: DeployedInstance): ComponentHost {
     const clock = new ProcessClock((handler, key) => {
       if (host.coordination?.isStopped === true) return false;
       if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
-      else host.expire(handler, key);
+      else {
+        this.#countsOf(handler).activations++;
+        host.expire(handler, key);
+      }
       return true;
     });
+    const incarnation = (): number => this.#incarnation;
     const host: ComponentHost = new ComponentHost({
       deployment: this.#options.deployment,
       instance,
-      incarnation: this.#options.incarnation,
-      emit: (messages) => {
-        this.transport.send(messages);
+      get incarnation() {
+        return incarnation();
+      },
+      emit: (messages, activation) => {
+        this.transport.send(this.#spans.tag(host, activation, messages));
         this.#mailbox.wake();
       },
-      onFailure: (failure) => this.#logProblem(describeFailure(failure)),
+      onFailure: (failure) => {
+        this.#countsOf(failure.handler).failures++;
+        this.#logProblem(describeFailure(failure));
+      },
       onDeadLetter: (letter) => this.#logProblem(describeDeadLetter(letter)),
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
@@ -181,11 +216,11 @@ export class NodeRuntime {
   }
 
   #openLog(instance: DeployedInstance): FileLog {
-    const { data, onStorageFailure } = this.#options;
+    const { data, onStorageFailure, onSync } = this.#options;
     if (data === undefined)
       throw new Error(`${printInstance(instance)} has durable state, but no data directory is configured.`);
     const onFailure = onStorageFailure ?? throwLater;
-    const log = new FileLog(instanceDirectory(data, instance), { onFailure });
+    const log = new FileLog(instanceDirectory(data, instance), { onFailure, onSync });
     this.#logs.push(log);
     return log;
   }
@@ -193,7 +228,9 @@ export class NodeRuntime {
   #handle(delivery: Delivery): void {
     const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
-    if (delivery.stamp === undefined && this.#untrusted.has(delivery.from) && this.#rejects(host, delivery)) return;
+    const { from, stamp } = delivery;
+    const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
+    if (isUntrusted && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
     else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
   }
@@ -209,7 +246,9 @@ export class NodeRuntime {
   }
 
   #deliverTo(host: ComponentHost, message: Incoming): void {
-    const result = host.deliver(message);
+    this.#countsOf(message.handler).activations++;
+    const result =
+      message.trace === undefined ? host.deliver(message) : this.#spans.deliver(host, message, message.trace);
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
 
@@ -230,8 +269,9 @@ export class NodeRuntime {
     this.#clocks.get(host)?.catchUp();
   }
 
-  /** Logs only the first problems, to avoid flooding the log. The counters record all of them. */
+  /** Logs only the first problems of each minute, to avoid flooding the log. The counters record all of them. */
   #logProblem(line: string): void {
+    if (Date.now() - this.#problemsSince > 60_000) [this.#problems, this.#problemsSince] = [0, Date.now()];
     this.#problems++;
     if (this.#problems <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
     if (this.#problems === MAX_LOGGED_PROBLEMS)

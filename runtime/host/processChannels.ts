@@ -63,16 +63,6 @@ export class ProcessChannels implements ChannelEvents {
     this.#byNumber.get(acknowledgement.sender)?.acknowledge(acknowledgement);
   }
 
-  /** Retransmits the forwards that an earlier connection may have lost. */
-  onConnected(instances: readonly number[]): void {
-    for (const { channels } of this.#endpoints) {
-      const lost = instances.flatMap((instance) => channels.inFlight(instance));
-      if (lost.length === 0) continue;
-      this.#options.transport().send(lost);
-      this.#options.wake();
-    }
-  }
-
   /** Retransmits the forwards of overdue streams. */
   retransmit(): void {
     for (const { host, channels } of this.#endpoints) {

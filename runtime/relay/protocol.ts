@@ -1,7 +1,7 @@
 /** Parses and validates the lines that a client sends to a relay. */
 import type { Deployment } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
-import type { ClientMessage } from "./relayDriver.ts";
+import type { ClientMessage } from "../client/proxyDriver.ts";
 import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
 
 /** The protocol version, which a client may require in its hello. */

@@ -7,10 +7,10 @@ import { MAX_FRAME_BYTES } from "../wire/codec/frame.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { ComponentHost } from "../host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../wire/address.ts";
-import type { BackPressure } from "../transport/backPressure.ts";
+import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
-import { deployRelay, type ClientMessage } from "./relayDriver.ts";
+import { deployProxies, type ClientMessage } from "../client/proxyDriver.ts";
 import { toTaggedJson } from "../wire/codec/taggedJson.ts";
 
 export interface RelayLimits {
@@ -39,8 +39,9 @@ export class Relay {
   /** @throws Error when the system has no external role. */
   constructor(deployment: Deployment, limits: Partial<RelayLimits> = {}) {
     this.#limits = { ...RELAY_LIMITS, ...limits };
-    this.deployment = deployRelay({
+    this.deployment = deployProxies({
       deployment,
+      isRelayed: true,
       next: () => {
         if (this.#message === undefined) throw new Error("The relay has no client message to send.");
         return this.#message;
@@ -58,7 +59,7 @@ export class Relay {
    * Starts accepting clients.
    *
    * @param hosts The hosts of the external nodes, created from {@link deployment}.
-   * @param backPressure Pauses clients while the outbound queues are congested.
+   * @param backPressure Pauses clients while their messages wait for credit.
    * @param port The port, or 0 for any free port.
    * @returns the bound port.
    * @throws Error when the port is unavailable.
@@ -87,7 +88,6 @@ export class Relay {
 
   #accept(socket: Socket, backPressure: BackPressure): void {
     this.#sockets.add(socket);
-    backPressure.addClient(socket);
     let id: string | undefined;
     const connection = new RelayConnection(socket, {
       ...this.#limits,
@@ -101,9 +101,9 @@ export class Relay {
         this.#send(client, message);
       },
     });
+    socket.on("data", () => backPressure.throttle(socket));
     socket.on("error", () => undefined); // "close" follows
     socket.on("close", () => {
-      backPressure.removeClient(socket);
       this.#sockets.delete(socket);
       if (id !== undefined && this.#connections.get(id) === connection) this.#connections.delete(id);
     });
@@ -111,8 +111,11 @@ export class Relay {
 
   /** @throws InvalidLineError when the payload cannot be sent. */
   #send(client: LogicalAddress, message: ClientMessage): void {
+    const host = this.#hosts.get(printLogical(client));
+    if (host === undefined)
+      throw new InvalidLineError(`this relay's certificate does not permit ${printLogical(client)}`);
     this.#message = message;
-    this.#hosts.get(printLogical(client))?.request(0);
+    host.request(0);
     this.#message = undefined;
     const problem = this.#takeProblem();
     if (problem !== undefined) throw new InvalidLineError(problem);

@@ -4,7 +4,7 @@ import type { Deployment } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { LineReader } from "./lineReader.ts";
 import { InvalidLineError, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
-import type { ClientMessage } from "./relayDriver.ts";
+import type { ClientMessage } from "../client/proxyDriver.ts";
 
 export interface RelayConnectionOptions {
   readonly deployment: Deployment;

@@ -42,6 +42,8 @@ export interface FileLogOptions {
   readonly segmentBytes?: number;
   /** Is called when a write or sync fails. No further sync completes, and the instance must stop. */
   readonly onFailure: (error: Error) => void;
+  /** Receives the duration of each sync, in milliseconds. */
+  readonly onSync?: ((milliseconds: number) => void) | undefined;
 }
 
 export interface LogCounters {
@@ -242,7 +244,9 @@ export class FileLog implements Storage {
     // A crash may have torn the first record of the open segment, which then has the name that a new one would get.
     const segment = open !== undefined && (!begins || open.first === durable + 1) ? open : this.#begin(durable + 1);
     writeAll(segment.file, bytes); // reaches only the page cache, so it blocks briefly
+    const begun = performance.now();
     await sync(segment.file);
+    this.#options.onSync?.(performance.now() - begun);
     segment.bytes += bytes.length;
     segment.hash.update(bytes);
     if (snapshot?.keepEarlier === false) this.#closed = [];

@@ -47,7 +47,7 @@ function fileName(text: string): string {
 }
 
 /** The names that the runtime uses at the top of a data directory. No class declaration can have one. */
-const RESERVED_NAME = /^(?:layout\.json|exchange\.|backup-\d)/i;
+const RESERVED_NAME = /^(?:layout\.json|process\.json|exchange\.|backup-\d)/i;
 
 /**
  * Checks that every instance gets a distinct directory, even on a case-insensitive file system.

@@ -26,6 +26,7 @@ import {
   externalClientsOf,
   externalIds,
   type NodeClass,
+  passiveClients,
   type RewrittenSystem,
   type SystemDefinition,
 } from "./system.ts";
@@ -39,6 +40,8 @@ export interface DeploymentOptions {
   readonly clients?: number | undefined;
   /** Overrides the routing table's partition count for every partitioned component. */
   readonly partitions?: number | undefined;
+  /** The external roles that admit nodes with any id, in addition to those that the system lists. */
+  readonly open?: readonly string[] | undefined;
 }
 
 /** A message handler, as senders see it. */
@@ -88,8 +91,10 @@ export interface DeployedRole {
   readonly external: boolean;
   /** True when the role is external and its driver issues operations. */
   readonly issuesOperations: boolean;
+  /** True for an external role that admits nodes with any id. Protocols can neither count nor iterate over them. */
+  readonly isOpen: boolean;
   /** Set when a relay sends for this external role. No compiler has checked those messages. */
-  readonly isRelayed?: true;
+  readonly isRelayed?: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -127,16 +132,17 @@ export interface Deployment {
  * @throws Error when the rewrite does not fit the system: a role, component class or timer is missing or unknown, or
  *   the types have changed since the build.
  */
-export function deploy(system: SystemDefinition, options: DeploymentOptions = {}): Deployment {
+export function deploy(declared: SystemDefinition, options: DeploymentOptions = {}): Deployment {
+  const { clients = 1, schema = declared.schema ?? options.rewritten?.schema ?? declared.rewritten?.schema } = options;
+  const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
   const table = completeTable(system, options);
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
-  const { clients = 1, schema = system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema } = options;
   checkBuiltSchema(schema, options.rewritten?.schema);
   for (const members of membership(system, clients)) {
     checkMembers(members, schema);
     const role = deployRole(members, table, options.rewritten, schema, numbering);
-    roles.set(role.name, role);
+    roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });
   }
   return {
     system,
@@ -237,7 +243,7 @@ function deployRole(
   rewritten: RewrittenSystem | undefined,
   schema: ProtocolSchema | undefined,
   numbering: Numbering,
-): DeployedRole {
+): Omit<DeployedRole, "isOpen"> {
   const { name, external } = roleOf(roleClass);
   const routes = table.roles[name] ?? fail(`There is no route to ${name}.`);
   const classes = external ? undefined : rewritten?.components[name];

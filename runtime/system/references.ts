@@ -1,7 +1,7 @@
 /** The references, memberships and senders that the runtime binds to a node. Calling a method on one sends a message. */
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
+import { unlistedInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import { howToAddClients } from "./system.ts";
 
@@ -71,9 +71,9 @@ export class References {
 
   #lookUp(address: LogicalAddress): NodeReference | undefined {
     const known = this.#roles.get(address.role);
-    if (known !== undefined) return known.members.get(address.id);
+    if (known !== undefined) return known.find(address.id);
     const deployed = this.#deployment.roles.get(address.role);
-    return deployed === undefined ? undefined : this.#of(deployed).members.get(address.id);
+    return deployed === undefined ? undefined : this.#of(deployed).find(address.id);
   }
 
   /**
@@ -120,20 +120,37 @@ export class References {
   }
 }
 
+/** Bounds the cached references to unlisted nodes, because clients come and go. */
+const MAX_UNLISTED = 10_000;
+
 /** The references to the nodes of one role. */
 class RoleReferences {
-  readonly members: ReadonlyMap<string, NodeReference>;
+  readonly #role: DeployedRole;
+  readonly #members: ReadonlyMap<string, NodeReference>;
+  readonly #unlisted = new Map<string, NodeReference>();
   readonly #refer: (id: string) => NodeReference;
 
   constructor(role: DeployedRole, outbox: Outbox) {
     const Reference = referenceClass(role);
     this.#refer = (id) => new Reference(targetOf(role, id), outbox);
-    this.members = new Map(role.nodes.map(({ id }) => [id, this.#refer(id)]));
+    this.#role = role;
+    this.#members = new Map(role.nodes.map(({ id }) => [id, this.#refer(id)]));
+  }
+
+  /** Returns undefined if the role has no such node. */
+  find(id: string): NodeReference | undefined {
+    const known = this.#members.get(id) ?? this.#unlisted.get(id);
+    if (known !== undefined || !this.#role.isOpen) return known;
+    if (this.#unlisted.size === MAX_UNLISTED) this.#unlisted.clear();
+    const created = this.#refer(id);
+    this.#unlisted.set(id, created);
+    return created;
   }
 
   membership(self: string | undefined): Membership {
-    const find = (id: string): NodeReference => this.members.get(id) ?? this.#refer(id);
-    const all = [...this.members.values()];
+    const find = (id: string): NodeReference => this.find(id) ?? this.#refer(id);
+    if (this.#role.isOpen) return openMembership(this.#role.name, find);
+    const all = [...this.#members.values()];
     const others =
       self === undefined
         ? undefined
@@ -176,6 +193,20 @@ class Membership implements Iterable<NodeReference> {
   }
 }
 
+/** Creates the membership of an open role. Counting only the clients that one process knows would be silently wrong. */
+function openMembership(role: string, at: (id: string) => NodeReference): Membership {
+  const get = (): never => {
+    throw new Error(
+      `The protocol counts or iterates over the nodes of ${role}, but any client may connect in that role. ` +
+        `List their ids: under "clients" in riven.cluster.json, or in the clients option of start().`,
+    );
+  };
+  const unknown = { size: { get }, ids: { get }, others: { get }, [Symbol.iterator]: { get } };
+  return Object.freeze(
+    Object.create(Membership.prototype, { ...unknown, at: { value: at } }) as Membership,
+  ) as Membership;
+}
+
 type ReferenceClass = new (target: Target, outbox: Outbox) => NodeReference;
 
 /**
@@ -200,6 +231,6 @@ function referenceClass(role: DeployedRole): ReferenceClass {
 }
 
 function targetOf(role: DeployedRole, id: string): Target {
-  const instances = role.instances.get(id) ?? [];
+  const instances = role.instances.get(id) ?? (role.isOpen ? [[unlistedInstance(role.name, id)]] : []);
   return { role: role.name, id, node: instances[0]?.[0]?.node, instances };
 }

@@ -1,9 +1,9 @@
 /** The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import { describeRole } from "../../decorators/markers.ts";
+import { describeRole, Role } from "../../decorators/markers.ts";
 import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import type { ExternalEvent } from "../../decorators/snapshot.ts";
-import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
+import { ISSUE_OPERATION, issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
 import type { SnapshotInvariant } from "./invariants.ts";
 
@@ -59,8 +59,10 @@ export interface ExternalClients {
 export interface SystemDefinition {
   readonly name: string;
   readonly roles: readonly RoleInstances[];
-  /** One entry for each external role. */
-  readonly clients: ExternalClients | readonly ExternalClients[];
+  /**
+   * One load driver for each external role. `riven run` and `riven bench` need them; applications and clusters do not.
+   */
+  readonly clients?: ExternalClients | readonly ExternalClients[] | undefined;
   /**
    * Conditions that every simulated run must satisfy, over the clients' history (`holds`) or over all nodes at every
    * moment (`always`). The `@Invariant()` methods of roles are checked without being listed. Add those of another class
@@ -143,8 +145,30 @@ export function instances<Configuration extends readonly unknown[]>(
 }
 
 /** Lists the entries of `clients`, in whichever form the system gives them. */
-export function externalClientsOf({ clients }: Pick<SystemDefinition, "clients">): readonly ExternalClients[] {
+export function externalClientsOf({ clients = [] }: Pick<SystemDefinition, "clients">): readonly ExternalClients[] {
   return "driver" in clients ? [clients] : clients;
+}
+
+/** Creates a driver that issues no operations and ignores its messages. It stands for an external role's class. */
+export function passiveDriver(name: string, handlers: Iterable<string>): ExternalClients["driver"] {
+  class PassiveDriver {
+    get [Symbol.toStringTag](): string {
+      return name;
+    }
+  }
+  Object.defineProperty(PassiveDriver, "name", { value: name });
+  for (const handler of handlers) Object.defineProperty(PassiveDriver.prototype, handler, { value: () => undefined });
+  // The method would otherwise be taken for the one that issues operations.
+  if ("request" in PassiveDriver.prototype) Object.defineProperty(PassiveDriver.prototype, ISSUE_OPERATION, {});
+  Role({ external: true })(PassiveDriver);
+  return PassiveDriver;
+}
+
+/** Creates a passive driver for each external role of a schema. */
+export function passiveClients(schema: ProtocolSchema | undefined): readonly ExternalClients[] {
+  return Object.entries(schema?.roles ?? {}).flatMap(([name, { external, handlers }]) =>
+    external ? [{ driver: passiveDriver(name, Object.keys(handlers)) }] : [],
+  );
 }
 
 /** Returns the ids of an external role's nodes in a run with the given number of clients. */
@@ -201,7 +225,8 @@ function findProblemInClients(external: ExternalClients, seen: Set<string>): str
 export function howToAddClients(role: string): string {
   return (
     `Write a class ${role}Driver that extends ${role} and implements its methods, and list it beside the other drivers: ` +
-    `clients: [{ driver: … }, { driver: ${role}Driver, nodes: 1 }]. Without nodes, --clients sets the number.`
+    `clients: [{ driver: … }, { driver: ${role}Driver, nodes: 1 }]. Without nodes, --clients sets the number. ` +
+    "A system without drivers needs the schema that riven build writes."
   );
 }
 

@@ -4,20 +4,24 @@ import { deliveryOf, type ChannelEvents, type Delivery, type Transport, type Tra
 
 /** Connects instances within one process. Payloads are still encoded and decoded, as on any other transport. */
 export class MemoryTransport implements Transport {
-  readonly counters: TransportCounters = { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 };
+  readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
   readonly #receive: (delivery: Delivery) => void;
-
   readonly #events: ChannelEvents | undefined;
+  readonly #divert: ((message: Outgoing) => boolean) | undefined;
 
-  /** @param events Required if the system has stateful channels. */
-  constructor(receive: (delivery: Delivery) => void, events?: ChannelEvents) {
+  /**
+   * @param events Required if the system has stateful channels.
+   * @param divert Sees every message, and returns true for one that it has delivered elsewhere.
+   */
+  constructor(receive: (delivery: Delivery) => void, events?: ChannelEvents, divert?: (message: Outgoing) => boolean) {
+    this.#divert = divert;
     this.#receive = receive;
     this.#events = events;
   }
 
   send(messages: readonly Outgoing[]): void {
     this.counters.messages += messages.length;
-    for (const message of messages) this.#receive(deliveryOf(message));
+    for (const message of messages) if (this.#divert?.(message) !== true) this.#receive(deliveryOf(message));
   }
 
   acknowledge(acknowledgement: Acknowledgement): void {

@@ -1,35 +1,23 @@
-/** Connects processes over TCP, with one bidirectional connection per pair. */
-import { createServer, connect, type Server, type Socket } from "node:net";
-import {
-  FrameBuffer,
-  FrameError,
-  FrameReader,
-  MAX_FRAME_BYTES,
-  MAX_HANDLERS,
-  readFrame,
-  type Frame,
-} from "../wire/codec/frame.ts";
-import { toWire } from "../wire/codec/jsonPayload.ts";
-import type { Acknowledgement } from "../wire/stamp.ts";
+/** Connects one process incarnation to the other processes, with one link for each peer. */
+import { randomUUID } from "node:crypto";
+import { setMaxListeners } from "node:events";
+import { setTimeout as elapse } from "node:timers/promises";
+import type { Report } from "../cluster/agreement.ts";
+import type { Contract } from "../cluster/contract.ts";
+import type { Placement } from "../cluster/deployCluster.ts";
 import type { Deployment } from "../system/deployment.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import type { Outgoing } from "../wire/message.ts";
-import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import { BackPressure } from "./backPressure.ts";
-import { Dialer, RefusedError, UnreachableError } from "./dialer.ts";
-import {
-  encodeHello,
-  encodeRefusal,
-  INITIAL_EPOCH,
-  readHello,
-  type HandshakeResult,
-  type ProcessEpoch,
-  type Peer,
-} from "./handshake.ts";
-import { HOST, listenOn } from "./listen.ts";
-import { readAcknowledgement, readDelivery } from "./readArrival.ts";
-import { TcpLink, type TcpLimits } from "./tcpLink.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import { Admission } from "./admission.ts";
+import { dial, rateLimited, type Connection, type Security } from "./connection.ts";
+import { greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
+import { Link, MAX_QUEUE_BYTES, TICK_MILLISECONDS, type LinkOwner, type Streams } from "./link.ts";
+import { findClient, numberingOf, type Peer } from "./linkCodec.ts";
+import { identityOf, permitsClient } from "./security.ts";
 import {
   deliveryOf,
+  type Backlog,
   type ChannelEvents,
   type Delivery,
   type Log,
@@ -37,377 +25,458 @@ import {
   type TransportCounters,
 } from "./transport.ts";
 
-export const DEFAULT_LIMITS: TcpLimits = {
-  frameBytes: MAX_FRAME_BYTES,
-  softQueueBytes: 1024 * 1024,
-  hardQueueBytes: 64 * 1024 * 1024,
-};
-
-/** The address of a process. Client processes have no port, because they only dial. */
-export interface ProcessAddress {
-  /** The numbers of the instances that it runs. */
-  readonly instances: readonly number[];
-  readonly port: number | undefined;
-  /**
-   * The number of earlier starts of the process in this run.
-   *
-   * @defaultValue 0
-   */
-  readonly generation?: number;
-}
-
-export interface TcpTransportOptions {
+/** What a process presents in every handshake. */
+export interface Endpoint {
   readonly deployment: Deployment;
+  /** The cluster's id. */
+  readonly cluster: string;
+  readonly contract: Contract;
+  readonly security: Security;
+  readonly name: string;
   /** The instances that this process hosts. */
   readonly instances: readonly DeployedInstance[];
-  readonly receive: (delivery: Delivery) => void;
   readonly log: Log;
-  readonly limits?: Partial<TcpLimits>;
-  /** @defaultValue {@link INITIAL_EPOCH} */
-  readonly epoch?: ProcessEpoch;
+}
+
+/** Connects the transport to the restart agreement. */
+export interface Siblings {
+  report(): Report;
+  /** Receives each report of a sibling, or null when its connection has closed. */
+  onReport(sibling: string, report: Report | null): void;
+  runsWith(sibling: string): boolean;
+}
+
+export interface TcpTransportOptions extends Endpoint {
+  readonly incarnation: number;
+  readonly receive: (delivery: Delivery) => void;
+  /** Schedules a turn, at whose end {@link TcpTransport.flush} is called. */
+  readonly wake: () => void;
   /** Required if the system has stateful channels. */
   readonly events?: ChannelEvents | undefined;
-  /** Shared with other sources of client messages, such as a relay. */
-  readonly backPressure?: BackPressure | undefined;
+  /** Without it, siblings exchange messages as soon as both serve. */
+  readonly siblings?: Siblings | undefined;
+  /** Called when a message of a local client has received credit. */
+  readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
+  /** Called when a link's connection, credit or progress may have changed. */
+  readonly onChange?: (() => void) | undefined;
+  /** @defaultValue 64 MiB */
+  readonly maxQueueBytes?: number | undefined;
 }
 
-/** A process that this one dials. */
-interface DialTarget {
-  readonly generation: number;
-  readonly dialer: Dialer;
+/** A server process that this one exchanges messages with. */
+export interface Neighbour {
+  placement: Placement;
+  readonly link: Link;
+  /** The reason why the latest attempt to connect failed. Undefined after a success. */
+  problem: Error | undefined;
+  /** Ends the dialling. */
+  dialling: AbortController;
 }
 
-/** A connection that sends no handshake within this time is closed. */
-const HANDSHAKE_MILLISECONDS = 10_000;
-/** The time that peers have to close their side during shutdown. */
-const CLOSE_MILLISECONDS = 1_000;
+/** A read whose messages are in the mailbox. */
+interface Arrival {
+  readonly streams: Streams;
+  readonly offset: number;
+  readonly messages: number;
+  /** The number of deliveries that the process had received, including those of this read. */
+  readonly deliveries: number;
+  readonly time: number;
+}
+
+const REDIAL_MILLISECONDS = { least: 20, most: 1000 } as const;
+/** The link of a client that does not reconnect is discarded after thirty seconds. */
+const CLIENT_TICKS = 120;
+/** The interval at which an overloaded process that has become idle checks whether the overload has ended. */
+const RECHECK_MILLISECONDS = 5;
 
 export class TcpTransport implements Transport {
-  readonly counters: TransportCounters = { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 };
+  readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
+  readonly admission = new Admission();
   readonly #options: TcpTransportOptions;
-  readonly #limits: TcpLimits;
-  readonly #backPressure: BackPressure;
-  readonly #handlerNumbers: ReadonlyMap<string, number>;
-  readonly #localInstances: ReadonlySet<number>;
-  readonly #nodes: ReadonlySet<number>;
-  readonly #epoch: ProcessEpoch;
-  /** Indexed by instance number. */
-  readonly #links: (TcpLink | undefined)[] = [];
-  /** The links to flush at the end of this turn. */
-  readonly #waiting: TcpLink[] = [];
-  readonly #sockets = new Set<Socket>();
-  /** Keyed by the number of each process's first instance. */
-  readonly #dialled = new Map<number, DialTarget>();
-  #server: Server | undefined;
-  #onLinked: () => void = () => undefined;
-  #closing = false;
+  readonly #owner: LinkOwner;
+  readonly #log: Log;
+  readonly #neighbours = new Map<string, Neighbour>();
+  readonly #links = new Set<Link>();
+  /** The links to servers, by instance number. */
+  #routes: (Link | undefined)[] = [];
+  /** The links to clients, by role and id. */
+  readonly #clients = new Map<string, Map<string, Link>>();
+  #clientLinks = 0;
+  readonly #arrivals: Arrival[] = [];
+  #deliveries = 0;
+  #held = 0;
+  readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
+  #recheck: NodeJS.Timeout | undefined;
+  #phase: "waiting" | "serving" | "draining" | "closed" = "waiting";
 
   constructor(options: TcpTransportOptions) {
-    if (options.deployment.handlers.length > MAX_HANDLERS)
-      throw new Error("The system has more handlers than the wire format can number.");
+    const { deployment, instances, siblings, wake } = options;
     this.#options = options;
-    this.#limits = { ...DEFAULT_LIMITS, ...options.limits };
-    this.#handlerNumbers = new Map(options.deployment.handlers.map((name, number) => [name, number]));
-    this.#localInstances = new Set(options.instances.map(({ number }) => number));
-    this.#nodes = new Set(options.instances.map(({ node }) => node.number));
-    this.#epoch = options.epoch ?? INITIAL_EPOCH;
-    this.#backPressure = options.backPressure ?? new BackPressure();
+    this.#log = rateLimited(options.log);
+    this.#owner = {
+      numbering: numberingOf(deployment, instances),
+      counters: this.counters,
+      log: this.#log,
+      isClient: instances.some(({ role }) => deployment.roles.get(role)?.external === true),
+      maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
+      runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
+      receive: (delivery) => this.#deliver(delivery),
+      onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
+      onAdmitted: (message) => options.onAdmitted?.(message),
+      onArrival: ({ streams }) => {
+        const { received: offset, receivedMessages: messages } = streams;
+        this.#arrivals.push({ streams, offset, messages, deliveries: this.#deliveries, time: performance.now() });
+        wake();
+      },
+      onStatus: (link, { report }) => {
+        if (link.peer.kind === "sibling" && report !== undefined) siblings?.onReport(link.peer.name, report);
+        wake();
+        options.onChange?.();
+      },
+      onDisconnected: (link, reason) => {
+        if (this.#phase === "closed") return;
+        const { name, kind } = link.peer;
+        if (reason !== undefined) this.#log(`The connection to ${name} is closed: ${reason}.`);
+        if (kind === "sibling") siblings?.onReport(name, null);
+        if (kind === "client" && link.hasLeft) this.#remove(link, "has left");
+        options.onChange?.();
+      },
+    };
   }
 
-  /** True while back-pressure pauses clients. */
-  get engaged(): boolean {
-    return this.#backPressure.engaged;
+  /** The links to servers and clients. */
+  get links(): ReadonlySet<Link> {
+    return this.#links;
+  }
+
+  /** True while messages of local clients wait for credit from a process that makes progress. */
+  get awaitsCredit(): boolean {
+    return [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
+  }
+
+  get neighbours(): readonly Readonly<Neighbour>[] {
+    return [...this.#neighbours.values()];
   }
 
   /**
-   * Listens for other processes and returns the bound port.
-   *
-   * @param port The port, or 0 for any free port.
-   * @throws Error when the port is in use or privileged.
+   * Sets the server processes, and keeps connecting to those that the protocol can exchange messages with. Of two
+   * servers, the one whose name sorts first dials. Clients always dial. Links to unchanged processes are unaffected.
    */
-  listen(port: number): Promise<number> {
-    const server = createServer({ noDelay: true }, (socket) => {
-      this.#readConnection(socket, undefined);
-    });
-    this.#server = server;
-    return listenOn(server, port);
+  place(placements: readonly Placement[]): void {
+    const { name: self, deployment, instances } = this.#options;
+    const wanted = placements.filter((one) => one.name !== self && mayTalk(deployment, instances, one.instances));
+    for (const [name, { placement, link, dialling }] of this.#neighbours) {
+      if (wanted.some((one) => one.name === name && hasInstances(placement, numbersOf(one)))) continue;
+      dialling.abort();
+      this.#neighbours.delete(name);
+      this.#remove(link, "hosts other instances now");
+    }
+    this.#routes = [];
+    for (const placement of wanted) {
+      const known = this.#neighbours.get(placement.name);
+      const neighbour = known ?? this.#addNeighbour(placement);
+      for (const { number } of placement.instances) this.#routes[number] = neighbour.link;
+      if (known !== undefined && JSON.stringify(known.placement.address) === JSON.stringify(placement.address))
+        continue;
+      neighbour.dialling.abort();
+      [neighbour.placement, neighbour.dialling] = [placement, new AbortController()];
+      if (this.#dials(placement.name)) void this.#keepDialling(neighbour);
+    }
+  }
+
+  /** Begins to accept messages. */
+  serve(): void {
+    if (this.#phase === "waiting") this.#phase = "serving";
+    this.announce();
+  }
+
+  /** Grants no more credit, so that the work in this process can finish. */
+  drain(): void {
+    if (this.#phase === "serving") this.#phase = "draining";
+  }
+
+  /** Sends the current status on every link. */
+  announce(): void {
+    for (const link of this.#links) this.#flushLink(link, true);
   }
 
   /**
-   * Connects to every other process of the run, and resolves when all are connected. Of two servers, the one with the
-   * lower instance number dials. Clients always dial, and never connect to each other. The dialling side also
-   * reconnects.
+   * Continues the handshake of an incoming connection, after its greeting.
    *
-   * After a restart, calling this again connects to the new processes and leaves other connections open.
-   *
-   * @throws Error when a process is unreachable or either side refuses the handshake.
+   * @throws Error when the peer is refused.
    */
-  async join(processes: readonly ProcessAddress[]): Promise<void> {
-    const others = processes.filter(
-      ({ instances, port }) =>
-        !instances.some((number) => this.#localInstances.has(number)) && this.#connectsWith(port),
-    );
-    for (const other of others) this.#dropEarlierGeneration(other);
-    const isLinked = ({ instances }: ProcessAddress): boolean =>
-      instances.every((number) => this.#links[number] !== undefined);
-    const complete = new Promise<void>((resolve) => {
-      this.#onLinked = () => {
-        if (others.every(isLinked)) resolve();
-      };
-    });
-    const missing = others.filter((other) => this.#dials(other) && !isLinked(other));
-    await Promise.all(missing.map((other) => this.#dialerFor(other).connect()));
-    this.#onLinked();
-    await complete;
+  async accept(connection: Connection): Promise<void> {
+    const hello = await readHello(connection, this.#options.contract);
+    if (this.#phase === "closed") connection.close("this incarnation has ended");
+    if (!connection.isOpen) return;
+    const link = hello.clients.length > 0 ? this.#admitClient(connection, hello) : this.#admitServer(connection, hello);
+    // The new token reaches the peer in this handshake, so both ends begin empty streams.
+    if (this.#bind(link, hello)) link.token = randomUUID();
+    connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link));
+    this.#attach(link, connection);
   }
 
   send(messages: readonly Outgoing[]): void {
     for (const message of messages) {
-      const { destination, stamp } = message;
-      const link = this.#links[destination.number];
-      if (link !== undefined) {
-        this.counters.messages++;
-        if (link.isEmpty) this.#waiting.push(link);
-        this.#write(link, message);
-      } else if (this.#localInstances.has(destination.number)) {
-        this.#options.receive(deliveryOf(message));
-      } else if (stamp === undefined) {
-        this.counters.dropped++; // the loss of the connection was logged when it happened
-      }
+      const { destination } = message;
+      const link = this.#linkTo(destination);
+      if (link !== undefined) link.send(message);
+      else if (this.#owner.numbering.local.has(destination.number)) this.#deliver(deliveryOf(message));
+      else this.counters.dropped++; // a client that is not connected
     }
   }
 
-  #write(link: TcpLink, { destination, handler, from, payload: encoded, stamp, round, fragment }: Outgoing): void {
-    const payload = toWire(encoded);
-    const number = this.#handlerNumbers.get(handler) ?? 0;
-    if (stamp !== undefined) {
-      link.forward(number, destination.number, from.number, payload, stamp, round);
-    } else if (fragment !== undefined) {
-      const by = this.#handlerNumbers.get(fragment.by) ?? 0;
-      link.sendFragment(number, destination.number, from.number, payload, { ...fragment, by });
-    } else {
-      link.send(number, destination.number, from.number, payload);
-    }
+  /** Removes a message of a local client that still waits for credit. Returns false if it does not. */
+  withdraw(message: Outgoing): boolean {
+    return this.#linkTo(message.destination)?.withdraw(message) ?? false;
   }
 
   acknowledge(acknowledgement: Acknowledgement): void {
-    const link = this.#links[acknowledgement.sender];
-    if (link !== undefined) {
-      if (link.isEmpty) this.#waiting.push(link);
-      link.acknowledge(acknowledgement);
-    } else if (this.#localInstances.has(acknowledgement.sender)) {
-      this.#options.events?.onAcknowledgement(acknowledgement);
-    }
+    const link = this.#routes[acknowledgement.sender];
+    if (link === undefined) this.#options.events?.onAcknowledgement(acknowledgement);
+    else link.acknowledge(acknowledgement);
   }
 
   reject({ role, id }: LogicalAddress, rejection: string): void {
-    const sender = this.#options.deployment.roles.get(role)?.instances.get(id)?.[0]?.[0];
-    const link = sender && this.#links[sender.number];
-    if (link?.isEmpty === true) this.#waiting.push(link);
-    link?.reject(rejection);
+    this.#clients.get(role)?.get(id)?.reject(rejection);
   }
 
-  flush(): void {
-    for (const link of this.#waiting) link.flush();
-    this.#waiting.length = 0;
+  flush({ depth, held }: Backlog): void {
+    const arrivals = this.#arrivals;
+    const delay = arrivals[0] === undefined ? 0 : performance.now() - arrivals[0].time;
+    let handled = 0;
+    for (const { streams, offset, messages, deliveries } of arrivals) {
+      if (deliveries > this.#deliveries - depth) break;
+      streams.handled = offset;
+      streams.handledMessages = messages;
+      handled++;
+    }
+    arrivals.splice(0, handled);
+    this.#held = held;
+    this.#updateAdmission(delay);
+    for (const link of this.#links) this.#flushLink(link, false);
   }
 
   async close(): Promise<void> {
-    this.#closing = true;
-    for (const { dialer } of this.#dialled.values()) dialer.stop();
-    for (const link of new Set(this.#links)) link?.end();
-    const server = this.#server;
-    if (server === undefined) return;
-    const reaper = setTimeout(() => {
-      for (const socket of this.#sockets) socket.destroy();
-    }, CLOSE_MILLISECONDS);
-    await new Promise<void>((resolve) => {
-      server.close(() => {
-        resolve();
-      });
-    });
-    clearTimeout(reaper);
+    this.#stop();
+    await Promise.all([...this.#links].map((link) => link.end()));
   }
 
-  /** Disconnects from a process that has been replaced. Messages queued for it are lost. */
-  #dropEarlierGeneration({ instances, generation = 0 }: ProcessAddress): void {
-    const dialled = this.#dialled.get(instances[0] ?? 0);
-    if (dialled !== undefined && dialled.generation < generation) {
-      dialled.dialer.stop();
-      this.#dialled.delete(instances[0] ?? 0);
+  /** Closes every connection at once. Nothing that is queued or sent later leaves the process. */
+  abort(): void {
+    this.#stop();
+    for (const link of this.#links) link.disconnect();
+  }
+
+  #stop(): void {
+    this.#phase = "closed";
+    clearInterval(this.#ticker);
+    clearTimeout(this.#recheck);
+    for (const { dialling } of this.#neighbours.values()) dialling.abort();
+  }
+
+  #linkTo({ number, role, id }: DeployedInstance): Link | undefined {
+    const isServer = number >= 0 && number < this.#owner.numbering.instances;
+    return isServer ? this.#routes[number] : this.#clients.get(role)?.get(id);
+  }
+
+  #deliver(delivery: Delivery): void {
+    this.#deliveries++;
+    this.#options.receive(delivery);
+  }
+
+  #updateAdmission(delay: number): void {
+    if (this.#owner.isClient || this.#phase === "closed") return;
+    this.admission.update(delay, this.#held, this.#links);
+    if (!this.admission.isOverloaded) return;
+    this.#recheck ??= setTimeout(() => {
+      this.#recheck = undefined;
+      this.#options.wake();
+    }, RECHECK_MILLISECONDS);
+  }
+
+  #flushLink(link: Link, isDue: boolean): void {
+    const { streams, peer } = link;
+    const isClient = peer.kind === "client";
+    if (isClient && this.#phase === "serving") {
+      const share = this.admission.share(this.#clientLinks);
+      // Topping up only half-spent credit keeps statuses rare.
+      if (streams.granted - streams.handledMessages < share / 2) streams.granted = streams.handledMessages + share;
     }
-    for (const number of instances) {
-      const link = this.#links[number];
-      if (link !== undefined && link.peer.generation < generation) this.#unlink(link);
+    const credit = streams.granted;
+    const pressure = !isClient && link.isUpstream ? this.admission.pressureFor(link) : 0;
+    if (!isDue && !link.isStatusUrgent(credit, pressure)) {
+      link.flush(undefined);
+      return;
     }
+    const { received, handled } = streams;
+    const report = peer.kind === "sibling" ? this.#options.siblings?.report() : undefined;
+    link.flush({ kind: "status", received, handled, serving: this.#phase !== "waiting", credit, pressure, report });
   }
 
-  #unlink(link: TcpLink): void {
-    for (const { number } of link.peer.instances) if (this.#links[number] === link) this.#links[number] = undefined;
-    link.destroy();
+  #tick(): void {
+    const due = [...this.#links].filter((link) => link.tick());
+    this.admission.tick();
+    this.#updateAdmission(this.admission.delay);
+    for (const link of this.#links) {
+      this.#flushLink(link, due.includes(link));
+      if (link.peer.kind === "client" && link.silentTicks > CLIENT_TICKS) this.#remove(link, "has not reconnected");
+    }
+    this.#options.onChange?.();
   }
 
-  #connectsWith(port: number | undefined): boolean {
-    return port !== undefined || this.#server !== undefined;
+  #addNeighbour(placement: Placement): Neighbour {
+    const { name, instances } = placement;
+    const isSibling = instances.some(({ node }) => this.#options.instances.some((own) => own.node === node));
+    const link = new Link({ name, instances, kind: isSibling ? "sibling" : "server" }, this.#owner);
+    const neighbour = { placement, link, problem: undefined, dialling: new AbortController() };
+    this.#neighbours.set(name, neighbour);
+    this.#links.add(link);
+    return neighbour;
   }
 
-  #dials(other: ProcessAddress): boolean {
-    if (this.#server === undefined) return true;
-    return other.port !== undefined && Math.min(...this.#localInstances) < Math.min(...other.instances);
+  #remove(link: Link, reason: string): void {
+    if (!this.#links.delete(link)) return;
+    link.disconnect();
+    link.reset(reason);
+    if (link.peer.kind !== "client") return;
+    this.#clientLinks--;
+    for (const { role, id } of link.peer.instances) this.#clients.get(role)?.delete(id);
   }
 
-  #dialerFor({ instances, port = 0, generation = 0 }: ProcessAddress): Dialer {
-    const [first = 0] = instances;
-    const known = this.#dialled.get(first);
-    if (known !== undefined) return known.dialer;
-    const dialer = new Dialer((connection) => this.#dial(port, connection));
-    this.#dialled.set(first, { generation, dialer });
-    return dialer;
+  #dials(name: string): boolean {
+    return this.#owner.isClient || this.#options.name < name;
   }
 
-  #dial(port: number, connection: number): Promise<void> {
-    const address = `${HOST}:${String(port)}`;
-    return new Promise((resolve, reject) => {
-      const socket = connect({ host: HOST, port, noDelay: true });
-      const explain = (reason: string): string => `Cannot join the process at ${address}: ${reason}.`;
-      const fail = (reason: string): void => {
-        reject(new UnreachableError(explain(reason)));
-      };
-      socket.once("error", (error) => {
-        fail(error.message);
-      });
-      socket.once("close", () => {
-        fail("it closed the connection");
-      });
-      socket.once("connect", () => {
-        this.#sendHello(socket, connection);
-        this.#readConnection(socket, (result) => {
-          if (result.accepted) resolve();
-          else reject(new RefusedError(explain(result.reason)));
-        });
-      });
-    });
-  }
-
-  #sendHello(socket: Socket, connection: number): void {
-    writeFrame(socket, encodeHello(this.#options.deployment, this.#options.instances, this.#epoch, connection));
-  }
-
-  /** Reads the peer's handshake, then its messages. `onAnswer` is given if this process dialled. */
-  #readConnection(socket: Socket, onAnswer: ((result: HandshakeResult) => void) | undefined): void {
-    this.#sockets.add(socket);
-    let link: TcpLink | undefined;
-    let refused = false;
-    const refuse = (reason: string): void => {
-      if (refused) return;
-      refused = true;
-      this.#options.log(`Refused a connection with ${describeSocket(socket)}: ${reason}.`);
-      onAnswer?.({ accepted: false, reason });
-      writeFrame(socket, encodeRefusal(reason));
-      socket.destroySoon();
-    };
-    const reader = new FrameReader(this.#limits.frameBytes, (bytes, start, end) => {
-      if (refused) return;
-      if (link !== undefined) {
-        this.#receive(link.peer, readFrame(bytes, start, end));
-        return;
-      }
-      const result = this.#check(readHello(this.#options.deployment, bytes.subarray(start, end)));
-      if (!result.accepted) {
-        refuse(result.reason);
-        return;
-      }
-      clearTimeout(deadline);
-      if (onAnswer === undefined) this.#sendHello(socket, 0);
-      link = this.#createLink(socket, result.peer);
-      onAnswer?.(result);
-    });
-    const deadline = setTimeout(() => {
-      refuse(`it sent no handshake within ${String(HANDSHAKE_MILLISECONDS / 1000)} seconds`);
-    }, HANDSHAKE_MILLISECONDS);
-    socket.on("error", () => undefined); // irrelevant before the handshake, and reported by the link afterwards
-    socket.on("close", () => {
-      clearTimeout(deadline);
-      this.#sockets.delete(socket);
-    });
-    socket.on("data", (bytes: Buffer) => {
-      if (refused || socket.destroyed) return;
+  async #keepDialling(neighbour: Neighbour): Promise<void> {
+    const { link, placement, dialling } = neighbour;
+    const { cluster, contract, security } = this.#options;
+    const { signal } = dialling;
+    const isStopped = (): boolean => signal.aborted || this.#phase === "closed";
+    setMaxListeners(0, signal);
+    if (placement.address === undefined) return;
+    for (let pause: number = REDIAL_MILLISECONDS.least; !isStopped();) {
       try {
-        reader.push(bytes);
-      } catch (error) {
-        if (!(error instanceof FrameError)) throw error;
-        if (link === undefined) refuse(`it sent ${error.message}`);
-        else link.fail(`it sent ${error.message}`);
+        const { closed } = await dial(placement.address, security, signal, async (connection) => {
+          requireNodes(connection, placement);
+          connection.writeJson(greetingOf(cluster), this.#helloFor(link));
+          await readGreeting(connection, cluster);
+          const hello = await readHello(connection, contract);
+          if (hello.name !== placement.name) throw new RefusedError(`the process at its address is ${hello.name}`);
+          if (isStopped()) throw new Error("this incarnation has ended");
+          this.#bind(this.#admitServer(connection, hello), hello);
+          this.#attach(link, connection);
+          return connection;
+        });
+        [neighbour.problem, pause] = [undefined, REDIAL_MILLISECONDS.least];
+        await closed;
+      } catch (caught) {
+        const error = caught as Error;
+        if (isStopped()) return;
+        if (error.message !== neighbour.problem?.message) {
+          const level = error instanceof RefusedError ? undefined : "info";
+          this.#log(`Cannot connect to ${placement.name}: ${error.message}. Retrying.`, level);
+        }
+        [neighbour.problem, pause] = [error, Math.min(2 * pause, REDIAL_MILLISECONDS.most)];
+        this.#options.onChange?.();
       }
-    });
+      await elapse(pause * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined);
+    }
   }
 
-  /**
-   * Admits a peer. A second connection to the same instances would split their messages over two queues, so it is
-   * refused unless it comes from a later generation or a later attempt, in which case it replaces the first. Components
-   * of one node connect only within one incarnation, which keeps out the messages of earlier incarnations.
-   */
-  #check(result: HandshakeResult): HandshakeResult {
-    if (!result.accepted) return result;
-    const { peer } = result;
-    if (this.#closing) return { accepted: false, reason: "this process is stopping" };
-    if (peer.incarnation !== this.#epoch.incarnation && [...peer.nodes].some((node) => this.#nodes.has(node))) {
-      return { accepted: false, reason: `${peer.name} belongs to another incarnation of this node` };
-    }
-    for (const { number } of peer.instances) {
-      const link = this.#links[number];
-      if (link !== undefined && isLater(peer, link.peer)) this.#unlink(link);
-    }
-    const taken = peer.instances.some(
-      ({ number }) => this.#links[number] !== undefined || this.#localInstances.has(number),
-    );
-    return taken ? { accepted: false, reason: `${peer.name} is already connected` } : result;
+  #helloFor({ token }: Link): Hello {
+    const { name, incarnation, instances, contract } = this.#options;
+    const [servers, clients] = this.#owner.isClient ? [[], instances] : [instances, []];
+    const addresses = clients.map(({ role, id }) => ({ role, id }));
+    return { name, incarnation, token, instances: numbersOf({ instances: servers }), clients: addresses, contract };
   }
 
-  #createLink(socket: Socket, peer: Peer): TcpLink {
-    const link = new TcpLink(socket, peer, {
-      limits: this.#limits,
-      counters: this.counters,
-      backPressure: this.#backPressure,
-      log: this.#options.log,
-      onClose: () => {
-        const isLost = peer.instances.some(({ number }) => this.#links[number] === link);
-        for (const { number } of peer.instances) if (this.#links[number] === link) this.#links[number] = undefined;
-        if (isLost) this.#dialled.get(peer.instances[0]?.number ?? 0)?.dialer.reconnect();
-      },
-    });
-    for (const { number } of peer.instances) this.#links[number] = link;
-    this.#onLinked();
-    this.#options.events?.onConnected(peer.instances.map(({ number }) => number));
+  #admitServer(connection: Connection, hello: Hello): Link {
+    const { name, incarnation, instances, contract } = hello;
+    const neighbour = this.#neighbours.get(name);
+    if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
+    const { link, placement } = neighbour;
+    requireNodes(connection, placement);
+    if (!hasInstances(placement, instances)) refuse(connection, `the two cluster files differ about ${name}`);
+    if (link.peer.kind === "sibling" && contract.build !== this.#options.contract.build)
+      refuse(
+        connection,
+        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations`,
+      );
+    // A client may outlive a restore of the whole cluster.
+    if (incarnation < link.incarnation && !this.#owner.isClient) {
+      refuse(
+        connection,
+        `${name} has incarnation ${String(incarnation)} after ${String(link.incarnation)}, so its data directory is an old copy`,
+      );
+    }
     return link;
   }
 
-  #receive(peer: Peer, frame: Frame): void {
-    const { deployment, receive, events } = this.#options;
-    if (frame.kind === "message") {
-      receive(readDelivery(deployment, this.#localInstances, peer, frame));
-      return;
+  #admitClient(connection: Connection, { name, clients, token }: Hello): Link {
+    const { identities } = connection;
+    const instances = clients.map((client) => {
+      if (identities !== undefined && !permitsClient(identities, client))
+        refuse(connection, `its certificate does not permit ${printLogical(client)}`);
+      return findClient(this.#options.deployment, client) ?? refuse(connection, `there is no ${printLogical(client)}`);
+    });
+    const others = new Set(clients.flatMap(({ role, id }) => this.#clients.get(role)?.get(id) ?? []));
+    for (const other of others) {
+      if (other.peerToken === token) return other;
+      // Two live processes with one id would otherwise take the link from each other in turn.
+      if (other.isConnected) refuse(connection, `${other.peer.name} is already connected with the same id`);
     }
-    if (frame.kind === "rejection") {
-      if (peer.external) throw new FrameError("a rejection, which only servers send");
-      this.#options.log(frame.reason);
-      return;
-    }
-    const acknowledgement = readAcknowledgement(deployment, this.#localInstances, peer, frame);
-    events?.onAcknowledgement(acknowledgement);
+    for (const other of others) this.#remove(other, "has restarted");
+    const peer: Peer = { name, instances, kind: "client" };
+    const link = new Link(peer, this.#owner);
+    for (const { role, id } of instances)
+      this.#clients.set(role, (this.#clients.get(role) ?? new Map<string, Link>()).set(id, link));
+    this.#links.add(link);
+    this.#clientLinks++;
+    return link;
+  }
+
+  /** Binds a link to the peer's end. Returns true if it was bound to an earlier one, whose streams are discarded. */
+  #bind(link: Link, { token, incarnation }: Hello): boolean {
+    const isReplaced = link.peerToken !== undefined && link.peerToken !== token;
+    link.disconnect();
+    if (isReplaced) link.reset("has restarted");
+    [link.peerToken, link.incarnation] = [token, incarnation];
+    return isReplaced;
+  }
+
+  #attach(link: Link, connection: Connection): void {
+    link.attach(connection);
+    this.#flushLink(link, true);
   }
 }
 
-function isLater(one: Peer, other: Peer): boolean {
-  return one.generation === other.generation ? one.connection > other.connection : one.generation > other.generation;
+function numbersOf({ instances }: Pick<Placement, "instances">): readonly number[] {
+  return instances.map(({ number }) => number).sort((a, b) => a - b);
 }
 
-function writeFrame(socket: Socket, body: Uint8Array): void {
-  const frame = new FrameBuffer(body.length + 16);
-  frame.appendBody(body);
-  socket.write(frame.contents());
+function hasInstances(placement: Placement, numbers: readonly number[]): boolean {
+  return numbersOf(placement).join() === numbers.join();
 }
 
-function describeSocket(socket: Socket): string {
-  return `${socket.remoteAddress ?? "unknown"}:${String(socket.remotePort ?? "")}`;
+/** A certificate permits only the instances of the node that it names. */
+function requireNodes(connection: Connection, { name, instances }: Placement): void {
+  const { identities } = connection;
+  if (identities !== undefined && !instances.every((instance) => identities.includes(identityOf(instance))))
+    refuse(connection, `the certificate for ${identities.join(" and ") || "another cluster"} does not permit ${name}`);
+}
+
+/** Tests whether two processes are siblings, or the schema lets a role of one send to a role of the other. */
+function mayTalk(
+  { roles }: Deployment,
+  ours: readonly DeployedInstance[],
+  theirs: readonly DeployedInstance[],
+): boolean {
+  const sends = (from: string, to: string): boolean =>
+    [...(roles.get(to)?.handlers.values() ?? [])].some(
+      ({ internal, input }) => !internal && input?.findSenderProblem(from) === undefined,
+    );
+  if (ours.some(({ node }) => theirs.some((other) => other.node === node))) return true;
+  const others = [...new Set(theirs.map(({ role }) => role))];
+  return [...new Set(ours.map(({ role }) => role))].some((a) => others.some((b) => sends(a, b) || sends(b, a)));
 }

@@ -10,17 +10,12 @@ export interface Delivery extends Incoming {
 }
 
 /** Converts an outgoing message for delivery within the same process. */
-export function deliveryOf({ destination, handler, from, payload, stamp, round, fragment }: Outgoing): Delivery {
-  return { to: destination.number, handler, from, payload, stamp, round, fragment };
+export function deliveryOf({ destination, handler, from, payload, stamp, round, fragment, trace }: Outgoing): Delivery {
+  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace };
 }
 
 export interface TransportCounters {
-  /** Bytes queued for all peers. */
-  queuedBytes: number;
-  /**
-   * Messages dropped because a peer's queue was full or it was disconnected. Forwards are retransmitted and do not
-   * count.
-   */
+  /** Messages that were omitted, or may have been, because their receiver restarted, stalled or is not connected. */
   dropped: number;
   /** Messages that were sent, and the writes that carried them: their ratio is the batch size. */
   messages: number;
@@ -31,8 +26,14 @@ export interface TransportCounters {
 export interface ChannelEvents {
   /** Called when an acknowledgement arrives for a local instance. */
   onAcknowledgement(acknowledgement: Acknowledgement): void;
-  /** Called when a connection to these instances is established or re-established. */
-  onConnected(instances: readonly number[]): void;
+}
+
+/** The work that a process has accepted and not finished. */
+export interface Backlog {
+  /** The number of queued messages. */
+  readonly depth: number;
+  /** The number of activations whose output waits for a sync, and of forwards that wait for an acknowledgement. */
+  readonly held: number;
 }
 
 export interface Transport {
@@ -44,9 +45,9 @@ export interface Transport {
   /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
   reject?(sender: LogicalAddress, rejection: string): void;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
-  flush(): void;
+  flush(backlog: Backlog): void;
   close(): Promise<void>;
 }
 
-/** Receives one line about a non-fatal problem. */
-export type Log = (line: string) => void;
+/** Receives one line about a non-fatal problem or, with the level `info`, about a normal event. */
+export type Log = (line: string, level?: "info") => void;

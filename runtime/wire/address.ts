@@ -23,6 +23,14 @@ export interface DeployedInstance extends InstanceAddress {
   readonly node: DeployedNode;
 }
 
+/** The number of a node of an open role that the deployment does not list, and of that node's only instance. */
+export const UNLISTED = -1;
+
+/** Creates the only instance of an unlisted node. */
+export function unlistedInstance(role: string, id: string): DeployedInstance {
+  return { role, id, component: "main", partition: 0, number: UNLISTED, node: { role, id, number: UNLISTED } };
+}
+
 /** Formats an instance as `Leader/leader-1#collector.2`. */
 export function printInstance(address: InstanceAddress): string {
   return `${printLogical(address)}#${address.component}.${String(address.partition)}`;

@@ -21,6 +21,8 @@ export interface Outgoing {
   readonly round?: number | undefined;
   /** Present on a fragment of a sealed message. */
   readonly fragment?: Fragment | undefined;
+  /** The span that sent the message, as `<trace id>-<span id>`. Present only in sampled traces. */
+  readonly trace?: string | undefined;
 }
 
 /** A message as an instance receives it. */
@@ -33,6 +35,8 @@ export interface Incoming {
   /** See {@link Outgoing.round}. */
   readonly round?: number | undefined;
   readonly fragment?: Fragment | undefined;
+  /** See {@link Outgoing.trace}. */
+  readonly trace?: string | undefined;
   /** On a merged message, its fragments by partition, as they were received or as the host retained them. */
   readonly fragmentsOf?: readonly Incoming[] | undefined;
 }

@@ -90,6 +90,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 const entryPoints = [
   "riven",
   "riven/runtime",
+  "riven/testing",
   "riven/simulator",
   "riven/linearizability",
   "riven/verify",

@@ -1,5 +1,5 @@
 /**
- * `riven/runtime`: declares systems and runs them in memory or as processes.
+ * `riven/runtime`: declares systems, calls them from applications, and hosts their processes.
  *
  * @module riven/runtime
  */
@@ -19,12 +19,23 @@ export type { Bound, KeyFunction, KeyValue, RoutingTable } from "../../runtime/i
 export type { ProtocolSchema } from "../../decorators/schema.ts";
 export { InputError } from "../../runtime/index.ts";
 export { partitionOf } from "../../runtime/index.ts";
-export { runInMemory, type RunOptions } from "./runInMemory.ts";
-export { runWhenExecuted } from "./runWhenExecuted.ts";
-export { printRunResult } from "./printRunResult.ts";
-export type { RunResult, ProcessResult, ComponentCount } from "./runResult.ts";
-export type { LatencySummary } from "./clients/loadMeter.ts";
-export { launch, type LaunchOptions } from "./supervisor/launch.ts";
 export { readJournal } from "../../runtime/index.ts";
 export type { InstanceAddress } from "../../runtime/index.ts";
-export { RunningSystem } from "./supervisor/runningSystem.ts";
+export { connect, NotSent, OutcomeUnknown, start, startNode } from "../../runtime/index.ts";
+export type {
+  AccessOptions,
+  Answer,
+  CallOptions,
+  Client,
+  ClusterFile,
+  ConnectOptions,
+  EmbeddedSystem,
+  Program,
+  RunningNode,
+  SendOptions,
+  StartNodeOptions,
+  StartOptions,
+} from "../../runtime/index.ts";
+// A protocol's run.ts imports these two. All other load generation is in `riven/testing`.
+export { runInMemory } from "./runInMemory.ts";
+export { runWhenExecuted } from "./runWhenExecuted.ts";

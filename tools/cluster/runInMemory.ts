@@ -108,7 +108,7 @@ async function runDeployment(
     },
   });
   const pool = new ClientPool(runtime.hosts, options.giveUpSeconds);
-  const meter = new ProcessMeter(runtime, "everything", "everything");
+  const meter = new ProcessMeter(() => runtime, "everything", "everything");
   try {
     data.recordLogs();
     runtime.start();

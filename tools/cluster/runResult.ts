@@ -22,6 +22,8 @@ export interface RunResult {
   /** The longest interval in which one client process completed no command. */
   readonly longestPauseSeconds: number;
   readonly processes: readonly ProcessResult[];
+  /** The number of times that a process crashed or was killed. Omitted when it is zero. */
+  readonly restarts?: number;
   /** The protocol process with the most CPU time per command. With one core per process, it bounds throughput. */
   readonly busiest: { readonly name: string; readonly cpuMicrosecondsPerCommand: number };
 }
@@ -118,9 +120,11 @@ export function summariseRun(
   };
 }
 
-/** Tests whether activations failed or messages were rejected, which invalidates the measurements. */
-export function hasFailed({ processes }: Pick<RunResult, "processes">): boolean {
-  return processes.some(({ failures, rejected = 0 }) => failures + rejected > 0);
+/** Tests whether activations failed, or messages were rejected or dropped without a crash. That invalidates the measurements. */
+export function hasFailed({ processes, restarts = 0 }: Pick<RunResult, "processes" | "restarts">): boolean {
+  return processes.some(
+    ({ failures, rejected = 0, dropped }) => failures + rejected + (restarts > 0 ? 0 : dropped) > 0,
+  );
 }
 
 /** Counts the instances of each component, excluding external roles. */

@@ -41,7 +41,8 @@ export type FrameFragment = Omit<Fragment, "by"> & { readonly by: number };
 export type Frame =
   | MessageFrame
   | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement }
-  | { readonly kind: "rejection"; readonly reason: string };
+  /** The content is a payload, which the transport interprets. */
+  | { readonly kind: "control"; readonly content: Uint8Array };
 
 /** A channel's index is its number on the wire. */
 const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
@@ -50,16 +51,17 @@ const ACKNOWLEDGEMENT = 0x3fff;
 const FORWARD = ACKNOWLEDGEMENT - CHANNELS.length;
 const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
-const REJECTION = FORWARD - 3;
+const CONTROL = FORWARD - 3;
 /** Handler numbers must be below all markers. */
-export const MAX_HANDLERS = REJECTION;
+export const MAX_HANDLERS = CONTROL;
 
 /** Receives a frame's body, from `start` to `end`. The bytes are never overwritten, so the callback may retain them. */
 export type OnBody = (bytes: Uint8Array, start: number, end: number) => void;
 
 /** Splits a byte stream into frame bodies. */
 export class FrameReader {
-  readonly #maxBytes: number;
+  /** The largest frame that is accepted. A handshake raises it. */
+  maxBytes: number;
   readonly #onBody: OnBody;
   #chunks: Uint8Array[] = [];
   #held = 0;
@@ -67,7 +69,7 @@ export class FrameReader {
   #needed = LENGTH_BYTES;
 
   constructor(maxBytes: number, onBody: OnBody) {
-    this.#maxBytes = maxBytes;
+    this.maxBytes = maxBytes;
     this.#onBody = onBody;
   }
 
@@ -94,8 +96,8 @@ export class FrameReader {
     this.#needed = LENGTH_BYTES;
     while (bytes.length - position >= LENGTH_BYTES) {
       const length = readUint32(bytes, position);
-      if (length > this.#maxBytes) {
-        throw new FrameError(`a frame of ${String(length)} bytes, and the limit is ${String(this.#maxBytes)}`);
+      if (length > this.maxBytes) {
+        throw new FrameError(`a frame of ${String(length)} bytes, and the limit is ${String(this.maxBytes)}`);
       }
       const start = position + LENGTH_BYTES;
       if (bytes.length - start < length) {
@@ -120,10 +122,6 @@ export class FrameBuffer {
 
   get length(): number {
     return this.#length;
-  }
-
-  get capacity(): number {
-    return this.#bytes.length;
   }
 
   appendMessage(handler: number, to: number, from: number, payload: Uint8Array): void {
@@ -197,9 +195,9 @@ export class FrameBuffer {
     writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
   }
 
-  appendRejection(reason: string): void {
+  appendControl(content: Uint8Array): void {
     const head = new Uint8Array(MAX_VARINT_BYTES);
-    this.appendBody(Buffer.concat([head.subarray(0, writeVarint(head, 0, REJECTION)), Buffer.from(reason)]));
+    this.appendBody(Buffer.concat([head.subarray(0, writeVarint(head, 0, CONTROL)), content]));
   }
 
   appendBody(body: Uint8Array): void {
@@ -234,8 +232,8 @@ export class FrameBuffer {
 export function readFrame(bytes: Uint8Array, start: number, end: number): Frame {
   cursor = start;
   const first = readVarint(bytes, end);
-  if (first < REJECTION) return readMessage(bytes, end, first, undefined, undefined, undefined);
-  if (first === REJECTION) return { kind: "rejection", reason: Buffer.from(bytes.subarray(cursor, end)).toString() };
+  if (first < CONTROL) return readMessage(bytes, end, first, undefined, undefined, undefined);
+  if (first === CONTROL) return { kind: "control", content: bytes.subarray(cursor, end) };
   if (first === ACKNOWLEDGEMENT) return { kind: "acknowledgement", acknowledgement: readAcknowledgement(bytes, end) };
   if (first === FRAGMENT) {
     const fragment = readFragment(bytes, end);

@@ -1,101 +1,53 @@
+import { contractOf } from "../../../runtime/cluster/contract.ts";
+import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
-import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
-import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
-import { printInstance } from "../../../runtime/wire/address.ts";
-import { INITIAL_EPOCH, encodeHello } from "../../../runtime/transport/handshake.ts";
-import { TcpTransport } from "../../../runtime/transport/tcpTransport.ts";
-import { frame, Network, until } from "../transport/network.ts";
+import {
+  controlFrame,
+  frame,
+  handshake,
+  intrude,
+  Network,
+  select,
+  send,
+  until,
+  type TestProcess,
+} from "../transport/network.ts";
+import { TcpProxy } from "../transport/proxy.ts";
 import { hub, rewrittenHub } from "./hub.ts";
-import { Relay } from "./relay.ts";
 
-interface Process {
-  readonly runtime: NodeRuntime;
-  readonly transport: TcpTransport;
-  readonly numbers: readonly number[];
-  readonly log: string[];
-  /** The replies that clients received. */
-  readonly replies: string[];
-}
-
-function start(deployment: Deployment, selector: string): Process {
-  const instances = deployment.instances.filter((one) => one.role === selector || printInstance(one) === selector);
-  const [log, replies]: [string[], string[]] = [[], []];
-  const transports: TcpTransport[] = [];
-  const runtime = new NodeRuntime({
-    deployment,
-    instances,
-    transport: (receive, events) => {
-      const transport = new TcpTransport({
-        deployment,
-        instances,
-        events,
-        log: (line) => log.push(line),
-        receive: (delivery) => {
-          if (delivery.from.role === "Hub" && selector === "Writer")
-            replies.push(JSON.stringify(decodePayload(delivery.payload)));
-          receive(delivery);
-        },
-      });
-      transports.push(transport);
-      return transport;
-    },
-    log: (line) => log.push(line),
-  });
-  const [transport] = transports;
-  if (transport === undefined) throw new Error("The runtime made no transport.");
-  return { runtime, transport, numbers: instances.map(({ number }) => number), log, replies };
-}
+const [MAIN, SHELF] = ["Hub/hub#main.0", "Hub/hub#shelf.0"];
+const puts = (count: number, from = 0): readonly object[] =>
+  Array.from({ length: count }, (_, n) => ({ id: String(from + n), n: from + n }));
 
 describe("over TCP", () => {
-  const processes: Process[] = [];
-  let relay: Relay;
+  let proxy: TcpProxy | undefined;
   let network: Network;
   beforeEach(() => {
     network = new Network();
   });
   afterEach(async () => {
-    await relay.close();
-    await Promise.all(processes.splice(0).map(({ runtime }) => runtime.stop()));
     await network.close();
+    await proxy?.close();
   });
 
   /** Starts the clients and the hub's two components, which communicate through a proxy. */
-  async function connected(deployment: Deployment): Promise<{ main: Process; shelf: Process; writers: Process }> {
-    const [main, shelf, writers] = [
-      start(deployment, "Hub/hub#main.0"),
-      start(deployment, "Hub/hub#shelf.0"),
-      start(deployment, "Writer"),
-    ];
-    processes.push(main, shelf, writers);
-    const [mainPort, shelfPort] = [await main.transport.listen(0), await shelf.transport.listen(0)];
-    relay = await Relay.to(shelfPort);
-    const addresses = [
-      { instances: main.numbers, port: mainPort },
-      { instances: shelf.numbers, port: relay.port },
-      { instances: writers.numbers, port: undefined },
-    ];
-    await Promise.all(processes.map(({ transport }) => transport.join(addresses)));
-    for (const { runtime } of processes) runtime.start();
+  async function connected(
+    deployment: Deployment,
+  ): Promise<{ main: TestProcess; shelf: TestProcess; writers: TestProcess }> {
+    const main = await network.start(deployment, MAIN, { withHosts: true });
+    const shelf = await network.start(deployment, SHELF, { withHosts: true });
+    const writers = await network.start(deployment, "Writer");
+    proxy = await TcpProxy.to(shelf.port ?? 0);
+    const direct = shelf.port ?? 0;
+    shelf.port = proxy.port;
+    network.place();
+    const placements = writers.transport.neighbours.map(({ placement }) => placement);
+    writers.transport.place(
+      placements.map((one) => (one.name === SHELF ? { ...one, address: { host: "127.0.0.1", port: direct } } : one)),
+    );
+    await until(() => [main, writers].every(({ transport }) => transport.neighbours.every(({ link }) => link.status)));
     return { main, shelf, writers };
-  }
-
-  function put(writers: Process, main: Process, count: number, from: number): void {
-    const [writer] = writers.runtime.hosts;
-    const [hubMain] = main.runtime.hosts;
-    if (writer === undefined || hubMain === undefined) throw new Error("There are hosts.");
-    for (let n = from; n < from + count; n++) {
-      writers.transport.send([
-        {
-          destination: hubMain.instance,
-          handler: "put",
-          from: writer.instance.node,
-          payload: encodePayload({ id: String(n), n }),
-          internal: false,
-        },
-      ]);
-    }
-    writers.transport.flush();
   }
 
   it.each([
@@ -104,77 +56,65 @@ describe("over TCP", () => {
   ])("reconnects without losing or duplicating forwards when a connection breaks %s", async (_, silently) => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("acknowledged") }));
     for (let round = 0; round < 5; round++) {
-      put(writers, main, 100, 100 * round);
-      await until(() => main.runtime.counters.activations > 100 * round + 50);
-      relay.cut(silently);
-      await until(() => relay.connections === round + 2);
+      const before = proxy?.connections ?? 0;
+      proxy?.cutAfter(500, silently);
+      send(writers, main, "put", ...puts(100, 100 * round));
+      await until(() => (proxy?.connections ?? 0) > before && writers.received.length === 100 * round + 100);
     }
-    await until(() => writers.replies.length === 500);
-    expect(writers.replies).toEqual(Array.from({ length: 500 }, (_, n) => JSON.stringify({ id: String(n) })));
-    expect(shelf.runtime.counters.activations).toBe(500);
-    expect(main.runtime.hosts[0]?.channels).toMatchObject({ held: 0, unacknowledged: 0 });
+    expect(writers.received.map(({ payload }) => decodePayload(payload))).toEqual(
+      Array.from({ length: 500 }, (_, n) => ({ id: String(n) })),
+    );
+    expect(shelf.runtime?.counters.activations).toBe(500);
+    expect(main.runtime?.hosts[0]?.channels).toMatchObject({ held: 0, unacknowledged: 0 });
     expect(main.transport.counters.dropped).toBe(0);
   });
 
   it("sends the acknowledgements of a turn in one write", async () => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
-    put(writers, main, 300, 0);
-    await until(() => writers.replies.length === 300);
-    await until(() => main.runtime.hosts[0]?.channels?.unacknowledged === 0);
-    expect(shelf.runtime.counters.activations).toBe(300);
+    send(writers, main, "put", ...puts(300));
+    await until(() => writers.received.length === 300 && main.runtime?.hosts[0]?.channels?.unacknowledged === 0);
+    expect(shelf.runtime?.counters.activations).toBe(300);
     expect(shelf.transport.counters.writes).toBeLessThan(100);
   });
 
   describe("closes a connection that sends", () => {
     const deployment = deploy(hub, { rewritten: rewrittenHub("ordered") });
-    const numberOf = (name: string): number =>
-      deployment.instances.find((one) => printInstance(one) === name)?.number ?? -1;
-    const [main, shelf, writer] = ["Hub/hub#main.0", "Hub/hub#shelf.0", "Writer/writer-1#main.0"].map(numberOf) as [
-      number,
-      number,
-      number,
-    ];
-    const hello = (instance: number, incarnation = 0): Uint8Array =>
-      encodeHello(deployment, deployment.instances.slice(instance, instance + 1), { ...INITIAL_EPOCH, incarnation });
+    const [main = 0, shelf = 0, writer = 0] = [MAIN, SHELF, "Writer"].map(
+      (name) => select(deployment, name)[0]?.number,
+    );
     const store = deployment.handlers.indexOf("store");
     const payload = encodePayload({ id: "a", n: 1 });
+    const named = controlFrame({ kind: "name", slot: 0, role: "Writer", id: "writer-1" });
+    const [asMain, asWriter] = [handshake(deployment, MAIN), handshake(deployment, "Writer")];
+    const otherBuild = handshake(deployment, MAIN, { contract: contractOf(deployment, "other") });
 
     it.each([
-      [
-        "a handshake from an old incarnation",
-        hello(main, 1),
-        [0xfd, 0x7f, 1, main, store, shelf, 0],
-        /belongs to another incarnation/,
-      ],
-      ["a client's forward", hello(writer), [0xfd, 0x7f, 1, writer, store, shelf, 1], /on the internal channel store/],
+      ["the handshake of a sibling with another build", otherBuild, [], /different builds/],
+      ["a client's forward", asWriter, [0xfd, 0x7f, 1, writer, store, shelf, 1], /on the internal channel store/],
       [
         "a forward with a forged sender",
-        hello(main),
+        asMain,
         [0xfd, 0x7f, 1, shelf, store, shelf, 0],
         /a forward with a forged sender/,
       ],
       [
         "a client's acknowledgement",
-        hello(writer),
+        asWriter,
         [0xff, 0x7f, 1, 1, shelf, writer],
         /an acknowledgement with a forged sender/,
       ],
       [
         "an acknowledgement for an instance hosted elsewhere",
-        hello(main),
+        asMain,
         [0xff, 0x7f, 1, 1, main, main],
         /an acknowledgement for instance/,
       ],
     ])("%s", async (_, introduction, body, reason) => {
-      const target = await network.startProcess(deployment, "Hub/hub#shelf.0");
-      relay = await Relay.to(target.port ?? 0);
-      const intruder = await network.intruder(target);
-      const closed = new Promise((resolve) => intruder.once("close", resolve));
-      intruder.on("data", () => undefined);
-      intruder.write(Buffer.concat([frame(...introduction), frame(...body, ...payload)]));
-      await closed;
-      expect(target.log).toEqual([expect.stringMatching(reason)]);
-      expect(target.received).toEqual([]);
+      const target = await network.start(deployment, SHELF);
+      network.place({ name: MAIN, instances: select(deployment, MAIN), address: undefined });
+      await intrude(await network.intruder(target), introduction, named, frame(...body, ...payload));
+      await until(() => target.log.length > 0);
+      expect([target.log, target.received]).toEqual([[expect.stringMatching(reason)], []]);
     });
   });
 });

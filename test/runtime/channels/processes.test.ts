@@ -39,7 +39,7 @@ describe("processes with channels between them", () => {
       await expectProgress();
       expect(await running.restart(name)).toEqual(["Hub/hub#main.0", "Hub/hub#shelf.0"]);
       await expectProgress();
-      expect(log.filter((line) => !/is closed|belongs to another incarnation/.test(line))).toEqual([]);
+      expect(log.filter((line) => !/is closed|has restarted|Discarding the volatile state/.test(line))).toEqual([]);
     },
   );
 });

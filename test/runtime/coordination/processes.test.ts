@@ -66,7 +66,7 @@ describe("partitions and their coordinator, as processes", () => {
       await running.elapse(0.2);
       expect(await running.restart(name)).toEqual(processNames);
       await expectProgress();
-      expect(log.filter((line) => !/is closed|belongs to another incarnation/.test(line))).toEqual([]);
+      expect(log.filter((line) => !/is closed|has restarted|Discarding the volatile state/.test(line))).toEqual([]);
     },
   );
 

@@ -13,7 +13,7 @@ interface Process {
 function processOf(part: HubComponent): Process {
   const [sent, log]: [Outgoing[], string[]] = [[], []];
   const transport: Transport = {
-    counters: { queuedBytes: 0, dropped: 0, messages: 0, writes: 0 },
+    counters: { dropped: 0, messages: 0, writes: 0 },
     send: (messages) => sent.push(...messages),
     acknowledge: () => undefined,
     flush: () => undefined,
@@ -57,15 +57,5 @@ describe("a process", () => {
     main.ask("put", { id: "b", n: 1 });
     for (let n = 0; n < 10; n++) channels.retransmit();
     expect(log).toHaveLength(2);
-  });
-
-  it("retransmits forwards in flight on a new connection, and schedules a turn", () => {
-    const { main, shelf } = createHub("ordered");
-    const process = processOf(main);
-    main.ask("put", { id: "a", n: 1 });
-    process.channels.onConnected([77]);
-    expect([process.sent.length, process.turns]).toEqual([0, 0]);
-    process.channels.onConnected([shelf.host.instance.number]);
-    expect([process.sent.length, process.turns]).toEqual([1, 1]);
   });
 });

@@ -4,13 +4,15 @@ import { createInterface } from "node:readline";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { Relay } from "../../../runtime/relay/relay.ts";
-import { BackPressure } from "../../../runtime/transport/backPressure.ts";
+import { BackPressure } from "../../../runtime/relay/backPressure.ts";
 import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";
+import { until } from "../transport/network.ts";
 import voting from "../../../samples/voting/run.ts";
 
 /** Starts the original voting system and its relay in this process. */
 describe("a relay under back-pressure", () => {
-  const backPressure = new BackPressure();
+  let isEngaged = false;
+  const backPressure = new BackPressure(() => isEngaged);
   const relay = new Relay(deploy(voting, { clients: 1 }), { maxQueueBytes: -1 });
   const runtime = new NodeRuntime({
     deployment: relay.deployment,
@@ -36,13 +38,18 @@ describe("a relay under back-pressure", () => {
     await runtime.stop();
   });
 
-  it("pauses reading from clients, and resumes without loss", async () => {
-    backPressure.engage(relay);
+  it("pauses a client after reading from it, and resumes without loss", async () => {
+    isEngaged = true;
+    socket.write("no JSON\n");
+    const throttle = jest.spyOn(backPressure, "throttle");
+    await until(() => throttle.mock.calls.length > 0);
+    const paused = throttle.mock.calls[0]?.[0] as Socket;
+    backPressure.relieve();
+    expect(paused.isPaused()).toBe(true);
     socket.write(`${JSON.stringify({ hello: { role: "Client", id: "client-1" } })}\n`);
     const answer = lines.next();
-    const early = await Promise.race([answer, new Promise((resolve) => setImmediate(resolve, "nothing yet"))]);
-    expect(early).toBe("nothing yet");
-    backPressure.release(relay);
+    isEngaged = false;
+    backPressure.relieve();
     expect((await answer).value).toContain('"welcome"');
   });
 

@@ -9,12 +9,11 @@ import { verifyExactly, verifySystem } from "../../../tools/verify/index.ts";
 import { planRuns } from "../../../tools/verify/campaign/plannedRun.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { printRunResult, runInMemory, RunningSystem } from "../../../tools/cluster/index.ts";
-import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
+import { printRunResult, runInMemory, RunningSystem } from "../../../tools/cluster/testing.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
-import { TcpTransport } from "../../../runtime/transport/tcpTransport.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../../support/scriptedClients.ts";
+import { Network, until } from "../transport/network.ts";
 import { ForeignClient } from "../relay/foreignClient.ts";
 
 let folder: string;
@@ -127,14 +126,7 @@ test("a server validates messages from a client process over TCP, and sends back
   const deployment = deploy(names, { rewritten });
   const servers = deployment.instances.filter(({ role }) => role !== "Client");
   const clients = deployment.instances.filter(({ role }) => role === "Client");
-  let listener: TcpTransport | undefined;
-  const log = (): void => undefined;
-  const runtime = new NodeRuntime({
-    deployment,
-    instances: servers,
-    log,
-    transport: (receive) => (listener = new TcpTransport({ deployment, instances: servers, receive, log })),
-  });
+  const network = new Network();
   const home = partitionOf("1", 3);
   const cases = [
     [home, "claim", { name: 1 }, NUMBER_AS_NAME],
@@ -143,28 +135,23 @@ test("a server validates messages from a client process over TCP, and sends back
     [home, "changed", { name: "1" }, "no such message handler"],
     [3, "changed", { name: "1" }, ONLY_NAMES],
   ] as const;
-  const reasons: string[] = [];
-  let done = log;
-  const answered = new Promise<void>((resolve) => (done = resolve));
-  const hear = (line: string): void => {
-    if (reasons.push(line) === cases.length) done();
-  };
-  const client = new TcpTransport({ deployment, instances: clients, receive: log, log: hear });
   try {
-    await client.join([{ instances: servers.map(({ number }) => number), port: await listener?.listen(0) }]);
-    runtime.start();
-    for (const [index, handler, payload] of cases) {
+    const roles = [...new Set(servers.map(({ role }) => role))];
+    const started = await Promise.all(roles.map((role) => network.start(deployment, role, { withHosts: true })));
+    const client = await network.start(deployment, "Client");
+    await network.join();
+    for (const [index, handler, payload, reason] of cases) {
       const [destination, from] = [servers[index], clients[0]?.node];
       if (destination && from)
-        client.send([{ destination, handler, from, payload: encodePayload(payload), internal: false }]);
+        client.transport.send([{ destination, handler, from, payload: encodePayload(payload), internal: false }]);
+      client.flush();
+      await until(() => client.log.length > 0);
+      expect(client.log.splice(0)).toEqual([expect.stringContaining(reason)]);
     }
-    client.flush();
-    await answered;
-    expect(reasons).toEqual(cases.map(([, , , reason]): unknown => expect.stringContaining(reason)));
-    expect(runtime.counters).toMatchObject({ rejected: cases.length, activations: 0 });
+    expect(started.map(({ runtime }) => runtime?.counters.activations)).toEqual(roles.map(() => 0));
+    expect(started.reduce((sum, { runtime }) => sum + (runtime?.counters.rejected ?? 0), 0)).toBe(cases.length);
   } finally {
-    await client.close();
-    await runtime.stop();
+    await network.close();
   }
 });
 

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { basename, dirname, extname, isAbsolute, join, resolve, sep } from "node:path";
+import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
@@ -22,6 +22,11 @@ export interface BundleOptions {
   readonly overlay?: { readonly [path: string]: string };
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
+  /**
+   * Bundles every package, including Riven, for use on another machine. The result has no source map, and names
+   * modules only relative to this directory.
+   */
+  readonly standaloneRoot?: string;
 }
 
 /**
@@ -31,7 +36,7 @@ export interface BundleOptions {
  * @throws Error with the source location when a module cannot be compiled.
  */
 export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
-  const { entry, outfile, tsconfig, overlay = {} } = options;
+  const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
   const inputs = new Set<string>();
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
@@ -42,9 +47,9 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       format: "esm",
       platform: "node",
       conditions: [], // Node's conditions, without the bundler-only `module`
-      target: `node${process.versions.node}`,
+      target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
       keepNames: true, // roles are identified by class name
-      sourcemap: true,
+      sourcemap: standaloneRoot === undefined,
       sourcesContent: false,
       logLevel: "silent",
       write: false,
@@ -54,7 +59,8 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [overlaid(overlay), installedPackages(inputs, options.withPackages === true), sources(options, inputs)],
+      plugins: [overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
     for (const { path, text } of outputFiles) writeFileSync(path, text.replace(NAMES_ALL, NAMES_CLASSES));
@@ -97,7 +103,7 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plugin {
+function sources({ rewrite, overlay, standaloneRoot }: BundleOptions, inputs: Set<string>): Plugin {
   return {
     name: "sources",
     setup(builder) {
@@ -106,7 +112,9 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
         const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
         const text = (await rewrite?.(path, written)) ?? written;
-        const place = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
+        const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
+        const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;
+        const place = { url, dirname: dirname(filename), filename };
         const prelude = /import\.meta|__dirname|__filename/.test(text)
           ? `const ${IMPORT_META} = ${JSON.stringify(place)}; `
           : "";
@@ -122,7 +130,7 @@ function sources({ rewrite, overlay }: BundleOptions, inputs: Set<string>): Plug
  * Keeps installed packages external. They may load adjacent files, and Riven must be the same copy that the system
  * imports.
  */
-const installedPackages = (inputs: Set<string>, withPackages: boolean): Plugin => ({
+const installedPackages = (inputs: Set<string>, { withPackages = false, standaloneRoot }: BundleOptions): Plugin => ({
   name: "installed-packages",
   setup(builder) {
     builder.onResolve(
@@ -136,6 +144,7 @@ const installedPackages = (inputs: Set<string>, withPackages: boolean): Plugin =
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
           return existsSync(source) ? { ...found, path: source } : found;
         }
+        if (standaloneRoot !== undefined) return found;
         if (withPackages && !found.path.startsWith(RIVEN) && path !== "riven" && !path.startsWith("riven/"))
           return found;
         const manifest = manifestIn(dirname(found.path));

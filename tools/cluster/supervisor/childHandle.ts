@@ -19,10 +19,10 @@ export interface ChildOptions {
   readonly lock?: Server | undefined;
   /** Called when the child receives a termination signal. */
   readonly onSignal?: (signal: NodeJS.Signals) => void;
-  /** Called at most once, when the child exits unexpectedly or reports a fatal error. */
-  readonly onFailure: (error: Error) => void;
-  /** Called instead of `onFailure` when the child cannot reach another process. */
-  readonly onPeerUnreachable: (error: Error) => void;
+  /** Called at most once, when the child reports a fatal error, or `hasCrashed` and exited unexpectedly. */
+  readonly onFailure: (error: Error, hasCrashed: boolean) => void;
+  /** Performs a step on the data directory for the child, and returns the child's incarnation. */
+  readonly onStore: (step: Extract<FromChild, { kind: "store" }>["step"]) => number;
 }
 
 /** Controls one forked process and guarantees that it exits. */
@@ -30,8 +30,9 @@ export class ChildHandle {
   readonly plan: ProcessPlan;
   readonly #child: ChildProcess;
   readonly #options: ChildOptions;
-  readonly #waiting = new Map<FromChild["kind"], (message: FromChild) => void>();
-  readonly #ended: Promise<void>;
+  /** Resolves when the child has exited. */
+  readonly ended: Promise<void>;
+  readonly #waiting = new Map<FromChild["kind"], readonly ((message: FromChild) => void)[]>();
   readonly #lastLines: string[] = [];
   #stopping = false;
   #failed = false;
@@ -59,10 +60,10 @@ export class ChildHandle {
       this.#lastLines.push(line);
       if (this.#lastLines.length > LAST_LINES) this.#lastLines.shift();
     });
-    this.#ended = new Promise((resolve) => {
+    this.ended = new Promise((resolve) => {
       this.#child.on("close", (code, signal) => {
         resolve();
-        if (!this.#stopping) this.#fail(describeEnd(code, signal), this.#lastLines);
+        if (!this.#stopping) this.#fail(describeEnd(code, signal), this.#lastLines, true);
       });
     });
   }
@@ -72,15 +73,13 @@ export class ChildHandle {
   }
 
   send(message: ToChild): void {
-    if (this.#child.connected) this.#child.send(message);
+    if (this.#child.connected) this.#child.send(message, () => undefined); // a child that has just died is reported on close
   }
 
   /** Resolves with the next message of a kind. If the child fails first, it never settles and `onFailure` is called. */
   receive<K extends FromChild["kind"]>(kind: K): Promise<Extract<FromChild, { readonly kind: K }>> {
     return new Promise((resolve) => {
-      this.#waiting.set(kind, (message) => {
-        if (message.kind === kind) resolve(message as Extract<FromChild, { readonly kind: K }>);
-      });
+      this.#waiting.set(kind, [...(this.#waiting.get(kind) ?? []), resolve as (message: FromChild) => void]);
     });
   }
 
@@ -92,7 +91,7 @@ export class ChildHandle {
     const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
     const settled = this.receive("settled");
     this.send({ kind: "settle" });
-    await Promise.race([settled, this.#ended, deadline]);
+    await Promise.race([settled, this.ended, deadline]);
     timeout.abort();
   }
 
@@ -103,7 +102,7 @@ export class ChildHandle {
     const killer = setTimeout(() => {
       void this.kill();
     }, STOP_MILLISECONDS);
-    await this.#ended;
+    await this.ended;
     clearTimeout(killer);
     if (!this.#failed) for (const line of this.#lastLines) this.#options.log(`[${this.plan.name}] ${line}`);
   }
@@ -112,7 +111,7 @@ export class ChildHandle {
   kill(): Promise<void> {
     this.#stopping = true;
     this.#child.kill("SIGKILL");
-    return this.#ended;
+    return this.ended;
   }
 
   #onMessage(message: FromChild): void {
@@ -124,31 +123,38 @@ export class ChildHandle {
         this.#options.onSignal?.(message.signal);
         return;
       case "failed":
-        this.#fail(message.message, [], message.isPeerUnreachable === true);
+        this.#fail(message.message);
+        return;
+      case "store":
+        try {
+          this.send({ kind: "stored", incarnation: this.#options.onStore(message.step) });
+        } catch (error) {
+          this.#fail((error as Error).message);
+          void this.kill();
+        }
         return;
       default: {
-        const resolve = this.#waiting.get(message.kind);
+        const waiting = this.#waiting.get(message.kind) ?? [];
         this.#waiting.delete(message.kind);
-        resolve?.(message);
+        for (const resolve of waiting) resolve(message);
       }
     }
   }
 
-  #fail(reason: string, lastLines: readonly string[] = [], isPeerUnreachable = false): void {
+  #fail(reason: string, lastLines: readonly string[] = [], hasCrashed = false): void {
     if (this.#failed || this.#stopping) return;
     this.#failed = true;
     const process = this.pid === undefined ? "" : ` (process ${String(this.pid)})`;
     const error = new Error(
       [`${this.plan.name}${process}: ${reason}`, ...lastLines.map((line) => `  ${line}`)].join("\n"),
     );
-    if (isPeerUnreachable) this.#options.onPeerUnreachable(error);
-    else this.#options.onFailure(error);
+    this.#options.onFailure(error, hasCrashed);
   }
 }
 
 function describeEnd(code: number | null, signal: NodeJS.Signals | null): string {
   const how = signal === null ? `with exit code ${String(code)}` : `by ${signal}`;
-  return `ended unexpectedly, ${how}. The run has failed; processes are not restarted automatically.`;
+  return `ended unexpectedly, ${how}.`;
 }
 
 function onLines(stream: Readable | null, onLine: (line: string) => void): void {

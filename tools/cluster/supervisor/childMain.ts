@@ -1,8 +1,8 @@
 /** The entry point of a child process, which exits when its IPC channel to the supervisor closes. */
 import type { Server } from "node:net";
 import { SIGNALS } from "../heldSignals.ts";
-import { holdLock, UnreachableError } from "../../../runtime/index.ts";
-import { ChildProgram, type ImportModule } from "./childProgram.ts";
+import { holdLock } from "../../../runtime/index.ts";
+import { ChildProgram, type Command, type ImportModule } from "./childProgram.ts";
 import type { FromChild, ToChild } from "./ipc.ts";
 
 function send(message: FromChild): void {
@@ -20,15 +20,16 @@ export function runChild(importModule: ImportModule): void {
   for (const signal of SIGNALS) process.on(signal, () => send({ kind: "signalled", signal }));
   process.on("message", (message: ToChild, handle) => {
     if (message.kind === "lock") holdLock(handle as Server);
+    else if (message.kind === "stored") program.onStored(message.incarnation);
     else pending = pending.then(() => execute(program, message));
   });
 }
 
-async function execute(program: ChildProgram, message: Exclude<ToChild, { kind: "lock" }>): Promise<void> {
+async function execute(program: ChildProgram, message: Command): Promise<void> {
   try {
     if (!(await program.execute(message))) process.disconnect();
   } catch (error) {
-    send({ kind: "failed", message: explain(error), isPeerUnreachable: error instanceof UnreachableError });
+    send({ kind: "failed", message: explain(error) });
     process.exitCode = 1;
     process.disconnect();
   }

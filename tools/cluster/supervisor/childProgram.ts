@@ -2,25 +2,54 @@
 import { ClientPool } from "../clients/clientPool.ts";
 import {
   BackPressure,
+  contractOf,
+  createTcpRuntime,
+  Credentials,
   deploy,
-  NodeRuntime,
+  type Deployment,
+  type Endpoint,
+  type Log,
+  NodeProcess,
+  type Placement,
   Relay,
   type RewrittenSystem,
   type SystemDefinition,
-  TcpTransport,
+  type TcpRuntime,
 } from "../../../runtime/index.ts";
 import { ProcessMeter } from "../processMeter.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
-import type { FromChild, ProcessPlan, RunPlan, ToChild } from "./ipc.ts";
+import { RUN_CLUSTER, type FromChild, type ProcessAddress, type RunPlan, type ToChild } from "./ipc.ts";
 import { profileProcess } from "./profile.ts";
 
 /** Imports the module at an absolute path. */
 export type ImportModule = (path: string) => Promise<{ readonly default?: unknown }>;
 
+/** The messages that are executed in order. */
+export type Command = Exclude<ToChild, { kind: "lock" | "stored" }>;
+
+/** What the commands need from a protocol process, a process of load clients, or a relay. */
+interface Member {
+  readonly port?: number;
+  readonly hasVolatileState: boolean;
+  /** Undefined between two incarnations. */
+  readonly current: () => TcpRuntime | undefined;
+  readonly isRunning: () => boolean;
+  readonly pool?: ClientPool;
+  readonly place: (placements: readonly Placement[]) => void;
+  /** Returns the port of a relay. */
+  readonly start: () => Promise<number> | undefined;
+  readonly settle: () => Promise<void> | undefined;
+  readonly stop: () => Promise<void>;
+}
+
+const HOST = "127.0.0.1";
+
 export class ChildProgram {
   readonly #send: (message: FromChild) => void;
   readonly #import: ImportModule;
-  #state: ProcessState | undefined;
+  #state: { readonly member: Member; readonly deployment: Deployment; readonly meter: ProcessMeter } | undefined;
+  readonly #awaited = new Set<"joined" | "running">();
+  onStored: (incarnation: number) => void = () => undefined;
 
   constructor(send: (message: FromChild) => void, importModule: ImportModule) {
     this.#send = send;
@@ -28,130 +57,190 @@ export class ChildProgram {
   }
 
   /** Executes a supervisor command. Returns false if the process should exit. */
-  async execute(message: Exclude<ToChild, { kind: "lock" }>): Promise<boolean> {
+  async execute(message: Command): Promise<boolean> {
+    if (message.kind === "initialize") {
+      await this.#initialize(message);
+      return true;
+    }
+    if (this.#state === undefined) return message.kind !== "stop";
+    const { member, deployment, meter } = this.#state;
     switch (message.kind) {
-      case "initialize": {
-        const state = await createProcessState(message.run, message.process, this.#send, this.#import);
-        this.#state = state;
-        const { port } = message.process;
-        this.#send({
-          kind: "listening",
-          ...(port !== undefined && { port: await state.transport.listen(port) }),
-          hasVolatileState: state.runtime.hosts.some((host) => host.hasVolatileState),
-        });
-        return true;
+      case "place":
+        member.place(placementsOf(deployment, message.processes));
+        break;
+      case "await":
+        this.#awaited.add(message.until);
+        break;
+      case "start": {
+        const relayPort = await member.start();
+        this.#send({ kind: "started", ...(relayPort !== undefined && { relayPort }) });
+        break;
       }
-      case "join":
-        await this.#require().transport.join(message.processes);
-        this.#send({ kind: "joined" });
-        return true;
-      case "start":
-        this.#require().runtime.start();
-        this.#require().pool.load({ kind: "closed", inflight: this.#require().inflight });
-        this.#send({ kind: "started", ...(await this.#startRelay()) });
-        return true;
       case "load":
-        this.#require().pool.load(message.load);
-        return true;
+        member.pool?.load(message.load);
+        break;
       case "begin":
-        this.#require().meter.begin();
-        this.#require().pool.meter.begin();
-        return true;
+        meter.begin();
+        member.pool?.meter.begin();
+        break;
       case "end":
-        this.#send(this.#measure());
-        return true;
+        this.#send({ kind: "measured", process: meter.end(), ...(member.pool && { load: member.pool.meter.end() }) });
+        break;
       case "profile":
         this.#send({ kind: "profiled", entries: await profileProcess(message.seconds) });
-        return true;
+        break;
       case "settle":
-        this.#stopClients();
-        await this.#state?.runtime.settle();
+        await member.settle();
         this.#send({ kind: "settled" });
-        return true;
+        break;
       case "stop":
-        this.#stopClients();
-        await this.#state?.runtime.stop();
+        await member.stop();
         return false;
     }
+    this.#answer();
+    return true;
   }
 
-  /** Starts the relay, if this process has one, and returns its port. */
-  async #startRelay(): Promise<{ readonly relayPort?: number }> {
-    const { relay, runtime, backPressure, relayPort = 0 } = this.#require();
-    return relay === undefined ? {} : { relayPort: await relay.listen(runtime.hosts, backPressure, relayPort) };
+  /** Tells the supervisor which of the conditions that it awaits now hold. */
+  #answer(): void {
+    const member = this.#state?.member;
+    if (this.#awaited.size === 0 || member === undefined) return;
+    const neighbours = member.current()?.transport.neighbours;
+    const isJoined = neighbours?.every(
+      ({ placement, link }) => placement.address === undefined || link.status !== undefined,
+    );
+    if (isJoined === true && this.#awaited.delete("joined")) this.#send({ kind: "joined" });
+    if (member.isRunning() && this.#awaited.delete("running")) this.#send({ kind: "running" });
   }
 
-  #stopClients(): void {
-    this.#state?.pool.stop();
-    this.#state?.relay?.close();
+  async #initialize({ run, process: plan, processes, tls }: Extract<Command, { kind: "initialize" }>): Promise<void> {
+    const system = await loadSystem(run, this.#import);
+    const rewritten =
+      run.rewrittenPath === undefined
+        ? undefined
+        : (defaultOf(await this.#import(run.rewrittenPath)) as RewrittenSystem);
+    const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });
+    const log: Log = (line, level) => {
+      if (level === undefined) this.#send({ kind: "log", line });
+    };
+    const endpoint = {
+      deployment,
+      log,
+      name: plan.name,
+      cluster: RUN_CLUSTER,
+      contract: contractOf(deployment, RUN_CLUSTER),
+      security: new Credentials(tls, RUN_CLUSTER),
+      instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),
+      onChange: () => this.#answer(),
+    };
+    const member =
+      plan.kind === "protocol"
+        ? await this.#server(endpoint, run, plan.port ?? 0, placementsOf(deployment, processes))
+        : plan.kind === "relay"
+          ? relayMember(endpoint, plan.relayPort ?? 0)
+          : loadMember(endpoint, run);
+    const meter = new ProcessMeter(
+      () => member.current()?.runtime,
+      plan.name,
+      plan.kind === "protocol" ? "protocol" : "clients",
+    );
+    this.#state = { member, deployment, meter };
+    const { port, hasVolatileState } = member;
+    this.#send({ kind: "listening", ...(port !== undefined && { port }), hasVolatileState });
   }
 
-  #measure(): FromChild {
-    const { meter, pool, kind } = this.#require();
-    return { kind: "measured", process: meter.end(), ...(kind === "clients" && { load: pool.meter.end() }) };
-  }
-
-  #require(): ProcessState {
-    if (this.#state === undefined) throw new Error("The process received a command before it was initialized.");
-    return this.#state;
+  async #server(
+    endpoint: ChildEndpoint,
+    run: RunPlan,
+    requested: number,
+    placements: readonly Placement[],
+  ): Promise<Member> {
+    let open = (): undefined => undefined;
+    const process = new NodeProcess({
+      ...endpoint,
+      placements,
+      address: { host: HOST, port: requested },
+      gate: new Promise((resolve) => (open = () => void resolve())),
+      onFailure: ({ message }) => this.#send({ kind: "failed", message }),
+    });
+    const port = await process.listen();
+    const store = (step: "beginIncarnation" | "recordLogs"): Promise<number> =>
+      new Promise((resolve) => {
+        this.onStored = resolve;
+        this.#send({ kind: "store", step });
+      });
+    await process.run({
+      path: run.data,
+      beginIncarnation: () => store("beginIncarnation"),
+      recordLogs: async () => void (await store("recordLogs")),
+    });
+    return {
+      port,
+      hasVolatileState: process.shape.volatile.includes(endpoint.name),
+      current: () => process.current,
+      isRunning: () => process.isRunning,
+      place: (changed) => process.place(changed),
+      start: () => open(),
+      settle: () => process.settle(),
+      stop: () => process.stop(false),
+    };
   }
 }
 
-interface ProcessState {
-  readonly kind: ProcessPlan["kind"];
-  readonly runtime: NodeRuntime;
-  readonly transport: TcpTransport;
-  readonly pool: ClientPool;
-  /** The initial number of operations in flight, over all clients of the process. */
-  readonly inflight: number;
-  readonly meter: ProcessMeter;
-  readonly backPressure: BackPressure;
-  readonly relay: Relay | undefined;
-  readonly relayPort: number | undefined;
+type ChildEndpoint = Endpoint & { readonly onChange: () => void };
+
+function placementsOf({ instances: all }: Deployment, processes: readonly ProcessAddress[]): readonly Placement[] {
+  return processes.map(({ name, instances, port }) => ({
+    name,
+    instances: instances.flatMap((number) => all[number] ?? []),
+    address: port === undefined ? undefined : { host: HOST, port },
+  }));
 }
 
-async function createProcessState(
-  run: RunPlan,
-  plan: ProcessPlan,
-  send: (message: FromChild) => void,
-  importModule: ImportModule,
-): Promise<ProcessState> {
-  const log = (line: string): void => {
-    send({ kind: "log", line });
+function clientMember(created: TcpRuntime, start: Member["start"], stopClients: () => void): Member {
+  const { runtime, transport } = created;
+  return {
+    hasVolatileState: false,
+    current: () => created,
+    isRunning: () => true,
+    place: (placements) => transport.place(placements),
+    start: () => {
+      runtime.start();
+      transport.serve();
+      return start();
+    },
+    settle: () => void stopClients(),
+    stop: () => {
+      stopClients();
+      return runtime.stop();
+    },
   };
-  const system = await loadSystem(run, importModule);
-  const rewritten =
-    run.rewrittenPath === undefined ? undefined : (defaultOf(await importModule(run.rewrittenPath)) as RewrittenSystem);
-  const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });
-  const relay = plan.kind === "relay" ? new Relay(deployment) : undefined;
-  const backPressure = new BackPressure();
-  const instances = deployment.instances.filter(({ number }) => plan.instances.includes(number));
-  const transports: TcpTransport[] = [];
-  const runtime: NodeRuntime = new NodeRuntime({
-    deployment: relay?.deployment ?? deployment,
-    instances,
-    transport: (receive, events) => {
-      const transport = new TcpTransport({ deployment, instances, receive, events, log, epoch: plan, backPressure });
-      transports.push(transport);
-      return transport;
-    },
-    log,
-    data: run.data,
-    incarnation: plan.incarnation,
-    onStorageFailure: ({ message }) => {
-      send({ kind: "failed", message });
-    },
-    onResult: (host, result) => {
-      pool.complete(host, result);
-    },
+}
+
+function loadMember(endpoint: ChildEndpoint, { giveUpSeconds, inflight }: RunPlan): Member {
+  const created = createTcpRuntime({
+    ...endpoint,
+    incarnation: 0,
+    onResult: (host, result) => pool.complete(host, result),
   });
-  const pool = new ClientPool(relay === undefined ? runtime.hosts : [], run.giveUpSeconds);
-  const [transport] = transports;
-  if (transport === undefined) throw new Error("The runtime did not create a transport.");
-  const { kind, name, relayPort } = plan;
-  const meter = new ProcessMeter(runtime, name, kind === "relay" ? "clients" : kind);
-  const inflight = run.inflight * pool.size;
-  return { kind, runtime, transport, pool, inflight, meter, backPressure, relay, relayPort };
+  const pool: ClientPool = new ClientPool(created.runtime.hosts, giveUpSeconds);
+  const start = (): undefined => void pool.load({ kind: "closed", inflight: inflight * pool.size });
+  return { ...clientMember(created, start, () => pool.stop()), pool };
+}
+
+function relayMember(endpoint: ChildEndpoint, port: number): Member {
+  const relay = new Relay(endpoint.deployment);
+  const backPressure = new BackPressure(() => created.transport.awaitsCredit);
+  const onChange = (): void => {
+    backPressure.relieve();
+    endpoint.onChange();
+  };
+  const created: TcpRuntime = createTcpRuntime({ ...endpoint, deployment: relay.deployment, incarnation: 0, onChange });
+  return clientMember(
+    created,
+    () => relay.listen(created.runtime.hosts, backPressure, port),
+    () => relay.close(),
+  );
 }
 
 async function loadSystem(

@@ -3,11 +3,11 @@ import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import type { ClientLoad } from "../clients/clientPool.ts";
 import type { LoadMeasurement } from "../clients/loadMeter.ts";
 import type { ProcessMeasurement } from "../runResult.ts";
-import type { ProcessEpoch, ProcessAddress, SystemDefinition } from "../../../runtime/index.ts";
+import type { SystemDefinition } from "../../../runtime/index.ts";
 import type { ProfileEntry } from "./profile.ts";
 
 /** The configuration of one process. */
-export interface ProcessPlan extends ProcessEpoch {
+export interface ProcessPlan {
   /** A name such as `Leader/leader#main.0`, `clients.1` or `relay`. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "relay";
@@ -38,12 +38,32 @@ export interface RunPlan {
   readonly giveUpSeconds: number | undefined;
 }
 
+/** The name and the id of the cluster that a run forms. Each run has its own certificate authority. */
+export const RUN_CLUSTER = "local";
+
+/** A protocol process, as the others see it. */
+export interface ProcessAddress extends Pick<ProcessPlan, "name" | "instances"> {
+  /** Undefined while the process is not listening. */
+  readonly port: number | undefined;
+}
+
 export type ToChild =
   /** Sent with the server handle that locks the data directory. */
   | { readonly kind: "lock" }
-  | { readonly kind: "initialize"; readonly run: RunPlan; readonly process: ProcessPlan }
-  | { readonly kind: "join"; readonly processes: readonly ProcessAddress[] }
+  | {
+      readonly kind: "initialize";
+      readonly run: RunPlan;
+      readonly process: ProcessPlan;
+      readonly processes: readonly ProcessAddress[];
+      /** The directory of the process's TLS files. */
+      readonly tls: string;
+    }
+  | { readonly kind: "place"; readonly processes: readonly ProcessAddress[] }
+  /** Asks for an answer once the process is connected to every listening process, or once it is running. */
+  | { readonly kind: "await"; readonly until: "joined" | "running" }
   | { readonly kind: "start" }
+  /** The answer to `store`. */
+  | { readonly kind: "stored"; readonly incarnation: number }
   /** Replaces the clients' load. */
   | { readonly kind: "load"; readonly load: ClientLoad }
   | { readonly kind: "begin" }
@@ -61,14 +81,13 @@ export type FromChild =
       readonly hasVolatileState: boolean;
     }
   | { readonly kind: "joined" }
+  | { readonly kind: "running" }
+  /** The supervisor owns the data directory, so a process asks it before and after opening its logs. */
+  | { readonly kind: "store"; readonly step: "beginIncarnation" | "recordLogs" }
   | { readonly kind: "started"; /** Present for a relay. */ readonly relayPort?: number }
   | { readonly kind: "measured"; readonly process: ProcessMeasurement; readonly load?: LoadMeasurement }
   | { readonly kind: "profiled"; readonly entries: readonly ProfileEntry[] }
   | { readonly kind: "settled" }
   | { readonly kind: "signalled"; readonly signal: NodeJS.Signals }
   | { readonly kind: "log"; readonly line: string }
-  | {
-      readonly kind: "failed";
-      readonly message: string;
-      readonly isPeerUnreachable?: boolean;
-    };
+  | { readonly kind: "failed"; readonly message: string };

@@ -1,4 +1,4 @@
-import { type Deployment, INITIAL_EPOCH, issuingInstances, printInstance } from "../../../runtime/index.ts";
+import { type Deployment, issuingInstances, printInstance } from "../../../runtime/index.ts";
 import type { ProcessPlan } from "./ipc.ts";
 
 /**
@@ -21,7 +21,6 @@ export function planProcesses(
       kind: "protocol",
       instances: [instance.number],
       port: basePort === undefined ? 0 : basePort + index,
-      ...INITIAL_EPOCH,
     }));
   const clients = deployment.instances.filter(({ role }) => isClient(role)).map(({ number }) => number);
   if (relayPort !== undefined) {
@@ -31,7 +30,6 @@ export function planProcesses(
       instances: clients,
       port: undefined,
       relayPort,
-      ...INITIAL_EPOCH,
     };
     return [...protocol, relay];
   }
@@ -46,7 +44,6 @@ export function planProcesses(
       kind: "clients",
       instances: issuingFirst.filter((__, client) => client % processes === index),
       port: undefined,
-      ...INITIAL_EPOCH,
     })),
   ];
 }

@@ -3,9 +3,6 @@ import { HeldSignals } from "../heldSignals.ts";
 import type { ChildHandle } from "./childHandle.ts";
 import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
 
-/** The time allowed for observing a process's exit after another process reports it unreachable. */
-const CAUSE_MILLISECONDS = 1_000;
-
 /** The processes of one run. The first failure of any member fails the group. Removing a member is not a failure. */
 export class ProcessGroup {
   /** Keyed by process name. */
@@ -47,33 +44,30 @@ export class ProcessGroup {
     this.#reportFailure(error);
   }
 
-  /** Fails the run after a delay, so that the exit of an unreachable process is reported as the cause instead. */
-  failAfterGracePeriod(error: Error): void {
-    this.#broken = true;
-    setTimeout(() => {
-      this.#reportFailure(error);
-    }, CAUSE_MILLISECONDS).unref();
-  }
-
-  /** Waits for `seconds`, or rejects if the run fails first. */
-  async elapse(seconds: number): Promise<void> {
+  /** Waits for `seconds` or until `sooner` resolves, or rejects if the run fails first. */
+  async elapse(seconds: number, ...sooner: readonly Promise<void>[]): Promise<void> {
     const end = new AbortController();
     try {
-      await this.unlessFailed(elapse(seconds * 1000, undefined, { signal: end.signal }));
+      await this.unlessFailed(Promise.race([elapse(seconds * 1000, undefined, { signal: end.signal }), ...sooner]));
     } finally {
       end.abort();
     }
   }
 
-  /** Sends a message to each of `members`, and returns their replies of kind `answer` in the same order. */
-  exchange<K extends FromChild["kind"]>(
+  /**
+   * Sends a message to each of `members`, and returns their replies of kind `answer` in the same order. A member that
+   * exits first has no reply.
+   */
+  async exchange<K extends FromChild["kind"]>(
     answer: K,
     messageFor: (plan: ProcessPlan) => ToChild,
     members: readonly ChildHandle[] = this.members,
   ): Promise<Extract<FromChild, { readonly kind: K }>[]> {
-    const answers = members.map((member) => member.receive(answer));
+    const answers = members.map((member) =>
+      Promise.race([member.receive(answer).then((reply) => [reply]), member.ended.then(() => [])]),
+    );
     for (const member of members) member.send(messageFor(member.plan));
-    return this.unlessFailed(Promise.all(answers));
+    return (await this.unlessFailed(Promise.all(answers))).flatMap((replies) => replies);
   }
 
   broadcast(message: ToChild, members: readonly ChildHandle[] = this.members): void {
@@ -82,7 +76,7 @@ export class ProcessGroup {
 
   /** Waits for `work`, or rejects if the run fails first. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
-    return Promise.race([work, this.#failure]);
+    return Promise.race([this.#failure, work]);
   }
 
   /**

@@ -1,25 +1,13 @@
-/**
- * A system that runs as one process per instance. Its processes can be killed, restarted and measured.
- *
- * @example
- * const running = await RunningSystem.start(voting, { modulePath: resolve("run.ts"), giveUpSeconds: 1 });
- * try {
- *   running.beginWindow();
- *   await running.restart("Leader/leader#main.0");
- *   await running.elapse(2);
- *   console.log((await running.endWindow()).longestPauseSeconds);
- * } finally {
- *   await running.stop();
- * }
- */
+import { join } from "node:path";
+import { createAuthority, writeCertificate } from "../certificates.ts";
 import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
 import {
   type DataDirectory,
   deploy,
   type Deployment,
+  identityOf,
   issuingInstances,
   printInstance,
-  type ProcessAddress,
   readBuiltSchema,
   type SystemDefinition,
   takeDataDirectory,
@@ -28,15 +16,20 @@ import { logToStandardError, RUN_DEFAULTS } from "../runInMemory.ts";
 import { summariseRun, type Load, type RunResult } from "../runResult.ts";
 import { ChildHandle, type ChildOptions } from "./childHandle.ts";
 import { ProcessGroup } from "./processGroup.ts";
-import type { ProcessPlan, RunPlan } from "./ipc.ts";
+import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan } from "./ipc.ts";
 import type { LaunchOptions } from "./launch.ts";
 import { planProcesses } from "./planProcesses.ts";
 import type { ProfileEntry } from "./profile.ts";
 import { writeProgram, type Program } from "./program.ts";
 
+/** A process that crashes this often within the period is broken, and fails the run. */
+const CRASH_LOOP = { crashes: 4, milliseconds: 30_000 } as const;
+/** The longest that a restart waits for connections, because another process may be stopped. */
+const JOIN_SECONDS = 3;
+
 /**
- * A system that runs with one operating-system process per instance. It can kill, restart and profile the processes,
- * and measure the system under load. Call {@link RunningSystem.stop} to end the processes.
+ * A system that runs with one operating-system process per instance, over mutual TLS on loopback. It restarts a process
+ * that crashes. It can also kill and profile the processes, and measure the system under load. Call {@link RunningSystem.stop} to end the processes.
  *
  * @example
  * import voting from "./run.ts";
@@ -60,11 +53,18 @@ export class RunningSystem {
   readonly #load: Load;
   readonly #run: RunPlan;
   readonly #directory: DataDirectory;
-  /** The latest generation of every process, live or dead, by name. */
+  /** Every process, live or dead, by name. */
   readonly #plans: Map<string, ProcessPlan>;
   /** The ports of the live processes. */
   readonly #ports = new Map<string, number | undefined>();
   readonly #volatile = new Set<string>();
+  readonly #incarnations = new Map<string, number>();
+  /** The processes that may have opened their logs since the layout last recorded them. */
+  readonly #opening = new Set<string>();
+  /** The times of each process's recent crashes. */
+  readonly #crashes = new Map<string, readonly number[]>();
+  #restarts = 0;
+  #phase: "starting" | "running" | "stopping" = "starting";
   #program: Program | undefined;
   #measuring = false;
   #relayPort: number | undefined;
@@ -125,7 +125,10 @@ export class RunningSystem {
         ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
       ];
       running.#program = await writeProgram(modules, options.tsconfig);
+      await running.#certify();
       await running.#begin([...running.#plans.values()]);
+      await running.#await("running", running.#group.members);
+      running.#phase = "running";
       return running;
     } catch (error) {
       await running.stop();
@@ -160,19 +163,20 @@ export class RunningSystem {
 
   /**
    * Kills a process, if it is alive, and restarts it from its durable state. If the process had volatile state, its
-   * node begins a new incarnation, and all of the node's processes restart.
+   * node begins a new incarnation: live siblings discard their volatile state, and dead ones are restarted too.
    *
-   * @returns the names of the restarted processes.
+   * @returns the names of the processes that began a new incarnation.
    * @throws Error when there is no such process, a process cannot start, or the run has failed.
    */
   restart(name: string): Promise<readonly string[]> {
     this.#require(name);
     return this.#serialize(async () => {
-      const restartsNode = this.#volatile.has(name);
-      const affected = restartsNode ? this.#processesOfNode(name) : [name];
-      await this.#kill(affected);
-      const plans = affected.map((process) => this.#nextGeneration(process, restartsNode));
-      await this.#begin(plans);
+      const siblings = this.#processesOfNode(name);
+      const affected = this.#volatile.has(name) ? siblings : [name];
+      await this.#kill([name]);
+      await this.#begin(affected.filter((process) => !this.#ports.has(process)).map((dead) => this.#require(dead)));
+      const members = this.#group.members.filter(({ plan }) => siblings.includes(plan.name));
+      if (members.length === siblings.length) await this.#await("running", members);
       return affected;
     });
   }
@@ -215,16 +219,17 @@ export class RunningSystem {
   }
 
   /**
-   * Ends the measured window. A restarted process reports only its latest generation, and dead processes are omitted.
+   * Ends the measured window. A restarted process reports only its latest incarnation, and dead processes are omitted.
    */
   async endWindow(): Promise<RunResult> {
     await this.#last;
     this.#measuring = false;
     const measured = await this.#group.exchange("measured", () => ({ kind: "end" }));
-    return summariseRun(this.#deployment, "tcp", this.#load, {
+    const result = summariseRun(this.#deployment, "tcp", this.#load, {
       processes: measured.map(({ process }) => process),
       loads: measured.flatMap((message) => (message.load === undefined ? [] : [message.load])),
     });
+    return this.#restarts === 0 ? result : { ...result, restarts: this.#restarts };
   }
 
   /**
@@ -241,55 +246,104 @@ export class RunningSystem {
 
   /** Stops every process, killing any that does not exit in time. */
   stop(): Promise<void> {
+    this.#phase = "stopping";
     return this.#group.stop(() => {
       this.#directory.release();
       this.#program?.release();
     });
   }
 
+  /** Issues a certificate for each process, so that no other local process can take part. */
+  async #certify(): Promise<void> {
+    const authority = await createAuthority(RUN_CLUSTER);
+    for (const plan of this.#plans.values()) {
+      const instances = this.#deployment.instances.filter(({ number }) => plan.instances.includes(number));
+      await writeCertificate(authority, instances.map(identityOf), this.#tlsOf(plan));
+    }
+  }
+
+  #tlsOf({ name }: ProcessPlan): string {
+    return join(this.#program?.path ?? "", "tls", encodeURIComponent(name));
+  }
+
   /** Starts processes and connects them to the rest of the run. */
   async #begin(plans: readonly ProcessPlan[]): Promise<void> {
-    const numbers = new Set(plans.flatMap(({ instances }) => instances));
-    this.#directory.requireLogs(this.#deployment.instances.filter(({ number }) => numbers.has(number)));
-    const options = this.#childOptions();
-    const started = plans.map((plan) => new ChildHandle(plan, options));
-    for (const [index, child] of started.entries()) {
-      this.#group.add(child);
-      const plan = plans[index];
-      if (plan !== undefined) this.#plans.set(plan.name, plan);
-    }
-    const listening = await this.#group.exchange(
-      "listening",
-      (process) => ({ kind: "initialize", run: this.#run, process }),
-      started,
-    );
-    for (const [index, { port, hasVolatileState }] of listening.entries()) {
-      const name = plans[index]?.name ?? "";
-      this.#ports.set(name, port);
-      if (hasVolatileState) this.#volatile.add(name);
-    }
-    this.#directory.recordLogs();
+    if (this.#phase === "stopping") return;
+    const started = plans.map((plan) => new ChildHandle(plan, this.#childOptions(plan)));
+    for (const child of started) this.#group.add(child);
     const processes = this.#addresses();
-    await this.#group.exchange("joined", () => ({ kind: "join", processes }));
+    await Promise.all(
+      started.map(async (child) => {
+        const { plan } = child;
+        const initialize = {
+          kind: "initialize",
+          run: this.#run,
+          process: plan,
+          processes,
+          tls: this.#tlsOf(plan),
+        } as const;
+        for (const { port, hasVolatileState } of await this.#group.exchange("listening", () => initialize, [child])) {
+          this.#ports.set(plan.name, port);
+          if (hasVolatileState) this.#volatile.add(plan.name);
+        }
+      }),
+    );
+    this.#group.broadcast({ kind: "place", processes: this.#addresses() });
+    // Start handlers may send to clients, and a message to a client that is not connected is lost.
+    const joined = this.#await("joined", this.#group.members);
+    await (this.#phase === "starting" ? joined : this.#group.elapse(JOIN_SECONDS, joined));
     const begun = await this.#group.exchange("started", () => ({ kind: "start" }), started);
     this.#relayPort ??= begun.find(({ relayPort }) => relayPort !== undefined)?.relayPort;
     if (this.#measuring) this.#group.broadcast({ kind: "begin" }, started);
   }
 
+  async #await(until: "joined" | "running", members: readonly ChildHandle[]): Promise<void> {
+    await this.#group.exchange(until, () => ({ kind: "await", until }), members);
+  }
+
   async #kill(names: readonly string[]): Promise<void> {
-    for (const name of names) this.#ports.delete(name);
+    for (const name of names) if (this.#ports.delete(name)) this.#restarts++;
     await this.#group.remove(names);
+    this.#group.broadcast({ kind: "place", processes: this.#addresses() });
+  }
+
+  /** Restarts a process that has crashed, or fails the run if that cannot help. */
+  #recover(plan: ProcessPlan, error: Error): void {
+    const now = performance.now();
+    const crashes = [...(this.#crashes.get(plan.name) ?? []), now].filter(
+      (time) => now - time < CRASH_LOOP.milliseconds,
+    );
+    this.#crashes.set(plan.name, crashes);
+    // The load and its measurements are lost with a client process.
+    if (this.#phase !== "running" || plan.kind === "clients" || crashes.length >= CRASH_LOOP.crashes) {
+      this.#group.fail(error);
+      return;
+    }
+    (this.#options.log ?? logToStandardError)(`${error.message}\nRestarting ${plan.name}.`);
+    this.#serialize(async () => {
+      await this.#kill([plan.name]);
+      await this.#begin([{ ...plan, relayPort: this.#relayPort }]);
+    }).catch(() => undefined); // the group has failed, and reports the cause
+  }
+
+  #store({ name, instances }: ProcessPlan, step: "beginIncarnation" | "recordLogs"): number {
+    if (step === "beginIncarnation") {
+      this.#directory.requireLogs(this.#deployment.instances.filter(({ number }) => instances.includes(number)));
+      this.#opening.add(name);
+      this.#incarnations.set(name, (this.#incarnations.get(name) ?? 0) + 1);
+    } else {
+      this.#opening.delete(name);
+      this.#directory.recordLogs(this.#opening.size > 0);
+    }
+    return this.#incarnations.get(name) ?? 0;
   }
 
   #addresses(): readonly ProcessAddress[] {
-    return [...this.#plans.values()].flatMap(({ name, instances, generation }) =>
-      this.#ports.has(name) ? [{ instances, generation, port: this.#ports.get(name) }] : [],
-    );
-  }
-
-  #nextGeneration(name: string, newIncarnation: boolean): ProcessPlan {
-    const plan = this.#require(name);
-    return { ...plan, generation: plan.generation + 1, incarnation: plan.incarnation + (newIncarnation ? 1 : 0) };
+    return this.processes.map((name) => ({
+      name,
+      instances: this.#require(name).instances,
+      port: this.#ports.get(name),
+    }));
   }
 
   #processesOfNode(name: string): readonly string[] {
@@ -310,21 +364,15 @@ export class RunningSystem {
     return result;
   }
 
-  #childOptions(): ChildOptions {
+  #childOptions(plan: ProcessPlan): ChildOptions {
     if (this.#program === undefined) throw new Error("Cannot start a process before its program is written.");
     return {
       file: this.#program.file,
       log: this.#options.log ?? logToStandardError,
       lock: this.#directory.lock,
-      onSignal: (signal) => {
-        this.#group.interrupt(signal);
-      },
-      onFailure: (error) => {
-        this.#group.fail(error);
-      },
-      onPeerUnreachable: (error) => {
-        this.#group.failAfterGracePeriod(error);
-      },
+      onSignal: (signal) => this.#group.interrupt(signal),
+      onFailure: (error, hasCrashed) => (hasCrashed ? this.#recover(plan, error) : this.#group.fail(error)),
+      onStore: (step) => this.#store(plan, step),
     };
   }
 }

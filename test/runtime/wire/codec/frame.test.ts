@@ -42,14 +42,14 @@ const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({ ...message, stamp: nothing, round: nothing, fragment: fc.option(fragment, { nil: undefined }) }),
   fc.record({ ...message, stamp, round, fragment: nothing }),
   fc.record({ kind: fc.constant("acknowledgement" as const), acknowledgement }),
-  fc.record({ kind: fc.constant("rejection" as const), reason: fc.string() }),
+  fc.record({ kind: fc.constant("control" as const), content: fc.uint8Array().map((bytes) => Buffer.from(bytes)) }),
 );
 
 function write(frames: readonly Frame[]): Buffer {
   const buffer = new FrameBuffer(16);
   for (const one of frames) {
     if (one.kind === "acknowledgement") buffer.appendAcknowledgement(one.acknowledgement);
-    else if (one.kind === "rejection") buffer.appendRejection(one.reason);
+    else if (one.kind === "control") buffer.appendControl(one.content);
     else if (one.stamp !== undefined)
       buffer.appendForward(one.handler, one.to, one.from, one.payload, one.stamp, one.round);
     else if (one.fragment !== undefined)

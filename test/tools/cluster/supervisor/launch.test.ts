@@ -101,11 +101,11 @@ describe("a process that fails", () => {
     [
       "ends",
       "exit",
-      /^Saboteur\/saboteur-1#main\.0 \(process \d+\): ended unexpectedly, with exit code 3\..*\n {2}first line\n {2}out of paper$/,
+      /^Saboteur\/saboteur-1#main\.0 \(process \d+\): ended unexpectedly, with exit code 3\.\n {2}first line\n {2}out of paper$/,
     ],
     ["is killed", "signal", /^Saboteur\/saboteur-1#main\.0 \(process \d+\): ended unexpectedly, by SIGKILL\./],
     ["cannot construct its role", "constructor", /^Saboteur\/saboteur-1#main\.0 \(process \d+\): the vault is locked/],
-  ])("makes the run fail with one message: %s", async (_, how, message) => {
+  ])("makes the run fail with one message if restarting does not help: %s", async (_, how, message) => {
     process.env["SABOTAGE"] = how;
     const run = launch(crashing, {
       ...quick,

@@ -4,27 +4,23 @@ describe("a failing process group", () => {
   let group: ProcessGroup;
 
   beforeEach(() => {
-    jest.useFakeTimers();
     group = new ProcessGroup();
   });
 
   afterEach(async () => {
-    jest.useRealTimers();
     await group.stop();
   });
 
   const outcome = (): Promise<never> => group.unlessFailed(new Promise<never>(() => undefined));
 
-  it("reports the exit of a process instead of the resulting connection errors", async () => {
-    group.failAfterGracePeriod(new Error("cannot join"));
+  it("reports the first failure, because later ones are its consequences", async () => {
     group.fail(new Error("ended unexpectedly"));
-    jest.runAllTimers();
+    group.fail(new Error("cannot be started"));
     await expect(outcome()).rejects.toThrow("ended unexpectedly");
   });
 
-  it("reports an unreachable process when no exit is observed", async () => {
-    group.failAfterGracePeriod(new Error("cannot join"));
-    jest.runAllTimers();
-    await expect(outcome()).rejects.toThrow("cannot join");
+  it("reports a failure even if the awaited work has finished", async () => {
+    group.fail(new Error("ended unexpectedly"));
+    await expect(group.unlessFailed(Promise.resolve())).rejects.toThrow("ended unexpectedly");
   });
 });

@@ -38,8 +38,8 @@ async function failureOf(modulePath: string): Promise<string> {
     data: project,
     giveUpSeconds: undefined,
   };
-  const plan = { name: "a", kind: "protocol", instances: [], port: 0, generation: 0, incarnation: 0 } as const;
-  child.send({ kind: "initialize", run, process: plan } satisfies ToChild);
+  const plan = { name: "a", kind: "protocol", instances: [], port: 0 } as const;
+  child.send({ kind: "initialize", run, process: plan, processes: [], tls: project } satisfies ToChild);
   const message = await new Promise<FromChild>((resolve) => child.once("message", resolve));
   await new Promise((resolve) => child.once("close", resolve));
   program.release();

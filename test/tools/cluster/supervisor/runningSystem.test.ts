@@ -6,6 +6,7 @@ import type { RunResult } from "../../../../tools/cluster/runResult.ts";
 import { launch, type LaunchOptions } from "../../../../tools/cluster/supervisor/launch.ts";
 import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
+import { until } from "../../../runtime/transport/network.ts";
 import { partitionedSaving, saving } from "../../../runtime/durability/vault.ts";
 
 const folders: string[] = [];
@@ -138,6 +139,18 @@ describe("a running system", () => {
     expect((await running.endWindow()).commands).toBeGreaterThan(0);
     await running.restart("Auditor/auditor-1#main.0");
     expect(running.alive).toEqual(running.processes);
+  });
+
+  it("restarts a process that crashes, without stopping its siblings' processes", async () => {
+    const [name, before] = ["Bank/bank#main.0", running.pids];
+    process.kill(before.get(name) ?? NaN, "SIGKILL");
+    await until(() => ![undefined, before.get(name)].includes(running.pids.get(name)));
+    await until(async () => {
+      running.beginWindow();
+      await running.elapse(0.2);
+      return (await running.endWindow()).commands > 0;
+    });
+    expect(running.pids.get("Bank/bank#clerk.0")).toBe(before.get("Bank/bank#clerk.0"));
   });
 
   it("lists its processes", () => {

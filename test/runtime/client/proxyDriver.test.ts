@@ -1,6 +1,6 @@
 import { On, Role } from "../../../decorators/index.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
-import { deployRelay } from "../../../runtime/relay/relayDriver.ts";
+import { deployProxies } from "../../../runtime/client/proxyDriver.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances } from "../../../runtime/system/system.ts";
 
@@ -27,7 +27,8 @@ it("relays for a driver that issues operations with issueOperation", () => {
   const fail = (): never => {
     throw new Error("Unexpected call.");
   };
-  const deployment = deployRelay({
+  const deployment = deployProxies({
+    isRelayed: true,
     deployment: deploy({ name: "relayed", roles: [instances(Server, 1)], clients: { driver: Client } }),
     next: () => ({ to: { role: "Server", id: "server-1" }, handler: "ping", payload: undefined }),
     onMessage: fail,

@@ -1,6 +1,6 @@
 /**
- * Generates the driver class for relayed external nodes. It replaces a load driver, so its messages are routed, stamped
- * and merged in the same way.
+ * Generates the driver class of external nodes that an application or a relay speaks for. It replaces a load driver, so
+ * its messages are validated, routed and merged in the same way.
  */
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
@@ -17,8 +17,10 @@ export interface ClientMessage {
   readonly payload: unknown;
 }
 
-export interface RelayDriverOptions {
+export interface ProxyDriverOptions {
   readonly deployment: Deployment;
+  /** Rejects undeclared properties instead of removing them, because no compiler has checked the messages. */
+  readonly isRelayed: boolean;
   /** Receives each message to an external node. */
   readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
   /** Returns the message that the current `request` call sends. */
@@ -30,31 +32,31 @@ export interface RelayDriverOptions {
 type Members = { readonly at: (id: string) => Readonly<Record<string, (payload: unknown) => void>> };
 
 /**
- * Returns the deployment with relay drivers for its external roles. Numbers, routes and version are unchanged.
+ * Returns the deployment with proxy drivers for its external roles. Numbers, routes and version are unchanged.
  *
  * @throws Error when the system has no external role.
  */
-export function deployRelay(options: RelayDriverOptions): Deployment {
+export function deployProxies(options: ProxyDriverOptions): Deployment {
   const { deployment } = options;
   const externals = [...deployment.roles.values()].filter((role) => role.external);
-  if (externals.length === 0) throw new Error("The system has no external role, so it cannot have a relay.");
-  const relayed = externals.map((external): [string, DeployedRole] => {
+  if (externals.length === 0) throw new Error("The system has no external role, so it cannot have clients.");
+  const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));
-    return [external.name, { ...external, issuesOperations: true, isRelayed: true, components }];
+    return [external.name, { ...external, issuesOperations: true, isRelayed: options.isRelayed, components }];
   });
-  return { ...deployment, roles: new Map([...deployment.roles, ...relayed]) };
+  return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }
 
 function createDriver(
   external: DeployedRole,
-  { deployment, onMessage, next, onProblem }: RelayDriverOptions,
+  { deployment, onMessage, next, onProblem }: ProxyDriverOptions,
 ): NodeClass {
   const receivers = [...deployment.roles.values()].filter((role) => !role.external);
-  const bind = (roleClass: RoleClass): Members => currentBinding("relay").peers(roleClass) as Members;
+  const bind = (roleClass: RoleClass): Members => currentBinding("connect").peers(roleClass) as Members;
 
-  class RelayDriver {
-    readonly id = currentBinding("relay").selfId;
+  class ProxyDriver {
+    readonly id = currentBinding("connect").selfId;
     readonly #members = new Map(receivers.map(({ name, roleClass }) => [name, bind(roleClass)]));
 
     [requestMethodOf(external.roleClass)](): void {
@@ -69,12 +71,12 @@ function createDriver(
   }
 
   for (const handler of external.handlers.keys()) {
-    Object.defineProperty(RelayDriver.prototype, handler, {
-      value(this: RelayDriver, payload: unknown, from: NodeReference): void {
+    Object.defineProperty(ProxyDriver.prototype, handler, {
+      value(this: ProxyDriver, payload: unknown, from: NodeReference): void {
         const { role, id } = NodeReference.targetOf(from);
         onMessage({ role: external.name, id: this.id }, handler, payload, { role, id });
       },
     });
   }
-  return RelayDriver;
+  return ProxyDriver;
 }

@@ -1,0 +1,337 @@
+/** The typed client through which an application sends messages as one node of an external role. */
+import { SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
+import type { RoleClass } from "../../decorators/binding.ts";
+import { traceOf } from "../host/fragmentSpans.ts";
+import type { NodeRuntime } from "../host/nodeRuntime.ts";
+import { roleOf } from "../routing/roleHandlers.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { Transport } from "../transport/transport.ts";
+import { printLogical, type LogicalAddress } from "../wire/address.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import type { Outgoing } from "../wire/message.ts";
+import { deployProxies, type ClientMessage } from "./proxyDriver.ts";
+
+/**
+ * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
+ * destination was unreachable or overloaded until the deadline.
+ *
+ * @example
+ * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
+ *   if (error instanceof NotSent) response.writeHead(503).end();
+ * });
+ */
+export class NotSent extends Error {
+  override readonly name = "NotSent";
+}
+
+/**
+ * The message left the client, but no answer arrived. It may have taken effect, or may still do so.
+ *
+ * @example
+ * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
+ *   if (error instanceof OutcomeUnknown) response.writeHead(504).end();
+ * });
+ */
+export class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+}
+
+/** The names of a role's methods. */
+export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
+  string];
+
+/** The payload type of a handler. */
+export type PayloadOf<R, H extends keyof R> = R[H] extends () => unknown
+  ? undefined
+  : R[H] extends (payload: infer P, ...rest: never[]) => unknown
+    ? P
+    : never;
+
+/** A message to a client of role `C`. `kind` is the name of its handler, and narrows the payload. */
+export type Answer<C, A extends keyof C> = {
+  [K in A]: { readonly kind: K; readonly payload: PayloadOf<C, K>; readonly from: LogicalAddress };
+}[A];
+
+/** Limits how long a client waits. */
+export interface SendOptions {
+  /** In milliseconds. @defaultValue 10000 */
+  readonly deadline?: number | undefined;
+  /** Ends the wait early. The error's `cause` is then the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Describes the answer that a call waits for. */
+export interface CallOptions<A extends string, Key extends PropertyKey> extends SendOptions {
+  /** The messages that can answer the call. The first match resolves it. */
+  readonly answers: readonly A[];
+  /** The property, or properties, that an answer has in common with the payload. Pending calls must differ in it. */
+  readonly by: Key | readonly Key[];
+  /**
+   * Sends the message again at this interval, in milliseconds. Set it only if the protocol recognises a repeated
+   * message, because each copy is a separate input.
+   */
+  readonly resend?: number | undefined;
+}
+
+/**
+ * One node of the external role `C`. The classes of the protocol supply all types.
+ *
+ * @example
+ * const options = { answers: ["counted"], by: "id", deadline: 2000 } as const;
+ * const { payload } = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, options);
+ */
+export interface Client<C> {
+  /** The id that handlers see as `from.id`. */
+  readonly id: string;
+  /** Lists the ids of a role's nodes. */
+  nodes(role: RoleClass): readonly string[];
+  /**
+   * Sends a message and waits for its answer.
+   *
+   * @throws NotSent or OutcomeUnknown
+   */
+  call<R extends object, H extends HandlerOf<R>, A extends HandlerOf<C>>(
+    role: RoleClass<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInference<A>>>,
+  ): Promise<Answer<C, A>>;
+  /**
+   * Sends a message, and resolves when it has received credit. Awaiting the result keeps a producer from outrunning the
+   * system; it does not show that the message was handled.
+   *
+   * @throws NotSent
+   */
+  send<R extends object, H extends HandlerOf<R>>(
+    role: RoleClass<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<void>;
+  /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
+  on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
+  /** Rejects the pending calls, and disconnects. */
+  close(): Promise<void>;
+}
+
+/** `NoInfer`, for TypeScript before 5.4. */
+type NoInference<T> = [T][T extends unknown ? 0 : never];
+
+/** A client's runtime, on a transport that may hold messages back. */
+export interface Carrier {
+  readonly runtime: NodeRuntime;
+  /** Removes a message that has not received credit. Returns false if it has. */
+  withdraw(message: Outgoing): boolean;
+  close(): Promise<void>;
+}
+
+/** The means by which a carrier's transport cooperates with its client. */
+export interface CarrierHooks {
+  /** The deployment with which the runtime must be created. */
+  readonly deployment: Deployment;
+  /** Must be called when a message can no longer be withdrawn. */
+  readonly onAdmitted: (message: Outgoing) => void;
+}
+
+/** A call or a send that has not settled. */
+interface Pending {
+  readonly onAdmitted: () => void;
+  readonly answer: (answer: Received) => void;
+  readonly fail: (reason: string, cause?: unknown) => void;
+}
+
+interface Received {
+  readonly kind: string;
+  readonly payload: unknown;
+  readonly from: LogicalAddress;
+}
+
+type Listener = (payload: never, from: LogicalAddress) => void;
+type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
+
+const DEADLINE_MILLISECONDS = 10_000;
+/** Node replaces a longer timeout with 1 ms. */
+const LONGEST_TIMEOUT = 2 ** 31 - 1;
+
+export class ApplicationClient<C> implements Client<C> {
+  readonly id: string;
+  readonly #self: LogicalAddress;
+  readonly #deployment: Deployment;
+  readonly #carrier: Carrier;
+  readonly #send: Transport["send"];
+  readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #pending = new Set<Pending>();
+  readonly #awaitingCredit = new Map<Outgoing, Pending>();
+  /** The pending calls by answer, then by the names of the `by` properties, then by their values. */
+  readonly #calls = new Map<string, Map<string, { by: readonly PropertyKey[]; calls: Map<string, Pending> }>>();
+  /** The input and the output of the driver's running activation. */
+  #message: ClientMessage | undefined;
+  #routed: Outgoing | string = "";
+  #closing: Promise<void> | undefined;
+
+  constructor(deployment: Deployment, self: LogicalAddress, createCarrier: (hooks: CarrierHooks) => Carrier) {
+    this.id = self.id;
+    this.#self = self;
+    this.#deployment = deployment;
+    this.#carrier = createCarrier({
+      deployment: deployProxies({
+        deployment,
+        isRelayed: false,
+        next: () => this.#message as ClientMessage,
+        onProblem: (problem) => (this.#routed = problem),
+        // Listeners must run outside the activation, because they may send.
+        onMessage: (_, kind, payload, from) => queueMicrotask(() => this.#receive({ kind, payload, from })),
+      }),
+      onAdmitted: (message) => {
+        const pending = this.#awaitingCredit.get(message);
+        this.#awaitingCredit.delete(message);
+        pending?.onAdmitted();
+      },
+    });
+    // The host validates and routes a message, and this class decides when it is sent.
+    const { transport } = this.#carrier.runtime;
+    this.#send = transport.send.bind(transport);
+    transport.send = ([message]) => (this.#routed = message ?? "");
+  }
+
+  nodes(role: RoleClass): readonly string[] {
+    return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
+  }
+
+  call<A extends HandlerOf<C>>(
+    role: RoleClass,
+    id: string,
+    handler: string,
+    payload: unknown,
+    options: CallOptions<A, PropertyKey>,
+  ): Promise<Answer<C, A>> {
+    return this.#request(role, id, handler, payload, options) as Promise<Answer<C, A>>;
+  }
+
+  async send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
+    await this.#request(role, id, handler, payload, { deadline: options.deadline, signal: options.signal });
+  }
+
+  on(kind: string, listener: Listener): () => void {
+    const listeners = this.#listeners.get(kind) ?? new Set();
+    this.#listeners.set(kind, listeners.add(listener));
+    return () => void listeners.delete(listener);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
+    for (const pending of this.#pending) pending.fail("the client was closed");
+    return this.#closing;
+  }
+
+  /** Resolves with the answer or, if none is expected, once the message has credit. */
+  #request(role: RoleClass, id: string, handler: string, payload: unknown, options: AnyOptions): Promise<unknown> {
+    const { deadline = DEADLINE_MILLISECONDS, signal, answers, resend } = options;
+    return new Promise((resolve, reject) => {
+      const to = { role: roleOf(role).name, id };
+      const subject = `${handler} to ${printLogical(to)}`;
+      const refuse = (reason: string, cause?: unknown): never => {
+        throw new NotSent(`${subject} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
+      };
+      if (signal?.aborted === true) refuse("it was aborted", signal.reason);
+      const routed = this.#route({ to, handler, payload });
+      if (typeof routed === "string") return refuse(routed);
+      const places = answers === undefined ? [] : this.#placesOf(answers, [options.by ?? []].flat(), payload, refuse);
+      const span = trace.getTracer("riven").startSpan(`${to.role}.${handler}`, { kind: SpanKind.CLIENT });
+      const message = { ...routed, trace: traceOf(span) };
+      let hasLeft = false;
+      const settle = (): void => {
+        clearTimeout(timer);
+        clearInterval(repeater);
+        signal?.removeEventListener("abort", abort);
+        for (const [calls, key] of places) calls.delete(key);
+        this.#pending.delete(pending);
+        if (this.#awaitingCredit.delete(message)) this.#carrier.withdraw(message);
+        span.end();
+      };
+      const pending: Pending = {
+        onAdmitted: () => {
+          hasLeft = true;
+          if (answers !== undefined) return;
+          settle();
+          resolve(undefined);
+        },
+        answer: (answer) => {
+          settle();
+          resolve(answer);
+        },
+        fail: (reason, cause) => {
+          span.setStatus({ code: SpanStatusCode.ERROR });
+          settle();
+          const error = hasLeft
+            ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
+            : new NotSent(`${subject} was not sent: ${reason} while the node was unreachable or busy.`, { cause });
+          reject(error);
+        },
+      };
+      const transmit = (): void => {
+        if (this.#awaitingCredit.has(message)) return;
+        this.#awaitingCredit.set(message, pending);
+        this.#send([message]);
+        this.#carrier.runtime.wake();
+      };
+      const abort = (): void => pending.fail("it was aborted", signal?.reason);
+      const expire = (): void => pending.fail(`the deadline of ${String(deadline)} ms passed`);
+      const timer = setTimeout(expire, Math.min(deadline, LONGEST_TIMEOUT));
+      const repeater = resend === undefined ? undefined : setInterval(transmit, Math.min(resend, LONGEST_TIMEOUT));
+      signal?.addEventListener("abort", abort);
+      for (const [calls, key] of places) calls.set(key, pending);
+      this.#pending.add(pending);
+      transmit();
+    });
+  }
+
+  /** Returns the encoded message with its destination, or the reason why it cannot be sent. */
+  #route(message: ClientMessage): Outgoing | string {
+    const { to, handler } = message;
+    const role = this.#deployment.roles.get(to.role);
+    if (this.#closing !== undefined) return "the client is closed";
+    if (role?.external !== false) return `the system has no role ${to.role} that clients can send to`;
+    if (!role.instances.has(to.id))
+      return `there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`;
+    if (role.handlers.get(handler)?.internal !== false) return `${to.role} has no such message handler`;
+    [this.#message, this.#routed] = [message, "its payload is too large"];
+    this.#carrier.runtime.hosts[0]?.request(0);
+    this.#message = undefined;
+    return this.#routed;
+  }
+
+  /** Finds the entries under which a call waits for each of its answers. */
+  #placesOf(
+    answers: readonly string[],
+    by: readonly PropertyKey[],
+    payload: unknown,
+    refuse: (reason: string) => never,
+  ): readonly (readonly [calls: Map<string, Pending>, key: string])[] {
+    const [names, key] = [by.map(String).join(), keyOf(by, payload)];
+    if (answers.length === 0) refuse("the call lists no answers");
+    return answers.map((kind) => {
+      if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
+        refuse(`${this.#self.role} has no message ${kind}`);
+      const tables =
+        this.#calls.get(kind) ?? new Map<string, { by: readonly PropertyKey[]; calls: Map<string, Pending> }>();
+      const table = tables.get(names) ?? { by, calls: new Map<string, Pending>() };
+      this.#calls.set(kind, tables.set(names, table));
+      if (table.calls.has(key)) refuse(`another call with the same ${names} is waiting for ${kind}`);
+      return [table.calls, key];
+    });
+  }
+
+  #receive(received: Received): void {
+    const { kind, payload, from } = received;
+    for (const { by, calls } of this.#calls.get(kind)?.values() ?? []) calls.get(keyOf(by, payload))?.answer(received);
+    for (const listener of this.#listeners.get(kind) ?? []) listener(payload as never, from);
+  }
+}
+
+function keyOf(by: readonly PropertyKey[], payload: unknown): string {
+  const values = by.map((name): unknown => Reflect.get(Object(payload) as object, name));
+  return Buffer.from(encodePayload(values)).toString("latin1");
+}

@@ -1,0 +1,107 @@
+/**
+ * The restart agreement, by which the processes of one node (siblings) lose all of its volatile state or none. It is a
+ * state machine without I/O, so the model checker can run it.
+ *
+ * A **view** assigns an incarnation to each volatile process, and each process incarnation runs in at most one view.
+ * Two processes never run in different views: a process reports a later view only after it has stopped running, and a
+ * view is used only after all processes have reported it.
+ */
+
+export interface NodeShape {
+  readonly processes: readonly string[];
+  /** The processes whose crash loses state. */
+  readonly volatile: readonly string[];
+  /** True if the whole node stops while one of its processes is silent, so that another node can take over. */
+  readonly stopsTogether: boolean;
+}
+
+/** What a process tells its siblings on connecting and after every change. */
+export interface Report {
+  /** The latest known incarnation of each volatile process, in the order of {@link NodeShape.volatile}; 0 if unknown. */
+  readonly view: readonly number[];
+  /** `connected` means that the process has a report from every sibling. */
+  readonly phase: "waiting" | "connected" | "running";
+}
+
+/** The state of one process incarnation. */
+export interface Agreement {
+  readonly node: NodeShape;
+  readonly self: string;
+  readonly view: readonly number[];
+  /** The latest report of each connected sibling, in the order of {@link NodeShape.processes}. */
+  readonly reports: readonly (Report | null)[];
+  readonly isRunning: boolean;
+}
+
+export type AgreementEvent =
+  /** A null report means that the connection has closed. */
+  | { readonly kind: "report"; readonly from: string; readonly report: Report | null }
+  /** A sibling has not been heard running for three seconds. */
+  | { readonly kind: "silence" };
+
+/** Returns the state of a process that has just recovered from its log. */
+export function beginAgreement(node: NodeShape, self: string, incarnation: number): Agreement {
+  const view = node.volatile.map((name) => (name === self ? incarnation : 0));
+  return runIfAgreed({ node, self, view, reports: node.processes.map(() => null), isRunning: false });
+}
+
+/** Returns the next state, or `restart` if the process must discard its hosts and begin its next incarnation. */
+export function advance(state: Agreement, event: AgreementEvent): Agreement | "restart" {
+  const { node, self, isRunning } = state;
+  if (event.kind === "silence") return isRunning && node.stopsTogether ? "restart" : state;
+  const { from, report } = event;
+  const view = state.view.map((known, index) =>
+    node.volatile[index] === self ? known : Math.max(known, report?.view[index] ?? 0),
+  );
+  if (isRunning && !isSameView(view, state.view)) return "restart";
+  const reports = state.reports.map((known, index) => (node.processes[index] === from ? report : known));
+  return runIfAgreed({ node, self, view, reports, isRunning });
+}
+
+export function reportOf(state: Agreement): Report {
+  const isConnected = siblingsOf(state).every(({ report }) => report !== null);
+  return { view: state.view, phase: state.isRunning ? "running" : isConnected ? "connected" : "waiting" };
+}
+
+/** Tests whether a running process may exchange messages with a sibling. */
+export function runsWith(state: Agreement, sibling: string): boolean {
+  const report = state.reports[state.node.processes.indexOf(sibling)];
+  return state.isRunning && report?.phase === "running" && isSameView(report.view, state.view);
+}
+
+/** Returns the node incarnation, which increases with every view that the siblings agree on. */
+export function nodeIncarnation({ view }: Agreement): number {
+  return view.reduce((sum, incarnation) => sum + incarnation, 0);
+}
+
+/** Lists the siblings that keep a waiting process from running. */
+export function awaitedSiblings(state: Agreement): readonly string[] {
+  const siblings = siblingsOf(state);
+  const absent = siblings.filter(({ report }) => report === null);
+  return (absent.length > 0 ? absent : siblings.filter(({ report }) => !agrees(state, report))).map(({ name }) => name);
+}
+
+function runIfAgreed(state: Agreement): Agreement {
+  const { node, isRunning } = state;
+  if (isRunning) return state;
+  const siblings = siblingsOf(state);
+  // A volatile sibling that runs in this view proves that all have reported it, and that no later view is in use.
+  const isProven = siblings.some(
+    ({ name, report }) => node.volatile.includes(name) && report?.phase === "running" && agrees(state, report),
+  );
+  const mayRunAlone = !node.stopsTogether && (node.volatile.length === 0 || isProven);
+  return mayRunAlone || siblings.every(({ report }) => agrees(state, report)) ? { ...state, isRunning: true } : state;
+}
+
+/** Requiring every pair of siblings to be connected keeps a node from running for three seconds at a time. */
+function agrees({ view }: Agreement, report: Report | null): boolean {
+  return report !== null && report.phase !== "waiting" && isSameView(report.view, view);
+}
+
+function siblingsOf({ node, self, reports }: Agreement): readonly { name: string; report: Report | null }[] {
+  return node.processes.flatMap((name, index) => (name === self ? [] : [{ name, report: reports[index] ?? null }]));
+}
+
+function isSameView(one: readonly number[], other: readonly number[]): boolean {
+  return one.every((incarnation, index) => incarnation === other[index]);
+}

@@ -1,0 +1,152 @@
+/** Combines a system with a cluster file. */
+import { roleOf, triggersOf } from "../routing/roleHandlers.ts";
+import { deploy, type Deployment } from "../system/deployment.ts";
+import {
+  externalClientsOf,
+  externalIds,
+  passiveClients,
+  passiveDriver,
+  type ExternalClients,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../system/system.ts";
+import { printInstance, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { parseAddress, type ClusterFile } from "./clusterFile.ts";
+
+/** The code that processes and clients run. */
+export interface Program {
+  /** The default export of `run.ts`. */
+  readonly system: SystemDefinition;
+  /**
+   * The default export of `rewritten/index.ts`.
+   *
+   * @defaultValue The rewrite that `riven/unplugin` or `riven/jest` attached to the system, if any.
+   */
+  readonly rewritten?: RewrittenSystem | undefined;
+}
+
+/** The nodes of a system and the form in which it runs. */
+export type Membership = Pick<ClusterFile, "rewritten" | "partitions" | "roles" | "clients">;
+
+/** A process, as the other processes see it. */
+export interface Placement {
+  readonly name: string;
+  readonly instances: readonly DeployedInstance[];
+  /** Undefined while the address is unknown. */
+  readonly address: { readonly host: string; readonly port: number } | undefined;
+}
+
+/** Returns the membership that a system declares. An external role is open unless its driver has `nodes`. */
+export function declaredMembership(program: Program): Membership {
+  const { system, rewritten = system.rewritten } = program;
+  const listed = new Map(
+    externalClientsOf(system).flatMap((one) =>
+      one.nodes === undefined ? [] : [[roleOf(one.driver).name, externalIds(one, 1)]],
+    ),
+  );
+  const externals = externalRoles(program).map(({ driver }) => driver.name);
+  return {
+    rewritten: rewritten !== undefined,
+    roles: Object.fromEntries(system.roles.map(({ role, ids }) => [roleOf(role).name, { nodes: ids }])),
+    clients: Object.fromEntries(externals.map((name) => [name, listed.get(name) ?? "any"])),
+  };
+}
+
+/** Describes the external roles without their load drivers, whose helper methods must not affect the wire format. */
+function externalRoles({ system, rewritten = system.rewritten }: Program): readonly ExternalClients[] {
+  const schema = system.schema ?? rewritten?.schema;
+  if (schema !== undefined) return passiveClients(schema);
+  return externalClientsOf(system).map(({ driver }) => ({
+    driver: passiveDriver(roleOf(driver).name, triggersOf(driver).keys()),
+  }));
+}
+
+/**
+ * Lays out a system with the given membership.
+ *
+ * @param local The clients that this process hosts.
+ * @throws Error when the membership does not fit the system, or does not admit a local client.
+ */
+export function deployMembership(
+  program: Program,
+  membership: Membership,
+  local: readonly LogicalAddress[] = [],
+): Deployment {
+  const { system, rewritten = system.rewritten } = program;
+  const externals = externalRoles(program);
+  requireSameNames(
+    "roles",
+    system.roles.map(({ role }) => roleOf(role).name),
+    membership.roles,
+  );
+  requireSameNames(
+    "external roles",
+    externals.map(({ driver }) => driver.name),
+    membership.clients,
+  );
+  if (membership.rewritten && rewritten === undefined) {
+    throw new Error(
+      "The cluster runs the rewritten protocol, but no rewrite was given. Pass the default export of rewritten/index.ts as rewritten.",
+    );
+  }
+  for (const { role, id } of local) {
+    const ids = membership.clients[role];
+    if (ids === undefined) {
+      const hint = externals.length === 0 ? " Run riven build, and pass its output as rewritten." : "";
+      throw new Error(`${role} is not an external role of ${system.name}.${hint}`);
+    }
+    if (ids !== "any" && !ids.includes(id)) throw new Error(`There is no ${role} ${id}. There are: ${ids.join(", ")}.`);
+  }
+  const roles = system.roles.map((declared) => {
+    const { nodes = [], configuration = declared.configuration ?? [] } =
+      membership.roles[roleOf(declared.role).name] ?? {};
+    return { role: declared.role, ids: nodes, configuration };
+  });
+  const clients = externals.map(({ driver }) => {
+    const ids = membership.clients[driver.name] ?? "any";
+    return {
+      driver,
+      nodes: ids === "any" ? local.filter(({ role }) => role === driver.name).map(({ id }) => id) : ids,
+    };
+  });
+  return deploy(
+    { ...system, roles, clients },
+    {
+      rewritten: membership.rewritten ? rewritten : undefined,
+      schema: system.schema ?? rewritten?.schema,
+      partitions: membership.partitions,
+      open: Object.keys(membership.clients).filter((role) => membership.clients[role] === "any"),
+    },
+  );
+}
+
+function requireSameNames(kind: string, declared: readonly string[], listed: object): void {
+  const [ours, theirs] = [declared, Object.keys(listed)].map((names) => names.toSorted().join(", ") || "none");
+  if (ours === theirs) return;
+  throw new Error(`The system has the ${kind} ${String(ours)}, but the cluster file lists ${String(theirs)}.`);
+}
+
+/** Lists the instances of the roles that are not external. They precede those of external roles. */
+export function serverInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.external === false);
+}
+
+/** @throws Error unless the processes host exactly the instances of the deployment. */
+export function placeProcesses(deployment: Deployment, { processes }: ClusterFile): readonly Placement[] {
+  const unplaced = new Map(serverInstances(deployment).map((instance) => [printInstance(instance), instance]));
+  const fix = "Correct the file, or write it again with riven cluster plan.";
+  const placements = processes.map(({ name, address, instances }) => ({
+    name,
+    address: parseAddress(address),
+    instances: instances.map((text) => {
+      const instance = unplaced.get(text);
+      if (instance === undefined)
+        throw new Error(`The cluster file places ${text} in ${name}, but the system has no such instance. ${fix}`);
+      unplaced.delete(text);
+      return instance;
+    }),
+  }));
+  const [missing] = unplaced.keys();
+  if (missing !== undefined) throw new Error(`The cluster file places ${missing} in no process. ${fix}`);
+  return placements;
+}

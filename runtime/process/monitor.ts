@@ -1,0 +1,131 @@
+/** Serves `/livez`, `/readyz` and `/metrics`. The metrics read the runtime's counters at scrape time. */
+import { createServer } from "node:http";
+import { nodeIncarnation } from "../cluster/agreement.ts";
+import { listenOn, type Address, type Security } from "../transport/connection.ts";
+import type { Link } from "../transport/link.ts";
+import type { Incarnation, NodeProcess } from "./nodeProcess.ts";
+
+export interface Monitor {
+  /** Records the duration of a sync, in milliseconds. */
+  readonly onSync: (milliseconds: number) => void;
+  close(): void;
+}
+
+type Sample = readonly [value: number, label?: string];
+
+interface Metric {
+  readonly help: string;
+  readonly label?: string;
+  readonly read: (current: Readonly<Incarnation>) => readonly Sample[];
+}
+
+/** Clients come and go, so they share one label. */
+function perPeer(help: string, value: (link: Link) => number): Metric {
+  const read: Metric["read"] = ({ transport }) =>
+    [...transport.links].map((link) => [value(link), link.peer.kind === "client" ? "clients" : link.peer.name]);
+  return { help, label: "peer", read };
+}
+
+function perHandler(help: string, count: "activations" | "failures"): Metric {
+  return {
+    help,
+    label: "handler",
+    read: ({ runtime }) => [...runtime.handled].map(([name, counts]) => [counts[count], name]),
+  };
+}
+
+function single(help: string, value: (current: Readonly<Incarnation>) => number): Metric {
+  return { help, read: (current) => [[value(current)]] };
+}
+
+/** A name that ends in `_total` is a counter, which restarts from zero in each incarnation. */
+const METRICS: { readonly [name: string]: Metric } = {
+  riven_process_incarnation: single("The process incarnation.", ({ number }) => number),
+  riven_node_incarnation: single("The node incarnation, or 0 while the process waits.", ({ agreement }) =>
+    agreement.isRunning ? nodeIncarnation(agreement) : 0,
+  ),
+  riven_running: single("1 while the process handles messages.", ({ isStarted }) => Number(isStarted)),
+  riven_activations_total: perHandler("Activations.", "activations"),
+  riven_activation_failures_total: perHandler("Activations that threw and were rolled back.", "failures"),
+  riven_rejected_messages_total: single(
+    "Messages with an invalid payload or sender.",
+    ({ runtime }) => runtime.counters.rejected,
+  ),
+  riven_dropped_messages_total: single(
+    "Messages that a link or an instance omitted, or that had no recipient.",
+    ({ runtime, transport }) => {
+      const { deadLetters, shed, parkedDropped, stoppedDropped, fragmentsDropped } = runtime.counters;
+      return transport.counters.dropped + deadLetters + shed + parkedDropped + stoppedDropped + fragmentsDropped;
+    },
+  ),
+  riven_mailbox_messages: single("Queued messages.", ({ runtime }) => runtime.depth),
+  riven_mailbox_delay_seconds: single(
+    "The longest wait of a message in the latest turn.",
+    ({ transport }) => transport.admission.delay / 1000,
+  ),
+  riven_admission_closed: single("1 while clients receive no credit.", ({ transport }) =>
+    Number(transport.admission.isClosed),
+  ),
+  riven_peer_connections: perPeer("Open connections.", (link) => Number(link.isConnected)),
+  riven_peer_queued_bytes: perPeer("Bytes that the peer has not acknowledged.", (link) => link.queuedBytes),
+  riven_peer_retransmitted_bytes_total: perPeer(
+    "Bytes sent again after a reconnect.",
+    (link) => link.counters.retransmittedBytes,
+  ),
+  riven_peer_dropped_messages_total: perPeer(
+    "Messages omitted because the peer restarted or stalled.",
+    (link) => link.counters.dropped,
+  ),
+};
+
+/** @throws Error when the port is unavailable. */
+export async function startMonitor(address: Address, security: Security, process: () => NodeProcess): Promise<Monitor> {
+  const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics } = await import("prom-client"); // clients never load it
+  const registry = new Registry();
+  const registers = [registry];
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
+  for (const [name, { help, label, read }] of Object.entries(METRICS)) {
+    const configuration = { name, help, registers, labelNames: label === undefined ? [] : [label], collect };
+    const metric = name.endsWith("_total") ? new Counter(configuration) : new Gauge(configuration);
+    function collect(): void {
+      const { current } = process();
+      metric.reset();
+      for (const [value, key = ""] of current === undefined ? [] : read(current))
+        metric.inc(label === undefined ? {} : { [label]: key }, value);
+    }
+  }
+  if (security !== "insecure-loopback") {
+    const [name, help] = ["riven_certificate_expiry_timestamp_seconds", "The end of the certificate's validity."];
+    const expiry: InstanceType<typeof Gauge> = new Gauge({
+      name,
+      help,
+      registers,
+      collect: () => expiry.set(security.expires / 1000),
+    });
+  }
+  const buckets = [0.0005, 0.002, 0.01, 0.05, 0.25, 1];
+  const syncs = new Histogram({ name: "riven_sync_seconds", help: "The duration of log syncs.", buckets, registers });
+  const server = createServer(({ url }, response) => {
+    const path = url?.split("?")[0];
+    if (path === "/livez") response.end("live\n");
+    else if (path === "/readyz" && process().isRunning) response.end("ready\n");
+    else if (path === "/readyz") response.writeHead(503).end("not ready\n");
+    else if (path !== "/metrics") response.writeHead(404).end();
+    else {
+      registry.metrics().then(
+        (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
+        () => response.writeHead(500).end(),
+      );
+    }
+  });
+  server.maxConnections = 64;
+  server.timeout = 30_000;
+  await listenOn(server, address);
+  return {
+    onSync: (milliseconds) => syncs.observe(milliseconds / 1000),
+    close: () => {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}

@@ -1,0 +1,149 @@
+/** The data directory of one process of a cluster. It holds `process.json` beside the layout and the logs. */
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { objectOf, type ClusterFile, type ClusterProcess } from "../cluster/clusterFile.ts";
+import { takeDataDirectory, type DataDirectory } from "../durability/dataDirectory.ts";
+import { findMismatch } from "../schema/findMismatch.ts";
+import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
+import { diskFiles, parseJson, replaceFile } from "../storage/fileOperations.ts";
+import { findLogs } from "../storage/instanceDirectory.ts";
+import { LAYOUT_FILE } from "../storage/layout.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { DeployedInstance } from "../wire/address.ts";
+import type { ProcessStore } from "./nodeProcess.ts";
+
+const PROCESS_FILE = "process.json";
+
+export interface ProcessRecord {
+  /** The cluster's id. */
+  readonly cluster: string;
+  readonly process: string;
+  /** The instances whose state is in this directory. */
+  readonly instances: readonly string[];
+  /** The latest process incarnation. */
+  readonly incarnation: number;
+  /** False until `riven cluster init` has formatted every process. */
+  readonly admitted: boolean;
+}
+
+const STRING = { kind: "string" } as const;
+const RECORD = objectOf({
+  cluster: STRING,
+  process: STRING,
+  instances: { kind: "array", element: STRING },
+  incarnation: { kind: "number" },
+  admitted: { kind: "boolean" },
+});
+
+/**
+ * Returns undefined if the directory has not been formatted.
+ *
+ * @throws Error when the file is damaged.
+ */
+export function readProcessRecord(directory: string): ProcessRecord | undefined {
+  const file = join(directory, PROCESS_FILE);
+  if (!existsSync(file)) return undefined;
+  const record = parseJson(readFileSync(file, "utf8"));
+  if (findMismatch(RECORD, record) === undefined) return record as ProcessRecord;
+  throw new Error(`${file} is damaged. Nothing was changed. Restore the directory from a backup.`);
+}
+
+export function writeProcessRecord(directory: string, record: ProcessRecord): void {
+  replaceFile(diskFiles, directory, PROCESS_FILE, `${JSON.stringify(record, null, 2)}\n`);
+}
+
+export class ProcessDirectory implements ProcessStore {
+  readonly path: string;
+  readonly #deployment: Deployment;
+  readonly #instances: readonly DeployedInstance[];
+  readonly #blank: ProcessRecord;
+  #record: ProcessRecord | undefined;
+  #lock: DirectoryLock | undefined;
+  #data: DataDirectory | undefined;
+
+  constructor(
+    path: string,
+    deployment: Deployment,
+    { id }: ClusterFile,
+    process: ClusterProcess,
+    instances: readonly DeployedInstance[],
+  ) {
+    this.path = resolve(path);
+    this.#deployment = deployment;
+    this.#instances = instances;
+    this.#blank = { cluster: id, process: process.name, instances: process.instances, incarnation: 0, admitted: false };
+  }
+
+  /** Undefined while the directory is empty. */
+  get record(): ProcessRecord | undefined {
+    return this.#record;
+  }
+
+  /** @throws Error when the directory is in use, belongs to another process, or does not fit the deployment. */
+  async open(): Promise<void> {
+    diskFiles.makeDirectory(this.path);
+    // Reading under the lock keeps out a process that is still stopping, and a maintenance command.
+    this.#lock = await lockDirectory(this.path);
+    this.#record = readProcessRecord(this.path);
+    const problem = this.#findProblem();
+    if (problem !== undefined) throw new Error(`The data directory ${this.path} ${problem}`);
+    if (this.#record !== undefined) await this.#take();
+  }
+
+  /** Prepares an empty directory, whose first incarnation will follow `incarnation`. */
+  async format(incarnation: number): Promise<void> {
+    if (this.#record === undefined) {
+      rmSync(join(this.path, LAYOUT_FILE), { force: true }); // from an interrupted attempt
+      await this.#take();
+    }
+    this.#write({ ...this.#blank, incarnation: Math.max(incarnation, this.#record?.incarnation ?? 0) });
+  }
+
+  admit(): void {
+    if (this.#record !== undefined) this.#write({ ...this.#record, admitted: true });
+  }
+
+  beginIncarnation(): number {
+    const record = this.#record ?? this.#blank;
+    this.#data?.requireLogs(this.#instances);
+    this.#write({ ...record, incarnation: record.incarnation + 1 });
+    return record.incarnation + 1;
+  }
+
+  recordLogs(): void {
+    this.#data?.recordLogs();
+  }
+
+  release(): void {
+    (this.#data ?? this.#lock)?.release();
+    this.#data = this.#lock = undefined;
+  }
+
+  async #take(): Promise<void> {
+    this.#data = await takeDataDirectory(this.#deployment, this.path, this.#lock);
+  }
+
+  #write(record: ProcessRecord): void {
+    writeProcessRecord(this.path, record);
+    this.#record = record;
+  }
+
+  #findProblem(): string | undefined {
+    const [record, expected] = [this.#record, this.#blank];
+    if (record === undefined) {
+      if (findLogs(this.path).length === 0) return undefined;
+      return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven cluster scatter prepares the data of riven run for a cluster.`;
+    }
+    if (record.cluster !== expected.cluster)
+      return `belongs to the cluster with the id ${record.cluster}. Nothing was changed.`;
+    if (record.process !== expected.process) return `belongs to the process ${record.process}. Nothing was changed.`;
+    if (record.instances.toSorted().join() !== expected.instances.toSorted().join()) {
+      return (
+        `holds ${record.instances.join(", ") || "no instance"}, but the cluster file places ${expected.instances.join(", ")} here. ` +
+        "Nothing was changed. riven cluster move transfers an instance with its data."
+      );
+    }
+    if (existsSync(join(this.path, LAYOUT_FILE))) return undefined;
+    return `has lost ${LAYOUT_FILE}. Nothing was changed. Restore the directory, or empty it and run riven cluster replace ${record.process}.`;
+  }
+}

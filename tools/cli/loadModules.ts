@@ -59,6 +59,15 @@ export async function loadSystem(folder: string, io: Io, asWritten = false): Pro
   return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io) };
 }
 
+/** @throws UsageError when the system has nothing that generates load. */
+export function requireDriver({ name, clients }: SystemDefinition): void {
+  if (clients !== undefined) return;
+  throw new UsageError(
+    `The system ${name} has no load driver, so it cannot be measured.`,
+    "Add clients: { driver: … } to it. See docs/reference/system.md.",
+  );
+}
+
 /** Without a role's types, its input would go unvalidated and its stored data could be misread. */
 function requireTypes(system: SystemDefinition, compiled: CompileResult | undefined, folder: string, io: Io): void {
   const path = displayPath(folder, io.cwd);
@@ -77,6 +86,7 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
 /** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
 export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
   const { system, compiled } = await loadSystemFrom(benchFile(folder), io);
+  requireDriver(system);
   return { system, rewritten: await loadCurrentRewrite(folder, compiled, io) };
 }
 
@@ -290,7 +300,7 @@ function isSystemDefinition(value: unknown): value is SystemDefinition {
   return (
     typeof property(value, "name") === "string" &&
     Array.isArray(property(value, "roles")) &&
-    [property(value, "clients")].flat().every((entry) => typeof property(entry, "driver") === "function")
+    [property(value, "clients") ?? []].flat().every((entry) => typeof property(entry, "driver") === "function")
   );
 }
 

@@ -2,8 +2,10 @@
 import { Command, CommanderError } from "commander";
 import { declareBench } from "./commands/bench.ts";
 import { declareBuild } from "./commands/build.ts";
+import { declareBundle } from "./commands/bundle.ts";
 import { declareCheck } from "./commands/check.ts";
 import { declareCluster } from "./commands/cluster.ts";
+import { declareDeploy } from "./commands/deploy.ts";
 import { declareExplain } from "./commands/explain.ts";
 import { declareInit } from "./commands/init.ts";
 import { declareLinearizable } from "./commands/linearizable.ts";
@@ -12,6 +14,7 @@ import { declareMigrate } from "./commands/migrate.ts";
 import { declareRelay } from "./commands/relay.ts";
 import { declareRepartition } from "./commands/repartition.ts";
 import { declareRun } from "./commands/run.ts";
+import { declareStart } from "./commands/start.ts";
 import { declareVerify } from "./commands/verify.ts";
 import { declareViz } from "./commands/viz.ts";
 import { perform, type Run } from "./context.ts";
@@ -30,9 +33,12 @@ const COMMANDS = [
   declareRun,
   declareBench,
   declareRelay,
+  declareCluster,
+  declareBundle,
+  declareStart,
+  declareDeploy,
   declareRepartition,
   declareMigrate,
-  declareCluster,
   declareLinearizable,
   declareLsp,
 ];

@@ -1,7 +1,17 @@
 import { resolve } from "node:path";
+import { setTimeout as elapse } from "node:timers/promises";
 import type { Command } from "commander";
 import { RunningSystem } from "../../cluster/supervisor/runningSystem.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
+import { serveRelay } from "../../deploy/processCommands.ts";
+import {
+  accessOf,
+  loadProgram,
+  outcomeOf,
+  readCluster,
+  withTlsOptions,
+  type AccessCommandOptions,
+} from "../cluster/options.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
@@ -9,7 +19,7 @@ import { withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
-interface RelayCommandOptions {
+interface RelayCommandOptions extends Partial<AccessCommandOptions> {
   readonly port: number;
   readonly clients: number;
   readonly base?: true;
@@ -20,11 +30,12 @@ interface RelayCommandOptions {
 }
 
 export function declareRelay(program: Command, run: Run): void {
-  withSharedOptions(program.command("relay"))
+  withTlsOptions(withSharedOptions(program.command("relay")), "the client, with --cluster")
     .summary("serve a protocol to external clients written in any language")
     .description(
       "Runs the system that run.ts describes over TCP, with one process per instance and a relay in place of " +
-        "its clients. External programs connect to the relay and exchange JSON lines. See " +
+        "its clients. External programs connect to the relay and exchange JSON lines. With --cluster, it runs only " +
+        "the relay, and connects it to a running cluster. See " +
         "docs/reference/relay.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
@@ -38,17 +49,36 @@ export function declareRelay(program: Command, run: Run): void {
     )
     .option("--base-port <port>", "first TCP port for the instances (default: free ports)", wholeNumber(1, 65_000))
     .option("--data <dir>", "directory that stores durable state across runs")
+    .option("--cluster <file>", "connect to this running cluster instead of starting the system")
     .option("--seconds <s>", "time to run (default: until interrupted)", seconds)
     .addHelpText(
       "after",
-      "\nExamples:\n  riven relay voting --port 7000\n  riven relay voting --port 7000 --partitions 5 --clients 100",
+      "\nExamples:\n  riven relay voting --port 7000\n  riven relay voting --port 7000 --partitions 5 --clients 100\n" +
+        "  riven relay voting --port 7000 --cluster riven.cluster.json --tls certs/Client/python",
     )
     .action((folder: string, options: RelayCommandOptions, command: Command) =>
       run(command, (context) => relay(folder, options, context)),
     );
 }
 
-async function relay(folder: string, options: RelayCommandOptions, { io }: Context): Promise<Outcome> {
+async function relay(folder: string, options: RelayCommandOptions, context: Context): Promise<Outcome> {
+  const { io } = context;
+  const { cluster } = options;
+  if (cluster !== undefined) {
+    return outcomeOf(context, async () => {
+      const program = await loadProgram(folder, io, !readCluster({ cluster }, io).rewritten);
+      const limit = options.seconds === undefined ? [] : [elapse(options.seconds * 1000, undefined, { ref: false })];
+      const log = (line: string): void => io.err(`${line}\n`);
+      const relayed = {
+        ...program,
+        ...accessOf({ ...options, cluster }, io),
+        port: options.port,
+        clients: options.clients,
+        log,
+      };
+      return serveRelay(relayed, Promise.race([io.interrupted(), ...limit]));
+    });
+  }
   const path = existingFolder(folder, io.cwd);
   const { system, rewritten } = await loadSystem(path, io, options.base);
   const { port, clients, partitions, basePort } = options;

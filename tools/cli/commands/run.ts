@@ -6,7 +6,7 @@ import { launch } from "../../cluster/supervisor/launch.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadSystem, rewrittenFile, systemFile } from "../loadModules.ts";
+import { loadSystem, requireDriver, rewrittenFile, systemFile } from "../loadModules.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -70,6 +70,7 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
   const { system, rewritten } = await loadSystem(path, io, options.base);
+  requireDriver(system);
   const { clients, inflight, partitions } = options;
   const log = (line: string): void => io.err(`${line}\n`);
   const common = {

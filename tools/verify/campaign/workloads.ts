@@ -32,7 +32,7 @@ export function workloadsOf(
 ): readonly Workload[] {
   return WORKLOADS.flatMap((name): readonly Workload[] => {
     if (name !== "declared") return [{ name, system: generateWorkload(spec, modules, name, declared) }];
-    return declared === undefined ? [] : [{ name, system: { ...declared, schema: spec.schema } }];
+    return declared?.clients === undefined ? [] : [{ name, system: { ...declared, schema: spec.schema } }];
   });
 }
 

@@ -1,0 +1,83 @@
+/** `riven cluster init`, `status` and `replace`, which ask the running processes. */
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { init, replace, status } from "../../deploy/processCommands.ts";
+import { replaceLogs } from "../../maintenance/replaceLogs.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { Outcome } from "../outcome.ts";
+import { maintainData } from "../repartition/maintainData.ts";
+import { accessOf, outcomeOf, withClusterOption, withTlsOptions, type AccessCommandOptions } from "./options.ts";
+
+function asOperator(command: Command): Command {
+  return withTlsOptions(withClusterOption(withSharedOptions(command)), "the operator");
+}
+
+export function declareClusterInit(cluster: Command, run: Run): void {
+  asOperator(cluster.command("init"))
+    .summary("format the data directories of a new cluster")
+    .description(
+      "Formats the empty data directories of the running processes, which then begin to serve. It refuses if one " +
+        "process has served and another is empty. It is safe to run again.",
+    )
+    .addHelpText("after", "\nExamples:\n  riven cluster init --tls certs/operator")
+    .action((options: AccessCommandOptions, command: Command) =>
+      run(command, (context) => outcomeOf(context, () => init(accessOf(options, context.io)))),
+    );
+}
+
+export function declareStatus(cluster: Command, run: Run): void {
+  asOperator(cluster.command("status"))
+    .summary("show the state of every process")
+    .description("Queries every process. The exit code is 1 unless all of them are running and connected.")
+    .addHelpText("after", "\nExamples:\n  riven cluster status --tls certs/operator")
+    .action((options: AccessCommandOptions, command: Command) =>
+      run(command, (context) => outcomeOf(context, () => status(accessOf(options, context.io)))),
+    );
+}
+
+interface ReplaceCommandOptions extends AccessCommandOptions {
+  readonly data?: string;
+  readonly acceptDataLoss?: true;
+}
+
+export function declareReplace(cluster: Command, run: Run): void {
+  asOperator(cluster.command("replace"))
+    .summary("readmit processes that have lost their data")
+    .description(
+      "Readmits running processes whose data directories are empty. With --data, it instead gives empty logs to " +
+        "instances in a directory that is not in use, and moves their remaining files to a backup. A process loses " +
+        "everything that it has acknowledged, which the protocol may not tolerate, so restore the files instead if you can.",
+    )
+    .argument(
+      "<process...>",
+      "names in the cluster file; with --data, as the failed start prints them: Role/id#component.partition",
+    )
+    .option("--data <dir>", "the data directory whose logs are missing or damaged")
+    .option("--accept-data-loss", "confirm that the durable state of these processes is discarded")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven cluster replace store-main-0 --tls certs/operator --accept-data-loss\n" +
+        "  riven cluster replace Store/store#main.0 --data /var/lib/locks --accept-data-loss",
+    )
+    .action((processes: readonly string[], options: ReplaceCommandOptions, command: Command) =>
+      run(command, (context) => replaceProcesses(processes, options, context)),
+    );
+}
+
+function replaceProcesses(
+  processes: readonly string[],
+  options: ReplaceCommandOptions,
+  context: Context,
+): Promise<Outcome> {
+  const acceptDataLoss = options.acceptDataLoss === true;
+  if (options.data === undefined)
+    return outcomeOf(context, () => replace(accessOf(options, context.io), processes, acceptDataLoss));
+  const data = resolve(context.io.cwd, options.data);
+  return maintainData(
+    context,
+    false,
+    () => replaceLogs({ data, processes, acceptDataLoss }),
+    ({ replaced, backup }) =>
+      `Replaced ${replaced.join(", ")}. Any remaining files were moved to ${String(backup)}. The system can start again.`,
+  );
+}

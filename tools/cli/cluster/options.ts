@@ -1,0 +1,83 @@
+/** The options and helpers that the commands for clusters share. */
+import { existsSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
+import type { Command } from "commander";
+import { nearestConfig } from "../../../plugin/internal.ts";
+import {
+  type AccessOptions,
+  CLUSTER_FILE,
+  type ClusterFile,
+  diskFiles,
+  readClusterFile,
+  replaceFile,
+} from "../../../runtime/index.ts";
+import { createBundle, type Bundle } from "../../deploy/bundle.ts";
+import type { Result } from "../../deploy/processCommands.ts";
+import { UsageError, withUsageErrors } from "../../usageError.ts";
+import type { Context } from "../context.ts";
+import { displayPath, existingFolder } from "../folder.ts";
+import type { Io } from "../io.ts";
+import { loadSystem, rewrittenFile, systemFile, type LoadedSystem } from "../loadModules.ts";
+import type { Outcome } from "../outcome.ts";
+
+export interface ClusterOption {
+  readonly cluster: string;
+}
+
+export interface AccessCommandOptions extends ClusterOption {
+  readonly tls?: string;
+  readonly insecureLoopback?: true;
+}
+
+export function withClusterOption(command: Command): Command {
+  return command.option("--cluster <file>", "the cluster file", CLUSTER_FILE);
+}
+
+/** @param whose Describes the certificate that the command needs. */
+export function withTlsOptions(command: Command, whose: string): Command {
+  return command
+    .option("--tls <dir>", `directory with the ca.crt, tls.crt and tls.key of ${whose}`)
+    .option("--insecure-loopback", "use plain TCP, which lets any local process speak as any node");
+}
+
+export function accessOf({ cluster, tls, insecureLoopback }: AccessCommandOptions, { cwd }: Io): AccessOptions {
+  return { cluster: resolve(cwd, cluster), tls: tls === undefined ? undefined : resolve(cwd, tls), insecureLoopback };
+}
+
+export function readCluster({ cluster }: ClusterOption, { cwd }: Io): ClusterFile {
+  return readClusterFile(resolve(cwd, cluster));
+}
+
+/** Writes a file atomically. */
+export function writeWhole(path: string, text: string): void {
+  diskFiles.makeDirectory(dirname(path));
+  replaceFile(diskFiles, dirname(path), basename(path), text);
+}
+
+/** Runs a command whose plain errors are the user's to correct. */
+export async function outcomeOf(
+  { io }: Context,
+  work: () => Promise<Omit<Result, "failed">> | Omit<Result, "failed">,
+): Promise<Outcome> {
+  return { diagnostics: [], root: io.cwd, ...(await withUsageErrors(work)) };
+}
+
+/** Loads the system of a folder's `run.ts`. A generated system has no fixed nodes, so it cannot form a cluster. */
+export async function loadProgram(folder: string, io: Io, asWritten?: boolean): Promise<LoadedSystem> {
+  const path = existingFolder(folder, io.cwd);
+  if (existsSync(systemFile(path))) return loadSystem(path, io, asWritten);
+  throw new UsageError(
+    `There is no ${displayPath(systemFile(path), io.cwd)}.`,
+    'It must list the nodes: export default system({ name: "…", roles: [instances(Server, 3)] }).',
+  );
+}
+
+export function bundleProgram(folder: string, io: Io, { system, rewritten }: LoadedSystem): Promise<Bundle> {
+  const path = existingFolder(folder, io.cwd);
+  return createBundle({
+    modulePath: systemFile(path),
+    rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
+    schema: system.schema,
+    tsconfig: nearestConfig(path),
+  });
+}

@@ -1,0 +1,177 @@
+/** `riven cluster plan`, `certs` and `diff`, which need no running process. */
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { Option, type Command } from "commander";
+import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import { readClusterFile } from "../../../runtime/index.ts";
+import { CERTIFICATE_DAYS } from "../../cluster/certificates.ts";
+import { compareVersions } from "../../deploy/diff.ts";
+import { issueCertificates } from "../../deploy/issueCertificates.ts";
+import { planCluster, restartGroups, TARGETS, type RestartGroup, type Target } from "../../deploy/planCluster.ts";
+import type { Version } from "../../deploy/processCommands.ts";
+import { UsageError } from "../../usageError.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
+import type { Outcome } from "../outcome.ts";
+import { loadProgram, outcomeOf, readCluster, withClusterOption, writeWhole, type ClusterOption } from "./options.ts";
+
+interface PlanCommandOptions extends ClusterOption {
+  readonly for: Target;
+  readonly name?: string;
+  readonly base?: true;
+  readonly partitions?: number;
+  readonly processes?: number;
+  readonly port?: number;
+  readonly hosts?: readonly string[];
+  readonly force?: true;
+}
+
+export function declarePlan(cluster: Command, run: Run): void {
+  withClusterOption(withSharedOptions(cluster.command("plan")))
+    .summary("write the cluster file")
+    .description(
+      "Writes the cluster file, which lists the nodes of run.ts and places their instances in processes. Edit and " +
+        "commit it. The output shows which processes restart together. See docs/reference/cluster.md.",
+    )
+    .argument("[folder]", "the protocol's folder", ".")
+    .addOption(
+      new Option("--for <target>", "where the processes will run, which decides their addresses")
+        .choices(TARGETS)
+        .default("local"),
+    )
+    .option("--name <name>", "name of the cluster (default: that of the system)")
+    .option("--base", "run the original protocol instead of the rewritten one")
+    .option(
+      "--partitions <n>",
+      "override the partition count of every partitioned component",
+      wholeNumber(1, MAX_PARTITIONS),
+    )
+    .option("--processes <n>", "most processes for one node (default: one for each instance)", wholeNumber(1, 10_000))
+    .option("--port <port>", "first port (default: 7400)", wholeNumber(1, 65_000))
+    .option("--hosts <names>", "comma-separated machines, for systemd", (text) => text.split(","))
+    .option("--force", "replace an existing file, keeping the cluster's name and id")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven cluster plan counter\n  riven cluster plan counter --for kubernetes --partitions 12 --processes 3\n" +
+        "  riven cluster plan paxos --for systemd --hosts a.example,b.example,c.example",
+    )
+    .action((folder: string, options: PlanCommandOptions, command: Command) =>
+      run(command, (context) => plan(folder, options, context)),
+    );
+}
+
+async function plan(folder: string, options: PlanCommandOptions, context: Context): Promise<Outcome> {
+  const path = resolve(context.io.cwd, options.cluster);
+  if (existsSync(path) && options.force === undefined)
+    throw new UsageError(`${options.cluster} exists already.`, "Edit it, or replace it with --force.");
+  if ((options.for === "systemd") !== (options.hosts !== undefined))
+    throw new UsageError("--for systemd and --hosts must be given together.");
+  const program = await loadProgram(folder, context.io, options.base);
+  return outcomeOf(context, () => {
+    const before = existsSync(path) ? readClusterFile(path) : undefined;
+    const file = planCluster(program, {
+      ...options,
+      target: options.for,
+      id: before?.id,
+      name: options.name ?? before?.name,
+    });
+    const nodes = restartGroups(program, file);
+    writeWhole(path, `${JSON.stringify(file, null, 2)}\n`);
+    const rows = file.processes.map(({ name, address }) => [name, address, describeRestart(name, nodes)]);
+    const summary = `Wrote ${options.cluster}: ${count(nodes.length, "node")} in ${String(rows.length)} ${rows.length === 1 ? "process" : "processes"}.`;
+    return {
+      text: `${renderTable([["process", "address", "after a crash"], ...rows])}\n\n${summary}`,
+      result: { written: options.cluster, cluster: file, nodes },
+    };
+  });
+}
+
+function describeRestart(process: string, nodes: readonly RestartGroup[]): string {
+  const { node, processes, volatile, stopsTogether } = nodes.find((one) =>
+    one.processes.includes(process),
+  ) as RestartGroup;
+  if (processes.length > 1 && volatile.includes(process)) return `all of ${node} restarts`;
+  return processes.length > 1 && stopsTogether
+    ? `restarts alone; ${node} stops if that takes over 3 s`
+    : "restarts alone";
+}
+
+interface CertsCommandOptions extends ClusterOption {
+  readonly out: string;
+  readonly client?: readonly string[];
+  readonly days: number;
+  readonly renew?: true;
+}
+
+export function declareCerts(cluster: Command, run: Run): void {
+  withClusterOption(withSharedOptions(cluster.command("certs")))
+    .summary("create a certificate authority, and issue certificates")
+    .description(
+      "Issues the missing certificates of every node and of the operator, each in a directory of its own. The first " +
+        "run creates the authority. Its key, ca.key, can impersonate any node, so keep it off the servers.",
+    )
+    .option("--out <dir>", "directory of the authority and the certificates", "certs")
+    .option("--client <Role/id...>", "also issue certificates for these clients")
+    .option("--days <n>", "validity of new certificates", wholeNumber(1, 3650), CERTIFICATE_DAYS)
+    .option("--renew", "also replace the existing certificates of the nodes, the operator and the given clients")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven cluster certs --client Client/web\n  riven cluster certs --renew --client Client/web",
+    )
+    .action((options: CertsCommandOptions, command: Command) =>
+      run(command, (context) =>
+        outcomeOf(context, async () => {
+          const directory = resolve(context.io.cwd, options.out);
+          const issued = await issueCertificates(readCluster(options, context.io), {
+            ...options,
+            directory,
+            clients: options.client,
+          });
+          const lines = issued.map((identity) => `${options.out}/${identity}`);
+          return { text: [...lines, `Issued ${count(issued.length, "certificate")}.`].join("\n"), result: { issued } };
+        }),
+      ),
+    );
+}
+
+export function declareDiff(cluster: Command, run: Run): void {
+  withClusterOption(withSharedOptions(cluster.command("diff")))
+    .summary("tell whether an upgrade can proceed node by node")
+    .description(
+      'Compares two bundles, and reports "node by node" or "stop everything" with the reasons. It executes both ' +
+        'bundles. The exit code is 1 for "stop everything".',
+    )
+    .argument("<old>", "the bundle that is running")
+    .argument("<new>", "the bundle that will replace it")
+    .option("--old-cluster <file>", "the cluster file that is in use, if it differs from --cluster")
+    .addHelpText("after", "\nExamples:\n  riven cluster diff v1/bundle.mjs v2/bundle.mjs")
+    .action(
+      (before: string, after: string, options: ClusterOption & { readonly oldCluster?: string }, command: Command) =>
+        run(command, (context) =>
+          outcomeOf(context, () => {
+            const describe = (bundle: string, file: string) => {
+              const [program, path] = [resolve(context.io.cwd, bundle), resolve(context.io.cwd, file)];
+              if (!existsSync(program)) throw new Error(`There is no bundle ${bundle}. riven bundle writes one.`);
+              const args = [program, "describe", "--cluster", path];
+              const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+                encoding: "utf8",
+                maxBuffer: Infinity,
+              });
+              const described = /^\{"contract".*$/m.exec(stdout)?.[0];
+              if (status !== 0 || described === undefined)
+                throw new Error(
+                  `${bundle} cannot describe itself with ${file}: ${stderr.replace(/^error: /, "").trim() || "it is not a bundle."}`,
+                );
+              return { ...(JSON.parse(described) as Version), file: readClusterFile(path) };
+            };
+            const upgrade = compareVersions(
+              describe(before, options.oldCluster ?? options.cluster),
+              describe(after, options.cluster),
+            );
+            const text = [upgrade.verdict, ...upgrade.reasons.map((reason) => `  ${reason}`)].join("\n");
+            return { text, result: upgrade, failed: upgrade.verdict === "stop everything" };
+          }),
+        ),
+    );
+}

@@ -1,0 +1,43 @@
+import { resolve } from "node:path";
+import { Argument, type Command } from "commander";
+import { generateFiles } from "../../deploy/targets.ts";
+import { outcomeOf, readCluster, withClusterOption, writeWhole, type ClusterOption } from "../cluster/options.ts";
+import { withSharedOptions, type Run } from "../context.ts";
+
+const TARGETS = ["kubernetes", "compose", "systemd"] as const;
+
+interface DeployCommandOptions extends ClusterOption {
+  readonly out: string;
+  readonly image?: string;
+  readonly storage: string;
+  readonly requireSpread?: true;
+}
+
+export function declareDeploy(program: Command, run: Run): void {
+  withClusterOption(withSharedOptions(program.command("deploy")))
+    .summary("write the files that run a cluster on Kubernetes, Compose or systemd")
+    .description(
+      "Writes the files that run the processes of the cluster file, and runs nothing. See docs/guides/deploy.md.",
+    )
+    .addArgument(new Argument("<target>", "what runs the processes").choices(TARGETS))
+    .option("--out <dir>", "directory to write to", "deploy")
+    .option("--image <name>", "image that holds the bundle (default: the cluster's name, with the tag 1)")
+    .option("--storage <size>", "size of each Kubernetes volume", "1Gi")
+    .option("--require-spread", "on Kubernetes, never put two nodes of one role on the same machine")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven deploy kubernetes --image registry.example/counter:1\n  riven deploy systemd",
+    )
+    .action((target: (typeof TARGETS)[number], options: DeployCommandOptions, command: Command) =>
+      run(command, (context) =>
+        outcomeOf(context, () => {
+          const file = readCluster(options, context.io);
+          const { out, storage, image = `${file.name}:1`, requireSpread = false } = options;
+          const files = Object.entries(generateFiles(target, file, { image, storage, requireSpread }));
+          for (const [path, text] of files) writeWhole(resolve(context.io.cwd, out, path), text);
+          const written = files.map(([path]) => `${out}/${path}`);
+          return { text: [...written, "docs/guides/deploy.md lists the next steps."].join("\n"), result: { written } };
+        }),
+      ),
+    );
+}

@@ -1,0 +1,45 @@
+/** Compiles a system and the runtime into one JavaScript file that needs only Node. */
+import { readFileSync } from "node:fs";
+import { dirname, extname, join } from "node:path";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
+import { digest, temporaryDirectory } from "../../runtime/index.ts";
+import { bundleModules } from "../cluster/supervisor/bundleModules.ts";
+import { childMainPath } from "../cluster/supervisor/childMainPath.ts";
+
+export interface BundleSources {
+  /** The absolute path of the module whose default export is the system. */
+  readonly modulePath: string;
+  /** The absolute path of the module whose default export is the rewrite, if there is one. */
+  readonly rewrittenPath: string | undefined;
+  readonly schema: ProtocolSchema | undefined;
+  readonly tsconfig: string | undefined;
+}
+
+export interface Bundle {
+  readonly text: string;
+  /** A digest of the code. */
+  readonly build: string;
+}
+
+const MAIN = join(dirname(childMainPath), "..", "..", "deploy", `bundleMain${extname(childMainPath)}`);
+const PLACEHOLDER = "riven-build-digest";
+
+/** @throws Error with the source location when a module cannot be compiled. */
+export async function createBundle({ modulePath, rewrittenPath, schema, tsconfig }: BundleSources): Promise<Bundle> {
+  const quote = (value: unknown): string => JSON.stringify(value);
+  const entry = `import { runBundle } from ${quote(MAIN)};
+    import system from ${quote(modulePath)};
+    ${rewrittenPath === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(rewrittenPath)};`}
+    const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
+    process.exit(await runBundle({ system: { ...system, schema }, rewritten, build: "${PLACEHOLDER}" }, process.argv.slice(2)));`;
+  const directory = temporaryDirectory("riven-bundle-");
+  try {
+    const outfile = join(directory.path, "bundle.mjs");
+    await bundleModules({ entry, outfile, tsconfig, standaloneRoot: dirname(modulePath) });
+    const text = readFileSync(outfile, "utf8");
+    const build = digest(text);
+    return { text: `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`, build };
+  } finally {
+    directory.release();
+  }
+}

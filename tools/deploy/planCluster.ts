@@ -1,0 +1,128 @@
+/** Writes the first version of a cluster file, and derives the names that the deployment targets use. */
+import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import {
+  checkClusterFile,
+  type ClusterFile,
+  declaredMembership,
+  type DeployedInstance,
+  deployMembership,
+  nodeShapeOf,
+  placeProcesses,
+  printInstance,
+  printLogical,
+  type Program,
+  roleOf,
+  serverInstances,
+} from "../../runtime/index.ts";
+
+export const TARGETS = ["local", "kubernetes", "compose", "systemd"] as const;
+export type Target = (typeof TARGETS)[number];
+
+export interface PlanOptions {
+  readonly target: Target;
+  /** @defaultValue the system's name */
+  readonly name?: string | undefined;
+  /** @defaultValue a random id */
+  readonly id?: string | undefined;
+  readonly partitions?: number | undefined;
+  /** The most processes for one node. @defaultValue one for each instance */
+  readonly processes?: number | undefined;
+  /** The first port. */
+  readonly port?: number | undefined;
+  /** The machines for the target `systemd`. */
+  readonly hosts?: readonly string[] | undefined;
+}
+
+const PORT = 7400;
+
+/** Converts a name to a DNS label. */
+export function labelOf(...words: readonly string[]): string {
+  const label = words
+    .join("-")
+    .replace(/(?<=[a-z0-9])(?=[A-Z])/g, "-")
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-");
+  return label.replace(/^-|-$/g, "").replace(/^(?![a-z])/, "n");
+}
+
+/** Names a node, with its role unless the id begins with that already. */
+export function nodeLabel(role: string, id: string): string {
+  return `${labelOf(id)}-`.startsWith(`${labelOf(role)}-`) ? labelOf(id) : labelOf(role, id);
+}
+
+/** Returns the host name that a target gives to a process. Machines are the operator's choice. */
+export function hostOf(target: "kubernetes" | "compose", cluster: string, process: string): string {
+  return target === "compose" ? process : `${cluster}-${process}-0.${cluster}`;
+}
+
+/** @throws Error when the system cannot be deployed with these options. */
+export function planCluster(program: Program, options: PlanOptions): ClusterFile {
+  const { target, partitions, port = PORT, hosts = ["127.0.0.1"] } = options;
+  const name = options.name ?? labelOf(program.system.name);
+  const declared = declaredMembership(program);
+  const roles = program.system.roles.map(({ role, ids: nodes, configuration = [] }) => {
+    const isListed = configuration.length > 0 && survivesJson(configuration);
+    return [roleOf(role).name, { nodes, ...(isListed && { configuration }) }] as const;
+  });
+  const membership = {
+    rewritten: declared.rewritten,
+    ...(partitions !== undefined && { partitions }),
+    roles: Object.fromEntries(roles),
+    clients: declared.clients,
+  };
+  const deployment = deployMembership(program, membership);
+  const servers = serverInstances(deployment);
+  const groups = [...new Set(servers.map(({ node }) => node))].flatMap((node, position) => {
+    const instances = servers.filter((instance) => instance.node === node);
+    const count = Math.min(instances.length, options.processes ?? Infinity);
+    return Array.from({ length: count }, (_, index) => {
+      const hosted = instances.filter((__, at) => at % count === index);
+      const { component, partition } = hosted[0] as DeployedInstance;
+      const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
+      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, position };
+    });
+  });
+  const processes = groups.map(({ process, hosted, position }, index) => {
+    const hasOwnHost = target === "kubernetes" || target === "compose";
+    // Consecutive nodes get different machines, so the nodes of a role fail independently if there are enough.
+    const host = hasOwnHost ? hostOf(target, name, process) : (hosts[position % hosts.length] ?? "");
+    const first = hasOwnHost ? port : port + 2 * index;
+    return {
+      name: process,
+      address: `${host}:${String(first)}`,
+      monitor: first + 1,
+      instances: hosted.map(printInstance),
+    };
+  });
+  return checkClusterFile(
+    { riven: 1, name, id: options.id ?? randomUUID(), ...membership, processes },
+    "that was planned",
+  );
+}
+
+function survivesJson(value: unknown): boolean {
+  try {
+    return isDeepStrictEqual(JSON.parse(JSON.stringify(value)), value);
+  } catch {
+    return false;
+  }
+}
+
+/** How the processes of one node react to the failure of one of them. */
+export interface RestartGroup {
+  readonly node: string;
+  readonly processes: readonly string[];
+  /** The processes whose crash restarts the whole node. */
+  readonly volatile: readonly string[];
+  readonly stopsTogether: boolean;
+}
+
+export function restartGroups(program: Program, file: ClusterFile): readonly RestartGroup[] {
+  const deployment = deployMembership(program, file);
+  const placements = placeProcesses(deployment, file);
+  return [...new Set(serverInstances(deployment).map(({ node }) => node))].map((node) => ({
+    node: printLogical(node),
+    ...nodeShapeOf(deployment, placements, node, file.roles[node.role]?.stopsTogether),
+  }));
+}

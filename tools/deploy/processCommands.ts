@@ -1,0 +1,141 @@
+/** The commands that `riven` and every bundle have in common. A bundle contains this file, but not the compiler. */
+import type { ProtocolSchema } from "../../decorators/schema.ts";
+import {
+  type AccessOptions,
+  BackPressure,
+  certifiedId,
+  type ClusterFile,
+  type Contract,
+  contractOf,
+  deployMembership,
+  initCluster,
+  jsonLog,
+  type Log,
+  openClients,
+  placeProcesses,
+  type ProcessStatus,
+  type Program,
+  queryCluster,
+  Relay,
+  replaceProcesses,
+  startNode,
+  type StartNodeOptions,
+} from "../../runtime/index.ts";
+
+export interface Result {
+  readonly text: string;
+  readonly result: object | null;
+  readonly failed: boolean;
+}
+
+/**
+ * Runs one process until `interrupted` resolves, or its storage fails.
+ *
+ * @throws Error when the process cannot start.
+ */
+export async function serve(options: StartNodeOptions, interrupted: Promise<void>): Promise<Result> {
+  const log = jsonLog({ process: options.process });
+  const node = await startNode({ ...options, log });
+  void interrupted.then(() => node.stop());
+  const failed = await node.stopped.then(
+    () => (log("Stopped cleanly.", "info"), false),
+    (error: unknown) => (log((error as Error).message, "error"), true),
+  );
+  return { text: "", result: null, failed };
+}
+
+export interface RelayOptions extends Program, AccessOptions {
+  readonly port: number;
+  /** The number of ids for each open role. */
+  readonly clients: number;
+  readonly log: Log;
+}
+
+/**
+ * Connects a relay to a cluster, and runs it until `interrupted` resolves.
+ *
+ * @throws Error when the cluster is unreachable or the port is unavailable.
+ */
+export async function serveRelay(options: RelayOptions, interrupted: Promise<unknown>): Promise<Result> {
+  const clients = openClients(options, (access) =>
+    Object.entries(access.file.clients).flatMap(([role, listed]) => {
+      const id = certifiedId(role, access);
+      if (id === undefined) return [];
+      if (listed !== "any") return (listed.includes(id) ? [id] : listed).map((one) => ({ role, id: one }));
+      return Array.from({ length: options.clients }, (_, index) => ({ role, id: `${id}.${String(index + 1)}` }));
+    }),
+  );
+  const relay = new Relay(clients.deployment);
+  const backPressure = new BackPressure((): boolean => transport.awaitsCredit);
+  const { runtime, transport } = clients.open({ deployment: relay.deployment, onChange: () => backPressure.relieve() });
+  await clients.connected();
+  try {
+    const port = await relay.listen(runtime.hosts, backPressure, options.port);
+    const ids = clients.addresses.map(({ id }) => id);
+    const range = ids.length === 1 ? `the id ${ids.join()}` : `the ids ${String(ids[0])} to ${String(ids.at(-1))}`;
+    options.log(`The relay is listening on 127.0.0.1:${String(port)}, for ${range}.`);
+    await interrupted;
+    return { text: "Stopped the relay.", result: { port, processes: [] }, failed: false };
+  } finally {
+    relay.close();
+    await clients.close();
+  }
+}
+
+/** Fails unless every process is running and connected. */
+export async function status(options: AccessOptions): Promise<Result> {
+  const processes = await queryCluster(options);
+  const rows = [["process", "state", "incarnation", "node incarnation", "build", ""], ...processes.map(statusRow)];
+  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  const lines = rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widthOf(column)))
+      .join("   ")
+      .trimEnd(),
+  );
+  const failed = processes.some((one) => one.state !== "running" || one.disconnected.length > 0);
+  return { text: lines.join("\n"), result: { processes }, failed };
+}
+
+function statusRow(process: ProcessStatus): readonly string[] {
+  if (process.state === "unreachable") return [process.name, process.state, "", "", "", process.problem];
+  const { name, state, incarnation, nodeIncarnation = "", build, awaits, disconnected } = process;
+  const list = (what: string, names: readonly string[]): string =>
+    `${what} ${names.slice(0, 3).join(", ")}${names.length > 3 ? ` and ${String(names.length - 3)} more` : ""}`;
+  const note =
+    awaits.length > 0
+      ? list("waits for", awaits)
+      : disconnected.length > 0
+        ? list("not connected to", disconnected)
+        : "";
+  return [name, state, String(incarnation), String(nodeIncarnation), build, note];
+}
+
+export async function init(options: AccessOptions): Promise<Result> {
+  const admitted = await initCluster(options);
+  const text =
+    admitted.length === 0 ? "The cluster is initialized already." : `Initialized ${String(admitted.length)} processes.`;
+  return { text, result: { admitted }, failed: false };
+}
+
+export async function replace(
+  options: AccessOptions,
+  processes: readonly string[],
+  acceptDataLoss: boolean,
+): Promise<Result> {
+  await replaceProcesses(options, processes, acceptDataLoss);
+  return { text: `Readmitted ${processes.join(", ")}.`, result: { replaced: processes }, failed: false };
+}
+
+/** What `riven cluster diff` compares. */
+export interface Version {
+  readonly contract: Contract;
+  readonly schema: ProtocolSchema | undefined;
+}
+
+/** @throws Error when the cluster file does not fit the program. */
+export function describeVersion(program: Program, file: ClusterFile, build: string): Version {
+  const deployment = deployMembership(program, file);
+  placeProcesses(deployment, file);
+  return { contract: contractOf(deployment, build), schema: deployment.schema };
+}

@@ -1,0 +1,272 @@
+/** Transfers logs between the data directories of stopped processes. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import {
+  addressOfLog,
+  checkClusterFile,
+  type ClusterFile,
+  DamagedLogError,
+  diskFiles,
+  type Layout,
+  lockDirectory,
+  nodeOfInstance,
+  nodeOfProcess,
+  printInstance,
+  type ProcessRecord,
+  readLayout,
+  readProcessRecord,
+  readRecords,
+  requireProcess,
+  writeLayout,
+  writeProcessRecord,
+} from "../../runtime/index.ts";
+
+interface Source {
+  readonly directory: string;
+  readonly layout: Layout;
+  readonly record: ProcessRecord;
+}
+
+/** Locks directories, which shows that their processes are stopped. */
+async function withLocks<T>(directories: readonly string[], work: () => T): Promise<T> {
+  const locks = [];
+  try {
+    for (const directory of directories) {
+      if (!existsSync(directory)) throw new Error(`There is no data directory ${directory}.`);
+      locks.push(await lockDirectory(directory));
+      if (existsSync(join(directory, "exchange.json")))
+        throw new Error(`A maintenance command was interrupted in ${directory}. Run it again first.`);
+    }
+    return work();
+  } finally {
+    for (const lock of locks) lock.release();
+  }
+}
+
+function openSource(directory: string, { id }: ClusterFile): Source {
+  const [record, layout] = [readProcessRecord(directory), readLayout(directory)];
+  if (record?.cluster === id && layout !== undefined) return { directory, layout, record };
+  throw new Error(`${directory} is not the data directory of a process of this cluster. Nothing was changed.`);
+}
+
+function requireEmpty(directory: string): void {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
+  if (names.some((name) => name !== "lost+found")) throw new Error(`${directory} is not empty. Nothing was changed.`);
+}
+
+function requireIntact({ directory, layout }: Pick<Source, "directory" | "layout">, logs = layout.logs): void {
+  for (const path of logs) {
+    const records = readRecords(directory, layout, path);
+    if (records instanceof DamagedLogError) throw new Error(`${records.message} Nothing was changed.`);
+  }
+}
+
+function logsOf({ logs }: Layout, instances: readonly string[]): readonly string[] {
+  return logs.filter((path) => instances.includes(printInstance(addressOfLog(path))));
+}
+
+/** Returns the layout of a directory that holds only the given logs. */
+function restrict(layout: Layout, logs: readonly string[]): Layout {
+  return {
+    ...layout,
+    logs,
+    marks: Object.fromEntries(Object.entries(layout.marks).filter(([path]) => logs.includes(path))),
+  };
+}
+
+function copyLogs(from: string, to: string, logs: readonly string[]): void {
+  diskFiles.makeDirectory(to);
+  for (const path of logs) {
+    const target = join(to, path);
+    diskFiles.remove(target);
+    diskFiles.makeDirectory(target);
+    for (const name of readdirSync(join(from, path)))
+      diskFiles.write(join(target, name), readFileSync(join(from, path, name)));
+    diskFiles.syncDirectory(target);
+  }
+}
+
+export interface MoveOptions {
+  /** `Role/id#component.partition` */
+  readonly instance: string;
+  /** The name of the process that receives it. */
+  readonly process: string;
+  /** The address of that process, if it is new. Its monitor gets the next port. */
+  readonly address?: string | undefined;
+  /** The data directories of the process that has the instance, and of the one that receives it. */
+  readonly from: string;
+  readonly to: string;
+}
+
+/**
+ * Transfers an instance, with its log if it has one. A process starts only if its record lists exactly the instances
+ * that the cluster file gives it, so no interruption lets an instance run twice, and running the command again finishes it.
+ *
+ * @returns the new cluster file, which the caller must write.
+ * @throws Error when a process is running, or the directories or processes are not those of the instance's node.
+ */
+export async function moveInstance(file: ClusterFile, options: MoveOptions): Promise<ClusterFile> {
+  const { instance, process: name, from, to } = options;
+  const owner = file.processes.find(({ instances }) => instances.includes(instance));
+  if (owner === undefined) throw new Error(`No process hosts ${instance}. The cluster file lists the instances.`);
+  if (owner.name === name) throw new Error(`${name} hosts ${instance} already.`);
+  const moved = withMove(file, options);
+  const { instances } = requireProcess(moved, name);
+  const isNew = !file.processes.some((process) => process.name === name);
+  await withLocks([from], () => openSource(from, file));
+  if (isNew && readProcessRecord(to) === undefined) {
+    requireEmpty(to);
+    diskFiles.makeDirectory(to);
+  }
+  return withLocks([from, to], () => {
+    const source = openSource(from, file);
+    const blank: ProcessRecord = { ...source.record, process: name, instances: [], incarnation: 0 };
+    const target =
+      isNew && readProcessRecord(to) === undefined
+        ? { layout: restrict(source.layout, []), record: blank }
+        : openSource(to, file);
+    for (const [{ record }, expected, directory] of [
+      [source, owner.name, from],
+      [target, name, to],
+    ] as const) {
+      if (record.process !== expected)
+        throw new Error(`${directory} belongs to ${record.process}, not to ${expected}. Nothing was changed.`);
+    }
+    const logs = logsOf(source.layout, [instance]);
+    if (source.record.instances.includes(instance)) {
+      if (JSON.stringify(source.layout.types) !== JSON.stringify(target.layout.types))
+        throw new Error(
+          `${from} and ${to} were last used by different versions. Nothing was changed. Upgrade the whole node first.`,
+        );
+      requireIntact(source, logs);
+      // The node incarnation is a sum over the processes, and must not decrease if the source is removed.
+      const incarnation = source.record.incarnation + target.record.incarnation;
+      if (target.record === blank) {
+        writeLayout(diskFiles, to, target.layout);
+        writeProcessRecord(to, blank);
+      }
+      copyLogs(from, to, logs);
+      const marks = { ...target.layout.marks, ...restrict(source.layout, logs).marks };
+      const starting = source.layout.starting || target.layout.starting;
+      writeLayout(diskFiles, to, {
+        ...target.layout,
+        marks,
+        starting,
+        logs: [...new Set([...target.layout.logs, ...logs])],
+      });
+      writeProcessRecord(to, { ...target.record, instances, incarnation });
+      writeProcessRecord(from, { ...source.record, instances: owner.instances.filter((one) => one !== instance) });
+    } else if (!target.record.instances.includes(instance))
+      throw new Error(`Neither ${from} nor ${to} holds ${instance}.`);
+    for (const path of logs) {
+      diskFiles.remove(join(from, path));
+      diskFiles.syncDirectory(dirname(join(from, path)));
+    }
+    writeLayout(
+      diskFiles,
+      from,
+      restrict(
+        source.layout,
+        source.layout.logs.filter((path) => !logs.includes(path)),
+      ),
+    );
+    return moved;
+  });
+}
+
+function withMove(file: ClusterFile, { instance, process: name, address }: MoveOptions): ClusterFile {
+  const target = file.processes.find((process) => process.name === name);
+  if ((target === undefined) === (address === undefined))
+    throw new Error(
+      target === undefined ? `${name} is a new process, so it needs --address.` : `${name} has an address already.`,
+    );
+  if (target !== undefined && nodeOfProcess(target) !== nodeOfInstance(instance))
+    throw new Error(`${name} belongs to ${nodeOfProcess(target)}, and a process hosts the instances of only one node.`);
+  const added =
+    address === undefined ? [] : [{ name, address, monitor: Number(address.split(":").at(-1)) + 1, instances: [] }];
+  const processes = [...file.processes, ...added]
+    .map((process) => ({
+      ...process,
+      instances:
+        process.name === name ? [...process.instances, instance] : process.instances.filter((one) => one !== instance),
+    }))
+    .filter(({ instances }) => instances.length > 0);
+  return checkClusterFile({ ...file, processes }, "after the move");
+}
+
+/**
+ * Copies the directories of all processes, `<from>/<process>`, into one directory for `riven repartition` or `riven migrate`.
+ *
+ * @returns the number of logs.
+ * @throws Error when a directory is missing, in use or damaged, or `to` is not empty.
+ */
+export function gather(file: ClusterFile, from: string, to: string): Promise<number> {
+  requireEmpty(to);
+  return withLocks(
+    file.processes.map(({ name }) => join(from, name)),
+    () => {
+      const sources = file.processes.map(({ name, instances }) => {
+        const source = openSource(join(from, name), file);
+        if (source.record.instances.toSorted().join() !== instances.toSorted().join())
+          throw new Error(
+            `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed.`,
+          );
+        requireIntact(source);
+        return source;
+      });
+      const [first] = sources as [Source, ...Source[]];
+      const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types]);
+      const other = sources.find((source) => describe(source) !== describe(first));
+      if (other !== undefined)
+        throw new Error(
+          `${first.directory} and ${other.directory} were last used by different versions. Nothing was changed. Finish the upgrade first.`,
+        );
+      for (const { directory, layout } of sources) copyLogs(directory, to, layout.logs);
+      const logs = sources.flatMap(({ layout }) => layout.logs).sort();
+      const incarnation = sources.reduce((sum, { record }) => sum + record.incarnation, 0);
+      writeProcessRecord(to, { ...first.record, process: "(gathered)", instances: [], incarnation });
+      writeLayout(diskFiles, to, {
+        ...first.layout,
+        logs,
+        marks: Object.fromEntries(sources.flatMap(({ layout }) => Object.entries(layout.marks))),
+        starting: sources.some(({ layout }) => layout.starting),
+      });
+      return logs.length;
+    },
+  );
+}
+
+/**
+ * Copies one directory into a directory for each process, `<to>/<process>`. The cluster then needs no `riven cluster init`.
+ *
+ * @returns the number of logs.
+ * @throws Error when the data is in use or damaged, does not match the cluster's instances, or `to` is not empty.
+ */
+export function scatter(file: ClusterFile, from: string, to: string): Promise<number> {
+  requireEmpty(to);
+  return withLocks([from], () => {
+    const layout = readLayout(from);
+    if (layout === undefined) throw new Error(`There is no durable state in ${from}.`);
+    const placed = file.processes.flatMap(({ instances }) => instances);
+    for (const [component, { partitions }] of Object.entries(layout.components)) {
+      const planned = placed.filter((instance) => instance.slice(0, instance.lastIndexOf(".")) === component).length;
+      if (planned === partitions) continue;
+      throw new Error(
+        `${component} has ${String(partitions)} partitions in ${from}, and ${String(planned)} in the cluster file. ` +
+          "Nothing was changed. Run riven repartition first.",
+      );
+    }
+    const unplaced = layout.logs.find((path) => !logsOf(layout, placed).includes(path));
+    if (unplaced !== undefined)
+      throw new Error(`No process hosts ${printInstance(addressOfLog(unplaced))}. Nothing was changed.`);
+    requireIntact({ directory: from, layout });
+    const incarnation = readProcessRecord(from)?.incarnation ?? 0;
+    for (const { name, instances } of file.processes) {
+      const logs = logsOf(layout, instances);
+      copyLogs(from, join(to, name), logs);
+      writeLayout(diskFiles, join(to, name), restrict(layout, logs));
+      writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, incarnation, admitted: true });
+    }
+    return layout.logs.length;
+  });
+}

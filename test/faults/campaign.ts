@@ -1,0 +1,315 @@
+/** Runs one sample through a seeded sequence of faults, and checks safety and progress. */
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as elapse } from "node:timers/promises";
+import { uniformInt } from "pure-rand/distribution/uniformInt";
+import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
+import { connect, readJournal } from "riven/runtime";
+import { nodeOfProcess, requireProcess } from "../../runtime/cluster/clusterFile.ts";
+import { initCluster, queryCluster } from "../../runtime/process/operator.ts";
+import { historyInvariants } from "../../runtime/system/invariants.ts";
+import type { LogRecord } from "../../samples/twopc/protocol.ts";
+import { createBundle } from "../../tools/deploy/bundle.ts";
+import { issueCertificates } from "../../tools/deploy/issueCertificates.ts";
+import { planCluster } from "../../tools/deploy/planCluster.ts";
+import { hostOf, Testbed } from "./testbed.ts";
+import { runWorker, Session, WORKLOADS, type SampleName, type Workload } from "./workloads.ts";
+
+export const FAULTS = [
+  "kill",
+  "terminate",
+  "stop",
+  "isolate",
+  "deafen",
+  "mute",
+  "cut",
+  "reset",
+  "full disk",
+  "lost disk",
+  "upgrade",
+] as const;
+export type Fault = (typeof FAULTS)[number];
+
+export interface CampaignOptions {
+  readonly sample: SampleName;
+  readonly seed: number;
+  readonly faults: number;
+  /** An empty directory. */
+  readonly root: string;
+  /** Restricts the faults and their victims, to reach a planted bug quickly. */
+  readonly only?: { readonly fault: Fault; readonly victims: RegExp };
+  /** Changes the text of the bundle. */
+  readonly plant?: (bundle: string) => string;
+  readonly report: (line: string) => void;
+}
+
+export interface CampaignResult {
+  readonly injected: ReadonlyMap<Fault, number>;
+  readonly operations: number;
+  /** The number of faults during which progress was required and observed. */
+  readonly survived: number;
+}
+
+/** A property that the system must have does not hold. Other errors are failures of the test itself. */
+export class Violation extends Error {}
+
+const LAYOUTS = {
+  paxos: { partitions: 1 },
+  twopc: { partitions: 2, processes: 3 },
+  "lock-server": { partitions: 2, processes: 3 },
+};
+/** The nodes without any one of which the sample must make progress. */
+const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\// };
+const PATIENCE_SECONDS = 30;
+const WORKERS = 3;
+
+export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
+  const { sample, root } = options;
+  const workload: Workload = WORKLOADS[sample];
+  const { program } = workload;
+  const planned = planCluster(program, { target: "local", ...LAYOUTS[sample] });
+  const file = {
+    ...planned,
+    processes: planned.processes.map((one, index) => ({ ...one, address: `${hostOf(index)}:7400` })),
+  };
+  writeFileSync(join(root, "riven.cluster.json"), JSON.stringify(file));
+  await issueCertificates(file, { directory: join(root, "certs"), clients: ["Client/test"] });
+  const { text, build } = await createBundle({
+    modulePath: resolve("samples", sample, "run.ts"),
+    rewrittenPath: resolve("samples", sample, "rewritten/index.ts"),
+    schema: program.rewritten?.schema,
+    tsconfig: resolve("tsconfig.json"),
+  });
+  const planted = options.plant?.(text) ?? text;
+  writeFileSync(join(root, "bundle.mjs"), planted);
+  writeFileSync(join(root, "upgraded.mjs"), planted.replace(build, "upgraded"));
+  const testbed = new Testbed(root, file);
+  await testbed.create();
+  const campaign = new Campaign(options, testbed);
+  try {
+    return await campaign.run(workload);
+  } finally {
+    await campaign.close();
+    await testbed.destroy();
+  }
+}
+
+class Campaign {
+  readonly #options: CampaignOptions;
+  readonly #testbed: Testbed;
+  readonly #session = new Session();
+  readonly #operator;
+  readonly #generator;
+  readonly #closers: (() => Promise<void>)[] = [];
+  readonly #injected = new Map<Fault, number>();
+  readonly #upgraded = new Set<string>();
+  #survived = 0;
+
+  constructor(options: CampaignOptions, testbed: Testbed) {
+    this.#options = options;
+    this.#testbed = testbed;
+    this.#operator = { cluster: testbed.file, tls: join(options.root, "certs/operator") };
+    this.#generator = xoroshiro128plus(100 * options.seed + options.sample.length);
+  }
+
+  async run(workload: Workload): Promise<CampaignResult> {
+    const [testbed, session, { root, faults }] = [this.#testbed, this.#session, this.#options];
+    for (const name of testbed.names) testbed.start(name);
+    await this.#eventually("the processes listen", () => initCluster(this.#operator).then(Boolean, () => false));
+    await this.#recovered();
+    const workers: Promise<void>[] = [];
+    for (let n = 1; n <= WORKERS; n++) {
+      const tls = join(root, "certs/Client/test");
+      const client = await connect(workload.role, {
+        ...workload.program,
+        cluster: testbed.file,
+        tls,
+        id: `test.${String(n)}`,
+      });
+      this.#closers.push(() => client.close());
+      workers.push(runWorker(workload, client, session));
+    }
+    await this.#progress("at the start");
+    for (let n = 1; n <= faults; n++) await this.#round(n);
+    session.isOver = true;
+    let isDone = false;
+    void Promise.all(workers).then(() => (isDone = true));
+    await this.#eventually("the final reads complete", () => isDone);
+    await this.#check(workload);
+    return { injected: this.#injected, operations: session.completed, survived: this.#survived };
+  }
+
+  async close(): Promise<void> {
+    this.#session.isOver = this.#session.isAbandoned = true;
+    await Promise.all(this.#closers.map((close) => close()));
+  }
+
+  #pick<T>(choices: readonly T[]): T {
+    return choices[uniformInt(this.#generator, 0, choices.length - 1)] as T;
+  }
+
+  #nodeOf(name: string): string {
+    return nodeOfProcess(requireProcess(this.#testbed.file, name));
+  }
+
+  /** Injects one fault, or two at once, and heals them. */
+  async #round(number: number): Promise<void> {
+    const { only, sample, report } = this.#options;
+    const { names } = this.#testbed;
+    const fault = only?.fault ?? this.#pick(FAULTS);
+    const victim = this.#pick(names.filter((name) => only?.victims.test(name) ?? true));
+    const other = this.#pick(names.filter((name) => this.#nodeOf(name) !== this.#nodeOf(victim)));
+    const isSingle = only !== undefined || fault === "reset" || this.#pick([true, true, true, false]);
+    const second = isSingle ? undefined : this.#pick(["kill", "stop", "isolate"] as const);
+    // The longest outlasts the three seconds after which connections close and siblings stop.
+    const milliseconds = only === undefined ? this.#pick([0, 200, 1200, 3600]) : 3600;
+    const what = `${fault} ${victim}${second === undefined ? "" : ` and ${second} ${other}`} for ${String(milliseconds)} ms`;
+    report(`${String(number)}: ${what}`);
+    if (fault === "reset") await this.#bePatient();
+    const heals = [
+      await this.#inject(fault, victim),
+      ...(second === undefined ? [] : [await this.#inject(second, other)]),
+    ];
+    await elapse(fault === "reset" ? 0 : milliseconds);
+    if (isSingle && milliseconds > 1000 && DISPENSABLE[sample].test(this.#nodeOf(victim))) {
+      await this.#progress(`during ${what}`);
+      this.#survived++;
+    }
+    for (const heal of heals) await heal();
+    await this.#recovered();
+    await this.#progress(`after ${what}`);
+    if (fault === "reset") await this.#requireNoLoss(what);
+  }
+
+  /** Returns the function that heals the fault. */
+  async #inject(fault: Fault, name: string): Promise<() => unknown> {
+    const testbed = this.#testbed;
+    const siblings = testbed.names.filter((one) => this.#nodeOf(one) === this.#nodeOf(name));
+    const terminate = async (one: string): Promise<void> => {
+      const code = await testbed.end(one, "SIGTERM");
+      if (code !== 0) throw new Violation(`${one} exited with ${String(code)} after SIGTERM.`);
+    };
+    this.#injected.set(fault, (this.#injected.get(fault) ?? 0) + 1);
+    testbed.note(name, fault);
+    switch (fault) {
+      case "kill":
+        await testbed.end(name, "SIGKILL");
+        return () => testbed.start(name);
+      case "terminate":
+        await terminate(name);
+        return () => testbed.start(name);
+      case "stop":
+        testbed.signal(name, "SIGSTOP");
+        return () => testbed.signal(name, "SIGCONT");
+      case "isolate":
+      case "deafen":
+      case "mute":
+        await testbed.block(
+          name,
+          fault === "isolate" ? ["input", "output"] : [fault === "deafen" ? "input" : "output"],
+        );
+        return () => testbed.unblock(name);
+      case "cut": {
+        const others = (siblings.length > 1 ? siblings : testbed.names).filter((one) => one !== name);
+        await testbed.block(name, ["input", "output"], [this.#pick(others)]);
+        return () => testbed.unblock(name);
+      }
+      case "reset":
+        // Packets are dropped first, so that the connections hold undelivered data.
+        await testbed.block(name, ["input"]);
+        await elapse(150);
+        await testbed.reset(name);
+        await testbed.unblock(name);
+        return () => undefined;
+      case "full disk": {
+        const free = testbed.fillDisk(name);
+        return async () => {
+          const code = free();
+          if (code !== null && code !== 1) throw new Violation(`${name} exited with ${String(code)} on a full disk.`);
+          await testbed.end(name, "SIGKILL");
+          testbed.start(name);
+        };
+      }
+      case "lost disk": {
+        await testbed.end(name, "SIGKILL");
+        const restore = testbed.emptyDisk(name);
+        testbed.start(name);
+        return async () => {
+          await testbed.end(name, "SIGKILL");
+          restore();
+          testbed.start(name);
+        };
+      }
+      case "upgrade": {
+        // The first process waits, because its siblings still run another build.
+        const bundle = this.#upgraded.delete(this.#nodeOf(name)) ? "bundle.mjs" : "upgraded.mjs";
+        if (bundle === "upgraded.mjs") this.#upgraded.add(this.#nodeOf(name));
+        const upgrade = (one: string): Promise<void> => terminate(one).then(() => testbed.start(one, bundle));
+        await upgrade(name);
+        return () => Promise.all(siblings.filter((one) => one !== name).map(upgrade));
+      }
+    }
+  }
+
+  /** Makes the workers wait for every answer without sending again, so that a lost message shows. */
+  async #bePatient(): Promise<void> {
+    await elapse(1000); // the clients reconnect after an earlier fault
+    await this.#progress("before a reset");
+    this.#session.isPatient = true;
+    await elapse(100);
+  }
+
+  async #requireNoLoss(what: string): Promise<void> {
+    const session = this.#session;
+    session.isPatient = false;
+    await this.#eventually("the patient calls end", () => session.patientCalls === 0);
+    if (session.unanswered > 0)
+      throw new Violation(`${String(session.unanswered)} calls were never answered after ${what}.`);
+  }
+
+  async #eventually(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
+    const end = performance.now() + PATIENCE_SECONDS * 1000;
+    while (!(await holds())) {
+      const [exit] = this.#testbed.unexpectedExits;
+      if (exit !== undefined) throw new Violation(`${exit}.`);
+      if (performance.now() > end)
+        throw new Violation(`It did not happen within ${String(PATIENCE_SECONDS)} s that ${what}.`);
+      await elapse(200);
+    }
+  }
+
+  #progress(when: string): Promise<void> {
+    const goal = this.#session.completed + 2 * WORKERS;
+    return this.#eventually(`operations complete ${when}`, () => this.#session.completed >= goal);
+  }
+
+  #recovered(): Promise<void> {
+    return this.#eventually("every process is running and connected", async () =>
+      (await queryCluster(this.#operator)).every((one) => one.state === "running" && one.disconnected.length === 0),
+    );
+  }
+
+  async #check({ program }: Workload): Promise<void> {
+    const { history } = this.#session;
+    const broken = historyInvariants(program.system).find(({ holds }) => !holds(history));
+    if (broken !== undefined) throw new Violation(`This did not hold: ${broken.name}.`);
+    await Promise.all(this.#testbed.names.map((name) => this.#testbed.end(name, "SIGKILL")));
+    if (this.#options.sample !== "twopc") return;
+    const decided = history.filter(({ kind, message }) => kind === "received" && message === "decided");
+    const commits = decided
+      .map(({ payload }) => payload as { id: string; committed: boolean })
+      .filter(({ committed }) => committed);
+    for (const id of this.#testbed.file.roles["Participant"]?.nodes ?? []) {
+      const records = this.#testbed.file.processes.flatMap(({ name }) =>
+        [0, 1].flatMap((partition) =>
+          readJournal(this.#testbed.dataOf(name), { role: "Participant", id, component: "acker", partition }, "log"),
+        ),
+      ) as LogRecord[];
+      const logged = (state: string): ReadonlySet<string> =>
+        new Set(records.filter((one) => one.state === state).map((one) => one.id));
+      const [committed, aborted] = [logged("committed"), logged("aborted")];
+      const lost = commits.find((commit) => !committed.has(commit.id) || aborted.has(commit.id));
+      if (lost !== undefined) throw new Violation(`${id} has not logged the acknowledged commit of ${lost.id}.`);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * `npm run test:faults`: runs the samples as real processes in network namespaces, injects faults, and then checks that
+ * the same tests catch planted bugs. It needs root, iproute2 and nftables, and leaves nothing behind but the logs of a
+ * failed run.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { runCampaign, Violation, type CampaignOptions } from "./campaign.ts";
+import { WORKLOADS, type SampleName } from "./workloads.ts";
+
+const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [planted] [--rounds <n>] [--seed <n>] [--verbose]
+
+Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.`;
+
+/** Replaces text that must occur in the bundle. */
+const replacing = (pattern: RegExp, replacement: string) => (bundle: string) => {
+  if (!pattern.test(bundle)) throw new Error(`The bundle no longer contains ${String(pattern)}.`);
+  return bundle.replace(pattern, replacement);
+};
+
+const PLANTED: Record<
+  string,
+  Pick<CampaignOptions, "sample" | "faults" | "only" | "plant"> & { readonly symptom: RegExp }
+> = {
+  "no step 3 after silence": {
+    sample: "paxos",
+    faults: 6,
+    only: { fault: "stop", victims: /^proposer-\d-collector/ },
+    plant: replacing(/isRunning && node\.stopsTogether \? "restart" : state/, "state"),
+    symptom: /operations complete during stop/,
+  },
+  "no resumption": {
+    sample: "twopc",
+    faults: 20,
+    only: { fault: "reset", victims: /^coordinator/ },
+    plant: replacing(/(isReplaced = link\.peerToken !== void 0) && link\.peerToken !== token/, "$1"),
+    symptom: /never answered/,
+  },
+  "an emptied directory serves": {
+    sample: "lock-server",
+    faults: 3,
+    only: { fault: "lost disk", victims: /^store/ },
+    plant: (bundle) =>
+      replacing(
+        /incarnation < link\.incarnation/,
+        "false",
+      )(
+        replacing(
+          /await directory\.open\(\);/,
+          "$& if (!directory.record) { await directory.format(0); directory.admit(); }",
+        )(bundle),
+      ),
+    symptom: /an old holder does not write after a new one/,
+  },
+};
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    rounds: { type: "string", default: "90" },
+    seed: { type: "string", default: "1" },
+    verbose: { type: "boolean", default: false },
+    help: { type: "boolean", default: false },
+  },
+});
+const known = [...Object.keys(WORKLOADS), "planted"];
+const selected = positionals.length === 0 ? known : positionals;
+
+/** Runs a campaign, and returns the violation that it finds, if any. */
+async function attempt(
+  options: Omit<CampaignOptions, "root" | "seed" | "report">,
+  keepsLogs: boolean,
+): Promise<Violation | undefined> {
+  const root = mkdtempSync(join(tmpdir(), "riven-faults-"));
+  const report = (line: string): void => void (values.verbose && console.log(`  ${new Date().toISOString()} ${line}`));
+  try {
+    const { injected, operations, survived } = await runCampaign({
+      ...options,
+      root,
+      report,
+      seed: Number(values.seed),
+    });
+    const counts = [...injected].sort().map(([fault, count]) => `${String(count)} ${fault}`);
+    const total = [...injected.values()].reduce((sum, count) => sum + count, 0);
+    console.log(
+      `${options.sample}: ${String(total)} faults (${counts.join(", ")}), ${String(operations)} operations, progress during ${String(survived)} faults`,
+    );
+    rmSync(root, { recursive: true });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
+    if (keepsLogs) console.log(`The logs are in ${root}.`);
+    else rmSync(root, { recursive: true });
+    return error;
+  }
+}
+
+async function runInsideNamespaces(): Promise<boolean> {
+  spawnSync("sh", ["-ec", "mount -t tmpfs tmpfs /run; ip link set lo up"], { stdio: "inherit" });
+  const results: boolean[] = [];
+  for (const sample of selected.filter((name): name is SampleName => name !== "planted")) {
+    const violation = await attempt({ sample, faults: Number(values.rounds) }, true);
+    console.log(
+      violation === undefined ? `PASS ${sample}` : `FAIL ${sample}, seed ${values.seed}: ${violation.message}`,
+    );
+    results.push(violation === undefined);
+  }
+  for (const [name, bug] of selected.includes("planted") ? Object.entries(PLANTED) : []) {
+    const { message = "it was not caught" } = (await attempt(bug, false)) ?? {};
+    results.push(bug.symptom.test(message));
+    console.log(`${bug.symptom.test(message) ? "PASS" : "FAIL"} planted bug, ${name}: ${message}`);
+  }
+  return results.every(Boolean);
+}
+
+if (values.help || !selected.every((name) => known.includes(name))) {
+  console.log(USAGE);
+  process.exit(values.help ? 0 : 2);
+} else if (process.pid === 1) {
+  process.exit((await runInsideNamespaces()) ? 0 : 1);
+} else if (process.getuid?.() !== 0 || spawnSync("sh", ["-c", "command -v ip && command -v nft"]).status !== 0) {
+  console.error("The fault tests need root, and the packages iproute2 and nftables.");
+  process.exit(2);
+} else {
+  const namespaces = ["--net", "--mount", "--pid", "--uts", "--fork", "--mount-proc", "--kill-child"];
+  const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  process.exit(spawnSync("unshare", [...namespaces, ...command], { stdio: "inherit" }).status ?? 1);
+}

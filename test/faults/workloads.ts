@@ -1,0 +1,179 @@
+/** Applications that use the samples through `connect()`, and record what they send and receive. */
+import { setTimeout as elapse } from "node:timers/promises";
+import { NotSent, OutcomeUnknown, type Client, type ExternalEvent, type Program } from "riven/runtime";
+import type { RoleClass } from "../../decorators/binding.ts";
+import * as locks from "../../samples/lock-server/protocol.ts";
+import lockRewrite from "../../samples/lock-server/rewritten/index.ts";
+import lockSystem from "../../samples/lock-server/run.ts";
+import * as paxos from "../../samples/paxos/protocol.ts";
+import paxosRewrite from "../../samples/paxos/rewritten/index.ts";
+import paxosSystem from "../../samples/paxos/run.ts";
+import * as twopc from "../../samples/twopc/protocol.ts";
+import twopcRewrite from "../../samples/twopc/rewritten/index.ts";
+import twopcSystem from "../../samples/twopc/run.ts";
+
+/** What the workers of one run share. */
+export class Session {
+  readonly history: ExternalEvent[] = [];
+  /** The number of operations that completed, and that ended without an answer. */
+  completed = 0;
+  unanswered = 0;
+  /** Multiplies the deadlines, and turns retransmission off, while no message may be lost. */
+  isPatient = false;
+  patientCalls = 0;
+  isOver = false;
+  isAbandoned = false;
+
+  sent(client: { readonly id: string }, message: string, payload: unknown): void {
+    this.history.push({
+      kind: "sent",
+      node: { role: "Client", id: client.id },
+      other: { role: "", id: "" },
+      message,
+      payload,
+    });
+  }
+
+  /** Returns undefined if the call fails. */
+  async attempt<T>(
+    call: (options: { deadline: number; resend: number | undefined }) => Promise<T>,
+  ): Promise<T | undefined> {
+    const { isPatient } = this;
+    if (isPatient) this.patientCalls++;
+    try {
+      return await call(isPatient ? { deadline: 15_000, resend: undefined } : { deadline: 1000, resend: 400 });
+    } catch (error) {
+      if (!(error instanceof NotSent || error instanceof OutcomeUnknown)) throw error;
+      if (isPatient) this.unanswered++;
+      return undefined;
+    } finally {
+      if (isPatient) this.patientCalls--;
+    }
+  }
+}
+
+export interface Workload {
+  readonly program: Program;
+  readonly role: RoleClass;
+  /** Performs operations until the session is over, and then reads back what has been acknowledged. */
+  readonly work: (client: never, session: Session) => Promise<void>;
+}
+
+const PAUSE_MILLISECONDS = 25;
+
+async function paxosWorker(client: Client<paxos.Client>, session: Session): Promise<void> {
+  const proposers = client.nodes(paxos.Proposer);
+  const keys = new Set<string>();
+  let [sequence, target] = [0, 0];
+  const execute = async (operation: paxos.Operation): Promise<void> => {
+    const command = { sequence, answered: sequence++, operation };
+    session.sent(client, "request", command);
+    while (!session.isAbandoned) {
+      const answer = await session.attempt((options) =>
+        client.call(paxos.Proposer, proposers[target] ?? "", "request", command, {
+          ...options,
+          answers: ["replied", "redirected"],
+          by: "sequence",
+        }),
+      );
+      if (answer?.kind === "replied") return;
+      target = (target + 1) % proposers.length;
+      await elapse(PAUSE_MILLISECONDS);
+    }
+  };
+  while (!session.isOver) {
+    // The workers share a key, which changes from time to time to keep the values short.
+    const key = `key-${String(Math.floor(session.completed / 200))}`;
+    keys.add(key);
+    await execute(
+      sequence % 3 === 2
+        ? { kind: "get", key }
+        : { kind: "append", key, value: `${client.id.slice(-1)}:${String(sequence)};` },
+    );
+    session.completed++;
+    await elapse(PAUSE_MILLISECONDS);
+  }
+  for (const key of keys) await execute({ kind: "get", key });
+}
+
+async function twopcWorker(client: Client<twopc.Client>, session: Session): Promise<void> {
+  for (let n = 0; !session.isOver; n++) {
+    const isTooLarge = n % 5 === 3;
+    const transaction = {
+      id: `${client.id}:${String(n)}`,
+      work: { "participant-1": new Uint8Array(isTooLarge ? 2048 : 16) },
+    };
+    session.sent(client, "begin", transaction);
+    // The protocol does not recognise a repeated transaction, so it is never sent again.
+    const answer = await session.attempt(({ deadline }) =>
+      client.call(twopc.Coordinator, "coordinator", "begin", transaction, { deadline, answers: ["decided"], by: "id" }),
+    );
+    if (answer?.payload.committed === true) session.completed++;
+    await elapse(PAUSE_MILLISECONDS);
+  }
+}
+
+/** A token below every real one. The store must fence it as soon as it has acknowledged any write. */
+const STALE = 0.5;
+
+async function lockWorker(client: Client<locks.Client>, session: Session): Promise<void> {
+  const written = new Set<string>();
+  const write = (lock: string, token: number) => {
+    const payload = { lock, token, text: client.id };
+    session.sent(client, "write", payload);
+    return session.attempt((options) =>
+      client.call(locks.Store, "store", "write", payload, {
+        ...options,
+        answers: ["written", "fenced"],
+        by: ["lock", "token"],
+      }),
+    );
+  };
+  for (let request = 0; !session.isOver; request++) {
+    await elapse(PAUSE_MILLISECONDS);
+    const lock = `lock-${String(request % 4)}`;
+    if (written.has(lock)) await write(lock, STALE);
+    const wish = { lock, request, lease: 300 };
+    session.sent(client, "acquire", wish);
+    const grant = await session.attempt((options) =>
+      client.call(locks.LockServer, "server", "acquire", wish, {
+        ...options,
+        answers: ["granted", "over"],
+        by: ["lock", "request"],
+      }),
+    );
+    if (grant?.kind !== "granted") continue;
+    const held = { lock, token: grant.payload.token };
+    if ((await write(lock, held.token))?.kind === "written") {
+      written.add(lock);
+      session.completed++;
+    }
+    session.sent(client, "release", held);
+    await session.attempt((options) =>
+      client.call(locks.LockServer, "server", "release", held, {
+        ...options,
+        answers: ["released"],
+        by: ["lock", "token"],
+      }),
+    );
+  }
+  for (const lock of written) await write(lock, STALE);
+}
+
+export const WORKLOADS = {
+  paxos: { program: { system: paxosSystem, rewritten: paxosRewrite }, role: paxos.Client, work: paxosWorker },
+  twopc: { program: { system: twopcSystem, rewritten: twopcRewrite }, role: twopc.Client, work: twopcWorker },
+  "lock-server": { program: { system: lockSystem, rewritten: lockRewrite }, role: locks.Client, work: lockWorker },
+} as const satisfies Record<string, Workload>;
+
+export type SampleName = keyof typeof WORKLOADS;
+
+/** Records everything that a client receives, and runs the sample's worker on it. */
+export async function runWorker({ program, work }: Workload, client: Client<object>, session: Session): Promise<void> {
+  for (const message of Object.keys(program.rewritten?.schema?.roles["Client"]?.handlers ?? {})) {
+    client.on(message as never, (payload, other) => {
+      session.history.push({ kind: "received", node: { role: "Client", id: client.id }, other, message, payload });
+    });
+  }
+  await work(client as never, session);
+}

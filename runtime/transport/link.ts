@@ -163,6 +163,11 @@ export class Link {
     return true;
   }
 
+  /** Removes and returns all messages that wait for credit. */
+  withdrawAll(): readonly Outgoing[] {
+    return [...this.#awaitingCredit].filter((message) => this.withdraw(message));
+  }
+
   /** Ignores the limit, because an acknowledgement is small and the peer may be blocked on it. */
   acknowledge(acknowledgement: Acknowledgement): void {
     this.streams.queue.tail.appendAcknowledgement(acknowledgement);

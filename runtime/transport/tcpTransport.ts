@@ -165,10 +165,12 @@ export class TcpTransport implements Transport {
   place(placements: readonly Placement[]): void {
     const { name: self, deployment, instances } = this.#options;
     const wanted = placements.filter((one) => one.name !== self && mayTalk(deployment, instances, one.instances));
+    const unsent: (readonly Outgoing[])[] = [];
     for (const [name, { placement, link, dialling }] of this.#neighbours) {
       if (wanted.some((one) => one.name === name && hasInstances(placement, numbersOf(one)))) continue;
       dialling.abort();
       this.#neighbours.delete(name);
+      unsent.push(link.withdrawAll());
       this.#remove(link, "hosts other instances now");
     }
     this.#routes = [];
@@ -182,6 +184,7 @@ export class TcpTransport implements Transport {
       [neighbour.placement, neighbour.dialling] = [placement, new AbortController()];
       if (this.#dials(placement.name)) void this.#keepDialling(neighbour);
     }
+    this.send(unsent.flat());
   }
 
   /** Begins to accept messages. */

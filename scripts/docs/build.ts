@@ -13,10 +13,13 @@ function run(program: string, ...args: readonly string[]): void {
   execFileSync(process.execPath, [join(root, "node_modules", program), ...args], { cwd: root, stdio: "inherit" });
 }
 
+/** An application must lie outside the folder of its protocol. */
+const PROTOCOLS: { readonly [sample: string]: string } = { "counter-service": "counter-service/counter" };
+
 async function drawSample(name: string): Promise<void> {
   const folder = join(root, "docs/.vitepress/public/viz");
   mkdirSync(folder, { recursive: true });
-  const exitCode = await main(["viz", `samples/${name}`, "--out", join(folder, `${name}.html`)], {
+  const exitCode = await main(["viz", `samples/${PROTOCOLS[name] ?? name}`, "--out", join(folder, `${name}.html`)], {
     out: () => undefined,
     err: (text) => process.stderr.write(text),
     cwd: root,

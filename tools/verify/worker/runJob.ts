@@ -85,5 +85,5 @@ export async function runJob(job: VerificationJob, outfile: string): Promise<Ver
 }
 
 function isSystem(value: unknown): boolean {
-  return typeof value === "object" && value !== null && "roles" in value && "clients" in value;
+  return typeof value === "object" && value !== null && "roles" in value && "name" in value;
 }

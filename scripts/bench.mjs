@@ -21,6 +21,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [tsx("bench/buildTime.ts"), BUILD],
       command: tsx("bench/buildVerification.ts"),
     },
+    cluster: {
+      about: "cost of TLS, latency of connect(), overload and failover; takes tls, idle, overload or failover",
+      command: tsx("bench/cluster.ts"),
+    },
     codec: { about: "encoding and decoding of messages", command: tsx("bench/codec.ts") },
     commit: { about: "durable writes with group commit", command: tsx("bench/groupCommit.ts") },
     coordination: { about: "handlers that run on all partitions", command: tsx("bench/coordinationCost.ts") },

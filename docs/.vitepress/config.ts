@@ -23,7 +23,10 @@ const guide = [
     text: "Concepts",
     items: pagesOf("docs/concepts", ["execution-model", "correctness", "decoupling", "partitioning", "durability"]),
   },
-  { text: "Guides", items: pagesOf("docs/guides", ["projects", "test", "measure", "editors", "typescript-plugin"]) },
+  {
+    text: "Guides",
+    items: pagesOf("docs/guides", ["projects", "call", "deploy", "test", "measure", "editors", "typescript-plugin"]),
+  },
   {
     text: "Reference",
     items: [

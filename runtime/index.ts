@@ -43,7 +43,7 @@ export { createCounters, type Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export type { TimerClock } from "./host/oneShotTimers.ts";
 export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";
-export { NodeProcess, nodeShapeOf, type ProcessStore } from "./process/nodeProcess.ts";
+export { NodeProcess, nodeShapeOf } from "./process/nodeProcess.ts";
 export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./process/operator.ts";
 export { type ProcessRecord, readProcessRecord, writeProcessRecord } from "./process/processDirectory.ts";
 export { jsonLog, type RunningNode, startNode, type StartNodeOptions } from "./process/startNode.ts";
@@ -122,10 +122,9 @@ export {
   system,
 } from "./system/system.ts";
 export type { AccessOptions } from "./transport/clusterAccess.ts";
-export type { Security } from "./transport/connection.ts";
 export { MemoryTransport } from "./transport/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
-export type { Endpoint, TcpTransport } from "./transport/tcpTransport.ts";
+export type { Endpoint } from "./transport/tcpTransport.ts";
 export type { Log } from "./transport/transport.ts";
 export {
   type DeployedInstance,

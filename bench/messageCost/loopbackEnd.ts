@@ -39,7 +39,9 @@ export class LoopbackEnd {
         new TcpTransport({
           ...options,
           events,
-          receive: (delivery) => void (passes(delivery) && receive(delivery)),
+          receive: (delivery) => {
+            if (passes(delivery)) receive(delivery);
+          },
           wake: () => this.runtime.wake(),
           onChange: () => this.#onChange(),
         }),

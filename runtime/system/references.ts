@@ -201,10 +201,10 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
         `List their ids: under "clients" in riven.cluster.json, or in the clients option of start().`,
     );
   };
-  const unknown = { size: { get }, ids: { get }, others: { get }, [Symbol.iterator]: { get } };
-  return Object.freeze(
-    Object.create(Membership.prototype, { ...unknown, at: { value: at } }) as Membership,
-  ) as Membership;
+  const properties = { size: { get }, ids: { get }, others: { get }, at: { value: at } };
+  const membership = Object.create(Membership.prototype, properties) as Membership;
+  Object.freeze(Object.defineProperty(membership, Symbol.iterator, { get }));
+  return membership;
 }
 
 type ReferenceClass = new (target: Target, outbox: Outbox) => NodeReference;

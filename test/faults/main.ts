@@ -75,7 +75,9 @@ async function attempt(
   keepsLogs: boolean,
 ): Promise<Violation | undefined> {
   const root = mkdtempSync(join(tmpdir(), "riven-faults-"));
-  const report = (line: string): void => void (values.verbose && console.log(`  ${new Date().toISOString()} ${line}`));
+  const report = (line: string): void => {
+    if (values.verbose) console.log(`  ${new Date().toISOString()} ${line}`);
+  };
   try {
     const { injected, operations, survived } = await runCampaign({
       ...options,

@@ -1,11 +1,11 @@
-/** Runs inside a pod: uses Multi-Paxos until its standard input ends, and prints its progress and then its history. */
+/** Runs inside a pod: uses Multi-Paxos until it reads a line, and prints its progress and then its history. */
 import { connect } from "riven/runtime";
 import { runWorker, Session, WORKLOADS } from "../faults/workloads.ts";
 
 const { paxos } = WORKLOADS;
 const access = { cluster: "/etc/riven/cluster/riven.cluster.json", tls: "/etc/riven/tls" };
 const session = new Session();
-process.stdin.on("end", () => (session.isOver = true)).resume();
+process.stdin.on("data", () => (session.isOver = true));
 const reporter = setInterval(() => console.log(JSON.stringify({ completed: session.completed })), 250);
 await Promise.all(
   [1, 2, 3].map(async (n) => {

@@ -4,11 +4,11 @@
  * a namespace of its own, and deletes that afterwards.
  */
 import { execFile, spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import { setTimeout as elapse } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { parseArgs, promisify } from "node:util";
@@ -40,7 +40,7 @@ const namespace = `riven-test-${String(Date.now())}`;
 const sample = resolve("samples/paxos");
 const children: ChildProcess[] = [];
 const begun = performance.now();
-const load: { completed: number; history?: readonly ExternalEvent[] } = { completed: 0 };
+const load: { completed: number; hasEnded?: true; history?: readonly ExternalEvent[] } = { completed: 0 };
 
 function report(text: string): void {
   console.log(`${((performance.now() - begun) / 1000).toFixed(0).padStart(4)} s  ${text}`);
@@ -76,8 +76,9 @@ async function riven(...argv: readonly string[]): Promise<string> {
 async function eventually(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   const end = performance.now() + 300_000;
   while (!(await holds())) {
+    if (load.hasEnded) throw new Error("The clients have exited.");
     if (performance.now() > end) throw new Error(`It did not happen within five minutes that ${what}.`);
-    await elapse(1000);
+    await elapse(2000);
   }
 }
 
@@ -136,6 +137,7 @@ async function deploy(): Promise<void> {
   await riven("cluster", "certs", "--client", "Client/test");
   report((await riven("bundle", sample)).trim());
   await riven("deploy", "kubernetes", "--image", `localhost/${namespace}:1`);
+  await addClients();
   const image = await buildImage(1);
   await shell(`kubectl create namespace ${namespace}; sh deploy/secrets.sh certs --namespace ${namespace}`);
   await kubectl("create secret generic client --from-file certs/Client/test");
@@ -151,27 +153,19 @@ async function deploy(): Promise<void> {
   report(`${String((await statuses()).length)} pods are ready`);
 }
 
-async function startLoad(): Promise<ChildProcess> {
+/** Adds the clients' program to the image. Copying it through kubectl exec can truncate it. */
+async function addClients(): Promise<void> {
   const entry = `import ${JSON.stringify(resolve("test/kubernetes/clients.ts"))};`;
-  await bundleModules({
-    entry,
-    outfile: join(root, "clients.mjs"),
-    tsconfig: resolve("tsconfig.json"),
-    standaloneRoot: resolve(),
-  });
-  await kubectl("exec --stdin clients -- sh -c 'cat > /tmp/clients.mjs' < clients.mjs");
-  const clients = background(
-    "kubectl",
-    "--namespace",
-    namespace,
-    "exec",
-    "--stdin",
-    "clients",
-    "--",
-    "node",
-    "/tmp/clients.mjs",
-  );
-  if (clients.stdout) createInterface(clients.stdout).on("line", (line) => Object.assign(load, JSON.parse(line)));
+  const outfile = join(root, "deploy/clients.mjs");
+  await bundleModules({ entry, outfile, tsconfig: resolve("tsconfig.json"), standaloneRoot: resolve() });
+  appendFileSync(join(root, "deploy/Containerfile"), "COPY clients.mjs /app/clients.mjs\n");
+}
+
+function startLoad(): ChildProcess {
+  const command = ["exec", "--stdin", "clients", "--", "node", "/app/clients.mjs"];
+  const clients = background("kubectl", "--namespace", namespace, ...command);
+  createInterface(clients.stdout as Readable).on("line", (line) => Object.assign(load, JSON.parse(line) as object));
+  clients.once("close", () => (load.hasEnded = true));
   return clients;
 }
 
@@ -248,13 +242,13 @@ async function scrape(): Promise<void> {
 
 try {
   await deploy();
-  const clients = await startLoad();
+  const clients = startLoad();
   await progress("at the start");
   await deletePods();
   await upgrade();
   await scrape();
-  clients.stdin?.end();
-  await once(clients, "close");
+  clients.stdin?.write("stop\n");
+  await eventually("the clients finish", () => load.history !== undefined);
   const { history } = load;
   if (history === undefined) throw new Error("The clients ended without printing their history.");
   const broken = historyInvariants(WORKLOADS.paxos.program.system).find(({ holds }) => !holds(history));

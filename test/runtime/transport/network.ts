@@ -52,7 +52,9 @@ export class Network {
   ): Promise<TestProcess> {
     const instances = select(deployment, name);
     const [received, lines]: [Delivery[], string[]] = [[], []];
-    const log = (line: string, level?: "info"): void => void (level ?? lines.push(line));
+    const log = (line: string, level?: "info"): void => {
+      if (level === undefined) lines.push(line);
+    };
     const flush = (): void =>
       runtime === undefined ? transport.flush({ depth: member.depth, held: 0 }) : runtime.wake();
     const common = {
@@ -99,7 +101,11 @@ export class Network {
       flush,
     };
     this.#processes.set(name, member);
-    this.#closers.push(() => (listener?.close(), transport.abort(), runtime?.stop()));
+    this.#closers.push(
+      () => listener?.close(),
+      () => transport.abort(),
+      () => runtime?.stop(),
+    );
     runtime?.start();
     transport.serve();
     return member;

@@ -38,7 +38,7 @@ interface Member {
   readonly place: (placements: readonly Placement[]) => void;
   /** Returns the port of a relay. */
   readonly start: () => Promise<number> | undefined;
-  readonly settle: () => Promise<void> | undefined;
+  readonly settle: () => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
@@ -155,12 +155,12 @@ export class ChildProgram {
     requested: number,
     placements: readonly Placement[],
   ): Promise<Member> {
-    let open = (): undefined => undefined;
+    let open = (): void => undefined;
     const process = new NodeProcess({
       ...endpoint,
       placements,
       address: { host: HOST, port: requested },
-      gate: new Promise((resolve) => (open = () => void resolve())),
+      gate: new Promise((resolve) => (open = resolve)),
       onFailure: ({ message }) => this.#send({ kind: "failed", message }),
     });
     const port = await process.listen();
@@ -172,7 +172,7 @@ export class ChildProgram {
     await process.run({
       path: run.data,
       beginIncarnation: () => store("beginIncarnation"),
-      recordLogs: async () => void (await store("recordLogs")),
+      recordLogs: () => store("recordLogs").then(() => undefined),
     });
     return {
       port,
@@ -180,7 +180,9 @@ export class ChildProgram {
       current: () => process.current,
       isRunning: () => process.isRunning,
       place: (changed) => process.place(changed),
-      start: () => open(),
+      start: (): undefined => {
+        open();
+      },
       settle: () => process.settle(),
       stop: () => process.stop(false),
     };
@@ -209,7 +211,7 @@ function clientMember(created: TcpRuntime, start: Member["start"], stopClients: 
       transport.serve();
       return start();
     },
-    settle: () => void stopClients(),
+    settle: () => Promise.resolve().then(stopClients),
     stop: () => {
       stopClients();
       return runtime.stop();
@@ -224,7 +226,9 @@ function loadMember(endpoint: ChildEndpoint, { giveUpSeconds, inflight }: RunPla
     onResult: (host, result) => pool.complete(host, result),
   });
   const pool: ClientPool = new ClientPool(created.runtime.hosts, giveUpSeconds);
-  const start = (): undefined => void pool.load({ kind: "closed", inflight: inflight * pool.size });
+  const start = (): undefined => {
+    pool.load({ kind: "closed", inflight: inflight * pool.size });
+  };
   return { ...clientMember(created, start, () => pool.stop()), pool };
 }
 

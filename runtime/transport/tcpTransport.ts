@@ -184,7 +184,7 @@ export class TcpTransport implements Transport {
       [neighbour.placement, neighbour.dialling] = [placement, new AbortController()];
       if (this.#dials(placement.name)) void this.#keepDialling(neighbour);
     }
-    this.send(unsent.flat());
+    for (const message of unsent.flat()) this.#linkTo(message.destination)?.send(message);
   }
 
   /** Begins to accept messages. */

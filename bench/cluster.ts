@@ -67,7 +67,7 @@ async function tls(): Promise<readonly Row[]> {
         measure(resolve(), "tools/cluster/supervisor", inflight),
       ]);
       rows.push({
-        inFlight: 4 * inflight,
+        inFlight: String(4 * inflight),
         baselineMicroseconds: before.all,
         microseconds: now.all,
         ratio: now.all / before.all,

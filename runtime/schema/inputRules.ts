@@ -31,6 +31,8 @@ export class InputError extends Error {
 }
 
 export interface InputRules {
+  /** Returns the reason why the handler does not accept messages from a role. */
+  findSenderProblem(role: string): string | undefined;
   /** Returns the reason why the handler does not accept a server's message, which may have undeclared properties. */
   findServerProblem(role: string, bytes: Uint8Array): string | undefined;
   /** Copies a decoded payload without the properties that the handler does not declare. */
@@ -67,6 +69,7 @@ export function createInputRules(
     return `${permitted} may send it; to accept ${sender}, name it in the type of the handler's from parameter`;
   };
   return {
+    findSenderProblem,
     findServerProblem(sender, bytes) {
       const problem = findSenderProblem(sender);
       if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;

@@ -1,10 +1,11 @@
-import type { Node, PropertyDeclaration } from "ts-morph";
+import { ts, type Node, type PropertyDeclaration } from "ts-morph";
 import type { Analysed } from "../../core/analyse.ts";
-import type { Effect } from "../../model/effect.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { ProjectAnalysis } from "../read/analyseRoles.ts";
 import type { Report } from "../reporter.ts";
 import type { Ask } from "../syntax/ask.ts";
+import { isAssigned } from "../syntax/references.ts";
+import { evaluatedWhere } from "../syntax/walk.ts";
 import type { RoleCode } from "./roleCode.ts";
 
 /** The context that all validators share. */
@@ -24,17 +25,15 @@ export function handlersOf({ analysis }: Check, roles: readonly RoleCode[]): rea
   return roles.flatMap(({ role }) => [...(analysis.role(role.node)?.handlers.values() ?? [])]);
 }
 
-/** Finds an effect that replaces the whole value of a field. */
-export function assignmentTo(field: PropertyDeclaration, role: RoleCode, check: Check): Effect | undefined {
-  return handlersOf(check, [role])
-    .flatMap(({ effects }) => effects)
-    .find(
-      (effect) =>
-        effect.kind === "write" &&
-        effect.operation === "set" &&
-        effect.cell.field === field.getName() &&
-        effect.cell.keys.length === 0,
-    );
+/** Finds an assignment to `this.field` outside the constructors. */
+export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode): Node | undefined {
+  const isTarget = (node: ts.Node): boolean =>
+    ts.isPropertyAccessExpression(node) &&
+    node.expression.kind === ts.SyntaxKind.ThisKeyword &&
+    node.name.text === field.getName() &&
+    isAssigned(node) &&
+    !ts.findAncestor(node, ts.isConstructorDeclaration);
+  return classes.flatMap((owner) => evaluatedWhere(owner, isTarget))[0]?.getParent();
 }
 
 /** One check, or a group of closely related ones. */

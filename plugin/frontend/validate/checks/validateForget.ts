@@ -27,10 +27,10 @@ function checkField(field: PropertyDeclaration, decorator: Node, code: RoleCode,
     report("RVN145", message, decorator);
     return;
   }
-  const change = assignmentTo(field, code, check);
+  const change = assignmentTo(field, code);
   if (change === undefined) return;
   report("RVN145", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
-    related: [{ message: "this assignment replaces every entry", at: change.span }],
+    related: [{ message: "this assignment replaces every entry", at: change }],
   });
 }
 

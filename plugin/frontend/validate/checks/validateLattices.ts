@@ -36,13 +36,13 @@ function checkField(field: PropertyDeclaration, code: RoleCode, check: Check): v
       field.getNameNode(),
     );
   } else if (!field.isReadonly()) {
-    const change = assignmentTo(field, code, check);
+    const change = assignmentTo(field, code);
     const isAssigned = change !== undefined;
     const title = `Make \`${field.getName()}\` readonly`;
     report("RVN144", `\`${name}\` holds a \`${lattice}\`, so it must be \`readonly\``, field.getNameNode(), {
       label: "this field can be reassigned",
       help: isAssigned ? "remove the assignment, and declare the field `readonly`." : "declare the field `readonly`.",
-      related: isAssigned ? [{ message: "the field is assigned here", at: change.span }] : [],
+      related: isAssigned ? [{ message: "the field is assigned here", at: change }] : [],
       fixes: isAssigned ? [] : [{ title, edits: [readonlyEdit(field, open.root)] }],
     });
   }

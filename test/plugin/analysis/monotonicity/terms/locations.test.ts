@@ -119,7 +119,7 @@ const PLACES: { readonly [name: string]: Place } = {
     writes: "this.any.set(m.id, 1);",
     at: "any.*",
     truth: "present",
-    equal: [[1, undefined]],
+    equal: [[1, "present"]],
   },
 };
 

@@ -164,6 +164,9 @@ function requireLoopback(host: string, security: Security): void {
     throw new Error(`Plain TCP is allowed only on loopback, and ${host} is not a loopback address. Use TLS.`);
 }
 
+/** A peer that restarts in the middle of a handshake has not been refused. */
+const PEER_LEFT = /^(socket hang up|the peer disconnected|(read|write) (ECONNRESET|EPIPE))$/;
+
 export interface Listener {
   readonly port: number;
   close(): void;
@@ -205,7 +208,8 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
         () => release(name),
         (error: unknown) => {
           release(name);
-          limited(`Refused a connection from ${name}: ${(error as Error).message}.`);
+          const { message } = error as Error;
+          if (!PEER_LEFT.test(message)) limited(`Refused a connection from ${name}: ${message}.`);
           connection.end("refused");
         },
       );
@@ -234,7 +238,7 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
   server.on(server instanceof TlsServer ? "secureConnection" : "connection", admit);
   server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
     const reason = (socket.authorizationError as Error | string | null) ?? describeError(error);
-    if (reason !== "socket hang up") limited(`Refused a connection in its TLS handshake: ${String(reason)}.`);
+    if (!PEER_LEFT.test(String(reason))) limited(`Refused a connection in its TLS handshake: ${String(reason)}.`);
   });
   return {
     port: await listenOn(server, address),

@@ -9,6 +9,7 @@
 export {
   Role,
   On,
+  Ask,
   Every,
   After,
   OnStart,
@@ -17,13 +18,25 @@ export {
   Fifo,
   Forget,
   Determines,
+  type AskOptions,
   type RoleOptions,
 } from "./markers.ts";
 export { Invariant } from "./invariant.ts";
 export type { ExternalEvent, NodeSnapshot, Snapshot } from "./snapshot.ts";
-export { peers, peer, self, component, type Peers, type Ref, type Self, type Messages } from "./references.ts";
+export {
+  peers,
+  peer,
+  self,
+  component,
+  type Peers,
+  type Ref,
+  type Self,
+  type Messages,
+  type Reply,
+} from "./references.ts";
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
 export { plan, type Plan, type ComponentStep, type Key } from "./plan.ts";
+export { quorum } from "./quorum.ts";
 export { injective, pure } from "./pure.ts";
 export { GrowSet } from "./growSet.ts";
 export { MaxReg, type Ordered } from "./maxReg.ts";

@@ -8,7 +8,8 @@ import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, typ
 
 /** The event that activates a handler. */
 export type Trigger =
-  | { readonly kind: "message"; readonly fifo: boolean }
+  /** `deadline`, in milliseconds, is present exactly when the handler replies (`@Ask`). */
+  | { readonly kind: "message"; readonly fifo: boolean; readonly deadline?: number }
   | { readonly kind: "every"; readonly milliseconds: number }
   /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
   | { readonly kind: "after"; readonly timer: string }
@@ -19,6 +20,18 @@ export type Trigger =
 export interface RoleDescription {
   readonly name: string;
   readonly external: boolean;
+  /** The deadline, in milliseconds, of each handler of an external role that replies. */
+  readonly asks?: ReadonlyMap<string, number>;
+}
+
+/** The options of {@link Ask}. */
+export interface AskOptions {
+  /**
+   * The time for which a caller waits for the reply, in milliseconds.
+   *
+   * @defaultValue 5000
+   */
+  readonly deadline?: number;
 }
 
 /** The options of {@link Role}. */
@@ -33,6 +46,24 @@ export interface RoleOptions {
    * @defaultValue false
    */
   readonly external?: boolean;
+  /**
+   * The methods of an external role that reply, as {@link Ask} handlers do. An abstract method cannot have a decorator.
+   *
+   * @example
+   * ```ts
+   * @Role({ external: true, asks: ["charge"], deadline: 2000 })
+   * export abstract class Bank {
+   *   abstract charge(m: { account: string; cents: number }): Promise<{ ok: boolean }>;
+   * }
+   * ```
+   */
+  readonly asks?: readonly string[];
+  /**
+   * The deadline of the methods in `asks`, in milliseconds.
+   *
+   * @defaultValue 5000
+   */
+  readonly deadline?: number;
 }
 
 /** A class decorator that works as both a standard and a legacy decorator. */
@@ -81,9 +112,14 @@ export interface Dependency {
  * ```
  */
 export function Role(options: RoleOptions = {}): ClassMarker {
+  const external = options.external === true;
+  if (options.asks !== undefined && !external) {
+    throw new TypeError("Only an external role lists its asks. Put @Ask() on the handlers of this role instead.");
+  }
+  const asks = options.asks && new Map(options.asks.map((handler) => [handler, deadlineOf("@Role", options)]));
   return (target, context) => {
     const name = context?.name ?? declaredName(target);
-    const description = { name, external: options.external === true };
+    const description = { name, external, ...(asks && { asks }) };
     marksToExtend("@Role", target, context).role = { description, prototype: target.prototype };
   };
 }
@@ -103,6 +139,26 @@ export function Role(options: RoleOptions = {}): ClassMarker {
  */
 export function On(): MethodMarker {
   return markTrigger("@On", { kind: "message", fifo: false });
+}
+
+/**
+ * Marks a public method as a message handler that replies with its result, which must be plain data. The method may be
+ * `async`. A call on a reference returns a promise of the reply.
+ *
+ * The promise rejects when the handler throws, or when the deadline passes. After a deadline the outcome is unknown: the
+ * handler may have run, or may still run.
+ *
+ * @throws RangeError when the deadline is not a positive, finite number.
+ * @example
+ * ```ts
+ * @Ask({ deadline: 2000 }) async book(m: Trip): Promise<{ ok: boolean }> {
+ *   const [room, seat] = await Promise.all([this.hotel.hold(m), this.airline.hold(m)]);
+ *   return { ok: room.ok && seat.ok };
+ * }
+ * ```
+ */
+export function Ask(options: AskOptions = {}): MethodMarker {
+  return markTrigger("@Ask", { kind: "message", fifo: false, deadline: deadlineOf("@Ask", options) });
 }
 
 /**
@@ -264,7 +320,7 @@ export function describeHandlers(target: RoleClass): ReadonlyMap<string, Trigger
   for (const { marks } of ancestorsOf(target)) {
     for (const [name, trigger] of marks.triggers) {
       if (found.has(name)) continue;
-      found.set(name, trigger.kind === "message" ? { kind: "message", fifo: marks.fifo.has(name) } : trigger);
+      found.set(name, trigger.kind === "message" ? { ...trigger, fifo: marks.fifo.has(name) } : trigger);
     }
   }
   return found;
@@ -296,6 +352,13 @@ export function describeDependencies(target: RoleClass, handler: string): readon
     ({ prototype }) => Object.hasOwn(prototype, handler),
   );
   return marks?.dependencies.get(handler) ?? [];
+}
+
+function deadlineOf(decorator: string, { deadline = 5000 }: AskOptions): number {
+  if (deadline > 0 && Number.isFinite(deadline)) return deadline;
+  throw new RangeError(
+    `The deadline of ${decorator} must be a positive number of milliseconds, not ${String(deadline)}.`,
+  );
 }
 
 /** Skips the anonymous subclasses that legacy class decorators below `@Role` have returned. */

@@ -3,18 +3,22 @@ import { BOUND, currentBinding, type RoleClass } from "./binding.ts";
 import { describeRole } from "./markers.ts";
 
 /**
- * The handlers of role `R` as methods that send a message. A send is asynchronous and has no result.
+ * The handlers of role `R` as methods that send a message. A send is asynchronous. It has no result, except that
+ * the call of an `@Ask` handler returns a promise of the reply.
  *
  * @privateRemarks The condition applies to property types because filtering the keys would make roles that name each
  *   other in `from` circular (TS2615).
  */
 export type Messages<R> = {
-  readonly [K in keyof R]: R[K] extends () => void
-    ? () => void
-    : R[K] extends (message: infer M, ...rest: never[]) => void
-      ? (message: M) => void
+  readonly [K in keyof R]: R[K] extends () => infer Result
+    ? () => Reply<Result>
+    : R[K] extends (message: infer M, ...rest: never[]) => infer Result
+      ? (message: M) => Reply<Result>
       : never;
 };
+
+/** The result of calling a handler through a reference. Types cannot see decorators, so the return type decides. */
+export type Reply<Result> = [Result] extends [void] ? void : Promise<Awaited<Result>>;
 
 /**
  * A reference to a node of role `R`. Calling one of its methods sends a message. To compare references, compare their

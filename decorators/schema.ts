@@ -58,6 +58,8 @@ export type Definitions = { readonly [name: string]: Schema };
 export interface HandlerSchema {
   /** Absent when the handler declares no payload parameter. */
   readonly payload?: Schema;
+  /** The type with which an `@Ask` handler's reply fulfils. Every reply is validated against it. */
+  readonly reply?: Schema;
   /** The roles whose messages the handler accepts. */
   readonly senders: readonly string[];
   /** The internal roles whose payloads are validated, because the compiler could not prove their type. */

@@ -43,7 +43,8 @@ function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
   ) {
     for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(proto))) {
       if (typeof value !== "function" || name === "constructor" || name === requestMethodOf(target)) continue;
-      found.set(name, { kind: "message", fifo: false });
+      const deadline = roleOf(target).asks?.get(name);
+      found.set(name, { kind: "message", fifo: false, ...(deadline !== undefined && { deadline }) });
     }
   }
   return found;

@@ -77,6 +77,8 @@ export interface ComponentRoute {
   readonly partitions: number;
   /** True when a deployment may override `partitions`. */
   readonly partitioned: boolean;
+  /** Marks a component that can create a continuation. Pending continuations are volatile state. */
+  readonly continues?: true;
   /** The fields of the component's class whose values survive a crash. */
   readonly durable?: readonly string[];
   /**

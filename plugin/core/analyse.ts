@@ -425,10 +425,11 @@ function analyseKey(world: World, code: Code, message: Message, definitions: Def
       observe(run, part),
     );
     if (world.heap.version !== version) continue;
-    const { opaque, inexact, effects, throws } = resultsOf(run);
+    const { opaque, inexact, effects, throws, inputs = [] } = resultsOf(run);
     const problems = [
       ...opaque,
       ...inexact,
+      ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
       ...throws.map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
     ];

@@ -37,7 +37,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this is not deterministic",
-    help: "pass the value in a message or a constructor parameter, and use `@Every` or `@After` for delays.",
+    help: "use a recorded input, such as `Date.now()` or `Math.random()`, or pass the value to the constructor.",
   },
   RVN103: {
     name: "input-or-output",

@@ -4,7 +4,7 @@
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
 import { contains, type Span } from "./span.ts";
-import { printCell, printTerm, type Cell, type Term, type TermPrinter } from "./term.ts";
+import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
 
 /** A read of mutable state. */
 export interface Access {
@@ -19,6 +19,18 @@ export interface Access {
   readonly guardedBy?: readonly Span[];
   /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
   readonly iterations?: readonly number[];
+  /**
+   * Only in regions and operands. An input appears there as a read of a field that no component owns, so that a slice
+   * evaluates it upstream.
+   */
+  readonly input?: Input;
+}
+
+/** A call of the clock or of a random source. */
+export interface InputSite extends Input {
+  readonly span: Span;
+  /** The result. */
+  readonly term: Term;
 }
 
 /** A condition that guards an effect. */
@@ -263,6 +275,11 @@ export function regionsIn(region: Region, span: Span): readonly Region[] {
   return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
 }
 
+/** Tests whether an operand draws a random value, so that evaluating it once differs from evaluating it repeatedly. */
+export function draws({ reads }: Operand): boolean {
+  return reads.some(({ input }) => input?.source === "random");
+}
+
 /** Returns the facts that hold for a value that may be any of these. */
 export function joinValues(values: readonly ValueFacts[]): ValueFacts {
   const objects = values.filter(({ primitive }) => !primitive);
@@ -287,6 +304,8 @@ export interface HandlerBody {
   readonly effects: readonly Effect[];
   /** Every observation of mutable state, whether or not an effect depends on it. */
   readonly reads: readonly Access[];
+  /** The inputs on which anything but a sink may depend. @defaultValue none */
+  readonly inputs?: readonly InputSite[];
   /** The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none */
   readonly sinks?: readonly string[];
   readonly opaque: readonly OpaqueConstruct[];

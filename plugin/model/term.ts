@@ -77,7 +77,19 @@ export type Term =
       readonly inputs: readonly Term[] | undefined;
       readonly why: string;
       readonly span: Span;
+      /** Set if the term is exactly the result of one call of the clock or of a random source. It then has no `inputs`. */
+      readonly input?: Input;
     };
+
+/** A value that an activation takes from its host, which records it for replays. */
+export interface Input {
+  /** All readings of the clock in one activation agree. Each draw is a new value. */
+  readonly source: "clock" | "random";
+  /** The function, as authors write it: `Date.now`, `new Date`, `Math.random`, `randomUUID`. */
+  readonly name: string;
+  /** The least number of random bits in the value. Zero for the clock, and for a length that is not constant. */
+  readonly bits: number;
+}
 
 /** The property of a location that an access observes or changes. */
 export type Aspect =
@@ -289,6 +301,7 @@ function printExpression(term: Term, printing: Printing): Printed {
     case "record":
       return tight(printRecord(term, print));
     case "opaque": {
+      if (term.input !== undefined) return tight(`${term.input.name}()`);
       if (term.inputs === undefined) return loose("an unknown value");
       const inputs = [...new Set(term.inputs.map(print))];
       return loose(inputs.length === 0 ? "a computed value" : `a value computed from ${inputs.join(", ")}`);
@@ -372,6 +385,7 @@ function signatureOf(term: Term, print: TermPrinter): string {
     case "record":
       return printRecord(term, print);
     case "opaque":
+      if (term.input !== undefined) return `${term.input.name}()`;
       return term.inputs === undefined ? `unknown (${term.why})` : `mix(${term.inputs.map(print).join(", ")})`;
   }
 }

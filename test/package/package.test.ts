@@ -203,7 +203,7 @@ describeLong("the installed package", () => {
       for (const _start of [1, 2]) {
         const editor = await Editor.start(workspace, [join(project, "node_modules", "riven", packageJson.bin.riven)]);
         const text = workspace.read("echo/protocol.ts");
-        await editor.type("echo/protocol.ts", text.replace(/(@On\(\)[^{]*\{[^{]*\{)/, "$1 Math.random();"));
+        await editor.type("echo/protocol.ts", text.replace(/(@On\(\)[^{]*\{[^{]*\{)/, "$1 Date();"));
         await editor.until(() => editor.codes("echo/protocol.ts").length > 0);
         await editor.stop();
       }

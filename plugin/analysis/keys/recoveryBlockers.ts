@@ -24,6 +24,7 @@ export interface RecoveryBlocker {
 export type RecoveryProblem =
   /** The handler's guards and regions are unreliable. */
   | { readonly kind: "opaque"; readonly why: string }
+  | { readonly kind: "input"; readonly name: string }
   /** An exception would roll back one partition instead of the whole node. */
   | { readonly kind: "throws"; readonly why: string }
   | { readonly kind: "not-partitioned"; readonly access: StateAccess }
@@ -66,6 +67,8 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
   if (body === undefined) return undefined;
   const [thrown] = body.throws;
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
+  const [input] = body.inputs ?? [];
+  if (input !== undefined) return found(input.span, { kind: "input", name: input.name });
   for (const access of inferFootprint(role, handler).accesses) {
     const places = lookUp(positions, access.cell.field);
     if (places === undefined) return found(access.span, { kind: "not-partitioned", access });

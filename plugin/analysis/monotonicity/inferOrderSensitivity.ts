@@ -71,12 +71,13 @@ function analyse(
   return { blockers: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
 }
 
-/** Returns blockers for opaque code and timer handlers, which cannot be analysed effect by effect. */
+/** Returns blockers for opaque code, inputs and timer handlers, which cannot be analysed effect by effect. */
 function findUnanalysable(role: Role, handler: Handler): readonly OrderBlocker[] {
   const { opaque: everything } = inferFootprint(role, handler);
   const place = { handler: handler.name, other: undefined } as const;
   return [
     ...everything.map(({ why, span }): OrderBlocker => ({ kind: "opaque", ...place, why, span })),
+    ...(handler.body?.inputs ?? []).map(({ span }): OrderBlocker => ({ kind: "random", ...place, span })),
     ...(handler.trigger.kind === "after" ? [{ kind: "timer", ...place, span: handler.nameSpan } as const] : []),
   ];
 }

@@ -9,7 +9,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { memoise, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { memoise, subterms, writtenKey, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
@@ -38,6 +38,7 @@ export type ReplicationProblem =
   /** Two sends of the same message need different treatments. */
   | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
   | { readonly kind: "opaque"; readonly why: string }
+  | { readonly kind: "input"; readonly input: Input }
   | { readonly kind: "fifo" };
 
 export interface SealedSend {
@@ -89,6 +90,8 @@ function checkEffects(handler: Exact<Handler>, state: ExactState): ReplicationCh
   const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: name, span, reason });
   const blockers: ReplicationBlocker[] = [];
   if (body === undefined) return { sends: {}, sealed: [], blockers };
+  const [input] = body.inputs ?? [];
+  if (input !== undefined) return { sends: {}, sealed: [], blockers: [found(input.span, { kind: "input", input })] };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
   for (const effect of body.effects) {

@@ -23,8 +23,10 @@ export function freshName(candidates: string | readonly string[], taken: Readonl
 
 /** Names an expression after the first field that it reads. */
 export function operandName(operand: Pick<Operand, "reads">): string {
-  const field = operand.reads[0]?.cell.field;
-  if (field === undefined) return "value";
+  const [read] = operand.reads;
+  if (read === undefined) return "value";
+  if (read.input !== undefined) return read.input.source === "clock" ? "now" : "drawn";
+  const { field } = read.cell;
   // The name of a cell need not be an identifier: it may be `#count`, `rack.coats` or `timers.retry`.
   const name = field.replace(/^\P{L}+/u, "").replace(/\P{ID_Continue}+(.?)/gu, (_, next: string) => next.toUpperCase());
   return name === "" ? "value" : name.charAt(0).toLowerCase() + name.slice(1);

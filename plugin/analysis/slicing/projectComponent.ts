@@ -188,6 +188,7 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
       const translated = cell(one.cell);
       return translated === one.cell ? one : { ...one, cell: translated };
     }
+    if (one.kind === "opaque" && one.input !== undefined) return forwardedTerm(`${one.input.name}()`, one.id);
     if (one.kind === "element" && outer.has(one.loop)) return element(one.loop);
     return mapTerm(one, term);
   });

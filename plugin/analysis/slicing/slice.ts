@@ -1,6 +1,6 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
 import type { Reference } from "../../model/component.ts";
-import type { Effect, HandlerBody, LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
+import type { Access, Effect, HandlerBody, LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
@@ -54,7 +54,7 @@ export type SliceBlocker =
   /** The statement may compare objects by identity, which serialization does not preserve. */
   | { readonly kind: "identity"; readonly span: Span; readonly region: Region }
   /** The statement reads upstream state outside every operand. */
-  | { readonly kind: "reads"; readonly field: string; readonly span: Span; readonly region: Region }
+  | { readonly kind: "reads"; readonly access: Access; readonly region: Region }
   /** The statement may throw outside every operand, for example in a pattern. */
   | { readonly kind: "throws"; readonly why: string; readonly span: Span; readonly region: Region };
 

@@ -1,6 +1,6 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { joinValues, timerCell } from "../../model/effect.ts";
+import { draws, joinValues, timerCell } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
@@ -155,7 +155,8 @@ function operandBlocker(
   const inner = operand.uses.find((name) => declared.has(name));
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
-  const isEarly = evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined);
+  const isEarly =
+    evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined || draws(operand));
   // An expression that cannot throw inside a guarded loop may still do so before it. A path of fields never relies on that.
   const leavesGuard = (loop: Span): boolean => contains(region.span, loop) && !contains(operand.span, loop);
   const isGuarded =
@@ -182,7 +183,7 @@ function unaccountedBlocker(
 ): SliceBlocker | undefined {
   const hoistedReads = operands.flatMap(({ reads }) => reads);
   const read = without(region.reads, hoistedReads).find(({ cell }) => !owned.has(cell.field));
-  if (read !== undefined) return { kind: "reads", field: read.cell.field, span: read.span, region };
+  if (read !== undefined) return { kind: "reads", access: read, region };
   const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
   const [site] = mayThrow ? [] : without(region.throws, hoistedSites);
   return site === undefined ? undefined : { kind: "throws", why: site.why, span: site.span, region };

@@ -1,6 +1,6 @@
 /** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
 import type { Span } from "../../model/span.ts";
-import { subterms, termsWithin, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import { subterms, termsWithin, type Cell, type Input, type Primitive, type Term } from "../../model/term.ts";
 import type { Constant } from "../ir/ir.ts";
 
 /** One pass through the body of a loop, which stands for any of the loop's iterations. */
@@ -159,6 +159,12 @@ export class Terms {
   /** Returns a new term for a value that may depend on anything. */
   unknown(why: string): Term {
     return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span });
+  }
+
+  /** Returns a new term for a reading of the clock or a draw. */
+  input(input: Input): Term {
+    const why = `\`${input.name}()\``;
+    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span, input });
   }
 
   pending(why: string): Pending {

@@ -177,7 +177,7 @@ function isQuiet(events: readonly Event[], { born }: Mark): boolean {
     if (event.kind === "mutate") return event.object.born > born;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
-    return event.kind !== "effect" && event.kind !== "read" && event.kind !== "opaque";
+    return event.kind !== "effect" && event.kind !== "read" && event.kind !== "opaque" && event.kind !== "input";
   });
 }
 

@@ -46,6 +46,7 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
         container.objects.map((object) => run.heap.lookup(object, undefined)).reduce(union, NOTHING),
       );
       const entry = query(run, container, { key, aspect: "value", type, pure: (term) => term });
+      const mark = run.mark();
       const condition = runCode(run, code);
       const test = truth(
         run,
@@ -54,6 +55,9 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
           run.data(key, container.objects.map(({ keys }) => keys).reduce(union, NOTHING)),
         ]),
       );
+      // The condition moves with its field, and has no statement from which an input could be hoisted.
+      for (const event of run.since(mark))
+        if (event.kind === "input") run.giveUp(`\`${event.input.name}()\` in the condition of \`@Forget\``, event.span);
       if (!isReachable(run) || run.decide(test) === false) continue;
       if (run.decide(test) === undefined) run.assume(test, false, body);
       terms.span = span;

@@ -51,12 +51,22 @@ export function resultsOf({ events }: Activation): Analysed {
       );
     } else if (event.kind === "throw")
       traced.set(event, [{ kind: "throw", site: { ...event.site, guard: guardOf(event.guard) }, stack }]);
-    else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
-    else if ((event.kind === "assign" && event.isOuter) || (event.kind === "mutate" && (event.isOuter || event.existed)))
+    else if (event.kind === "input") {
+      const cell = { field: `${event.input.name}()`, keys: [], aspect: "value" } as const;
+      traced.set(event, [{ kind: "read", access: { cell, span: event.span, input: event.input }, stack }]);
+    } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
+    else if (
+      (event.kind === "assign" && event.isOuter) ||
+      (event.kind === "mutate" && (event.isOuter || event.existed))
+    )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, stack }]);
   }
+  const inputs = events.flatMap((event) =>
+    event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
+  );
   return {
     effects,
+    ...(inputs.length > 0 && { inputs }),
     reads: [...accesses.values()],
     throws: [...traced.values()].flat().flatMap((event) => (event.kind === "throw" ? [event.site] : [])),
     opaque: constructsOf(events, "opaque"),

@@ -239,8 +239,39 @@ const INSTANCES: Entries = [
     getter("string"),
   ),
   ...rows("URL.prototype.", "toString toJSON", pure("string", takes(is("URL")))),
-  ...rows("Date.prototype.", "getTime valueOf", pure("number", takes(is("Date")))),
-  ...rows("Date.prototype.", "toISOString", pure("string")),
 ];
 
-export const PURE_ROWS: Entries = [...STRINGS, ...NUMBERS, ...DATA, ...INSTANCES];
+const date = is("Date");
+/** A text without an offset, and a list of calendar fields, are read in the local time zone. */
+const takesInstant: Test = (receiver, args) =>
+  args?.length === 1 && takes(anything, is("number", "Date"))(receiver, args);
+export const NEW_DATE: PureRow = pure({ instance: "Date" }, always, { applies: takesInstant });
+const DATES: Entries = [
+  ...rows("Date.", "UTC", pure("number", takesAll(anything, numeric))),
+  ...rows(
+    "Date.prototype.",
+    `getTime valueOf getUTCFullYear getUTCMonth getUTCDate getUTCDay getUTCHours getUTCMinutes getUTCSeconds
+     getUTCMilliseconds`,
+    pure("number", takes(date)),
+  ),
+  ...rows("Date.prototype.", "toUTCString", pure("string", takes(date))),
+  ...rows("Date.prototype.", "toJSON", pure(["string", "null"], takes(date))),
+  ...rows(
+    "Date.prototype.",
+    "toISOString",
+    pure("string", ({ isNow }) => isNow === true),
+  ),
+];
+
+export const PURE_ROWS: Entries = [
+  ...STRINGS,
+  ...NUMBERS,
+  ...DATA,
+  ...INSTANCES,
+  ...DATES,
+  ...rows(
+    "Buffer.prototype.",
+    "toString",
+    pure("string", takes(is("Buffer"), either(absent, oneOf("hex", "base64", "base64url")))),
+  ),
+];

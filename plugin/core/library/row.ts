@@ -4,6 +4,7 @@
  * Rows are named `Math`, `Math.floor`, `Map.prototype.get`, `new Map` or `riven#peers`. The prototypes are those of the
  * receiver's actual kind, whatever its declared type says. The helpers of models begin with `$`.
  */
+import type { Input } from "../../model/term.ts";
 
 /** The possible values of a result. */
 export type Result =
@@ -17,6 +18,8 @@ export type Result =
   | "strings"
   /** A fresh `Uint8Array`. */
   | "bytes"
+  /** A fresh `Buffer`. */
+  | "buffer"
   /** Fresh plain data of any shape, which shares no object with the arguments. */
   | "data"
   /** The array that a regular expression yields, with `index`, `input` and `groups`. */
@@ -40,6 +43,8 @@ export interface Operand {
   readonly contents?: ReadonlySet<string>;
   /** Present if the value is a constant. */
   readonly constant?: { readonly value: string | number | bigint | boolean | null | undefined };
+  /** Set for a `Date` that holds a reading of the clock, and is therefore valid. */
+  readonly isNow?: true;
   /** Present if the value is a regular expression literal. */
   readonly flags?: string;
   /** Present if the value is a regular expression literal. */
@@ -80,6 +85,17 @@ export interface PureRow {
   readonly withCallback?: string;
   /** The name in terms. @defaultValue `.name` for a method or getter, and otherwise the name of the row */
   readonly term?: string;
+}
+
+/** The clock or a random source. The host supplies the result, and records it for replays. */
+export interface InputRow {
+  readonly class: "input";
+  readonly source: Input["source"];
+  readonly result: Result;
+  /** The number of random bits, or `per byte` for eight times the first argument. @defaultValue 0 */
+  readonly bits?: number | "per byte";
+  /** The member applies this row to its arguments, and takes the input only in place of missing ones, as `new Date` does. */
+  readonly applied?: PureRow;
 }
 
 /** A member whose behaviour is the TypeScript function of the same name in `models.ts`. */
@@ -160,7 +176,6 @@ export type Row =
   | { readonly class: "namespace" }
   /** A primitive such as `Math.PI` or `Infinity`. */
   | { readonly class: "constant"; readonly value: number | undefined }
-  /** The clock or a random source. Its result differs between calls and between processes. */
-  | { readonly class: "input"; readonly result?: Result }
+  | InputRow
   /** Reads its arguments for a log, and returns undefined. */
   | { readonly class: "sink" };

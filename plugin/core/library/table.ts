@@ -1,5 +1,6 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
-import { PURE_ROWS, rows, type Entries } from "./pureRows.ts";
+import { isBuiltin } from "node:module";
+import { NEW_DATE, PURE_ROWS, rows, type Entries } from "./pureRows.ts";
 import { RIVEN_ROWS } from "./riven.ts";
 import type { Primitive, Row } from "./row.ts";
 
@@ -68,14 +69,16 @@ const MODELLED: Entries = [
 ];
 
 const OUTSIDE: Entries = [
-  ...rows("", "Math.random Date.now performance.now", { class: "input", result: "number" }),
-  ...rows("", "Date crypto.randomUUID crypto#randomUUID node:crypto#randomUUID", { class: "input", result: "string" }),
-  ...rows("new ", "Date", { class: "input", result: { instance: "Date" } }),
+  ...rows("", "Date.now performance.now", { class: "input", source: "clock", result: "number" }),
+  ...rows("new ", "Date", { class: "input", source: "clock", result: "number", applied: NEW_DATE }),
+  ...rows("Math.", "random", { class: "input", source: "random", result: "number", bits: 52 }),
+  ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
+  ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
   ...rows("console.", "log info warn error debug trace", { class: "sink" }),
 ];
 
 const VALUES: Entries = [
-  ...rows("", "Math JSON Object Map Set RegExp console performance crypto crypto# node:crypto#", {
+  ...rows("", "Math JSON Object Map Set RegExp Date console performance crypto crypto#", {
     class: "namespace",
   }),
   ...rows("", "Object.prototype Array.prototype", { class: "namespace" }),
@@ -95,6 +98,16 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...VALUES,
   ...RIVEN_ROWS,
 ]);
+
+/** The exports of Node's modules that are globals too. */
+const GLOBAL_EXPORTS = /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(?=URL$)|util#(?=Text(?:En|De)coder$))/;
+
+/** Returns the one name under which the table knows a value. The default export of a module of Node is the module. */
+export function canonicalName(name: string): string {
+  const [specifier = "", member] = name.split("#");
+  if (member === undefined || !isBuiltin(specifier)) return name;
+  return `${specifier.replace("node:", "")}#${member === "default" ? "" : member}`.replace(GLOBAL_EXPORTS, "");
+}
 
 /** Returns the row of a member such as `Map.prototype.get`, or undefined if the member is opaque. */
 export function findRow(name: string): Row | undefined {

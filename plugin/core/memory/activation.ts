@@ -1,7 +1,7 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
 import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import type { Term } from "../../model/term.ts";
+import type { Input, Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
 import { ALWAYS, assume, beyond, conjunct, decide, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
@@ -94,6 +94,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly explicit: boolean;
     }
   | { readonly kind: "comparison" }
+  | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
   | {
       readonly kind: "assign";

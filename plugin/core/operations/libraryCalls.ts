@@ -13,7 +13,7 @@ import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { binary, boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
 import { define, has, kindOf, load, moveElements } from "./properties.ts";
-import { callPure } from "./pureCalls.ts";
+import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 
 /** @param prototype The prototype of the result, if a subclass calls the member as its base constructor. */
@@ -33,7 +33,7 @@ export function callLibrary(
     case "memory":
       return callPrimitive(run, name, row.primitive, receiver, args, prototype);
     case "input":
-      return run.giveUp(`\`${name}\`, which is not a function of the message and the state`);
+      return callInput(run, name, row, args);
     case "sink":
       for (const value of allArguments(args)) {
         const code = isPrimitive(value) ? undefined : codeWithin(contentsOf(run, value));

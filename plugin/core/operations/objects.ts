@@ -10,7 +10,7 @@ import {
 } from "../domain/heap.ts";
 import { NUMBER, pointerTo, primitive, STRING, union } from "../domain/types.ts";
 import type { Data, Local, Value } from "../domain/values.ts";
-import { findRow } from "../library/table.ts";
+import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { describeAsEmpty, summarise } from "../memory/publish.ts";
 
@@ -44,7 +44,8 @@ function functionObject(run: Activation, key: string, callee: Callee): Data {
 }
 
 /** Returns the value of a name from outside the program. */
-export function libraryValue(run: Activation, name: string): Data {
+export function libraryValue(run: Activation, given: string): Data {
+  const name = canonicalName(given);
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
   if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });

@@ -17,7 +17,8 @@ import {
   type Type,
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
-import type { Operand, PureRow, Result } from "../library/row.ts";
+import { between } from "../library/operands.ts";
+import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
@@ -67,6 +68,28 @@ export function callPure(run: Activation, name: string, row: PureRow, receiver: 
   return resultOf(run, row.narrow?.(self, listed) ?? row.result, term);
 }
 
+/** Takes a reading of the clock, or a draw. No replay supplies the inputs of initialisation, so those are not analysed. */
+export function callInput(run: Activation, member: string, row: InputRow, args: Given): Value {
+  const name = member.replace(/^crypto[#.]/, "");
+  const [first, second] = allArguments(args);
+  const apply = (operands: Given): Value | undefined =>
+    row.applied && callPure(run, member, row.applied, run.undefined, operands);
+  const applied = first && apply(args);
+  if (applied !== undefined) return applied;
+  if (run.phase !== "handler") return run.giveUp(`the result of \`${name}()\` from outside a handler`);
+  const isSized = row.bits === "per byte";
+  if ("spread" in args || (isSized ? second : first) !== undefined)
+    return unanalysed(run, `\`${name}\` with options or a callback`, allArguments(args));
+  const length = describe(run, first ?? run.undefined);
+  const isConstant = between(0, 2 ** 16)(length);
+  if (isSized && !isConstant) run.mayThrow(`\`${name}\` throws for some lengths`);
+  const bits = row.bits === "per byte" ? (isConstant ? 8 * Number(length.constant?.value) : 0) : (row.bits ?? 0);
+  const input = { source: row.source, name, bits };
+  const { term } = run.record({ kind: "input", input, term: run.terms.input(input) });
+  const value = resultOf(run, [row.result], term);
+  return apply([value]) ?? value;
+}
+
 /** Returns a value of one of the given kinds. */
 export function resultOf(run: Activation, results: readonly Result[], term: Term): Value {
   const [only, other] = results;
@@ -104,6 +127,8 @@ function typeOf(run: Activation, result: Result): Type {
       return array("texts", primitive(STRING));
     case "bytes":
       return pointerTo(run.site("bytes"));
+    case "buffer":
+      return pointerTo(run.site("bytes", "buffer", (object) => (object.prototype = "Buffer")));
     case "data":
       return run.heap.anyData(String(run.site("record", "data").id), run.phase);
     case "match":
@@ -152,10 +177,21 @@ function describe(run: Activation, given: Value): Operand {
   const { bits, inner, mayBeCyclic, hasHoles } = contentsOf(run, value);
   const contents = names(bits | (hasHoles ? UNDEFINED : 0), inner);
   const [only] = value.kind === "data" && value.bits === 0 && value.objects.length === 1 ? value.objects : [];
-  return { types: own, contents: mayBeCyclic ? contents.add("cycle") : contents, ...only?.regexp };
+  const isNow = value.kind === "data" && only?.prototype === "Date" && holdsNow(value.term);
+  return {
+    types: own,
+    contents: mayBeCyclic ? contents.add("cycle") : contents,
+    ...only?.regexp,
+    ...(isNow && { isNow }),
+  };
+}
+
+function holdsNow(date: Term): boolean {
+  const [time] = date.kind === "pure" && date.name === "new Date" ? date.args : [];
+  return time?.kind === "opaque" && time.input?.source === "clock";
 }
 
 function typeName({ kind, prototype }: Local | HeapObject): string {
-  if (kind === "instance" && typeof prototype === "string") return prototype;
+  if (prototype === "Buffer" || (kind === "instance" && typeof prototype === "string")) return prototype;
   return kind === "array" || kind === "bytes" || kind === "regexp" || kind === "function" ? kind : "object";
 }

@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import type { TraceEvent } from "../../core/trace.ts";
-import type { Operand } from "../../model/effect.ts";
+import { draws, type Operand } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { boundNames, isAssignmentOperator, isIncrement, isWrapper, unwrapped } from "../syntax/references.ts";
 import { variablesIn } from "./locals.ts";
@@ -185,7 +185,7 @@ function argumentOperands(arg: ts.Expression, search: OperandSearch): readonly O
 
 /** Marks an operand that may not be evaluated as conditional, unless it only reads. */
 export function onlyIfHarmless(operand: Operand): Operand {
-  const isHarmless = operand.throws === undefined && operand.effects === undefined;
+  const isHarmless = operand.throws === undefined && operand.effects === undefined && !draws(operand);
   const parts = operand.parts?.map(onlyIfHarmless);
   return isHarmless ? operand : { ...operand, conditional: true, ...(parts !== undefined && { parts }) };
 }

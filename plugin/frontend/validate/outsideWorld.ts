@@ -1,6 +1,7 @@
 /** Lists the JavaScript and Node APIs that a role must not use. */
 import { lookUp } from "../../model/lookUp.ts";
 import { isBuiltin } from "node:module";
+import { canonicalName, findRow } from "../../core/library/table.ts";
 import type { Code } from "../../diagnostics/catalog.ts";
 import type { ExternalName } from "../syntax/externalName.ts";
 
@@ -10,8 +11,8 @@ export interface Restriction {
   readonly because: string;
 }
 
-const chance = "returns a random value";
-const clock = "depends on the clock";
+const chance = "draws values that Riven does not record";
+const clock = "reads a clock that Riven does not record";
 const later = "runs code after the handler has returned";
 const machine = "differs between processes";
 const outside = "performs I/O";
@@ -19,10 +20,7 @@ const code = "runs code that the compiler cannot analyse";
 
 /** Forbidden globals by property path. The longest matching path applies. */
 const GLOBALS: { readonly [path: string]: Restriction } = {
-  "Date.now": { code: "RVN102", because: clock },
   performance: { code: "RVN102", because: clock },
-  "Math.random": { code: "RVN102", because: chance },
-  "crypto.randomUUID": { code: "RVN102", because: chance },
   "crypto.getRandomValues": { code: "RVN102", because: chance },
   "crypto.subtle": { code: "RVN102", because: later },
   process: { code: "RVN102", because: machine },
@@ -75,6 +73,11 @@ const CLOCK_MODULES = new Set(["perf_hooks", "timers", "timers/promises"]);
 
 /** Returns the restriction on an external name, if there is one. */
 export function restrictionOn(name: ExternalName): Restriction | undefined {
+  const member =
+    name.module === undefined
+      ? name.path
+      : [canonicalName(`${name.module}#${name.path[0] ?? ""}`), ...name.path.slice(1)];
+  if (member.some((_, i) => findRow(member.slice(0, i + 1).join("."))?.class === "input")) return undefined;
   if (name.module === undefined) return ofGlobal(name.path);
   return isBuiltin(name.module) ? ofModule(name.module, name.path[0]) : undefined;
 }

@@ -66,8 +66,8 @@ describe("a comment disables", () => {
 
 /** Snapshots the diagnostics of each invalid comment, and the result of each fix. */
 test.each([
-  ["an error code", "// riven-disable-next-line RVN102 -- why", "Date.now();"],
-  ["an error code among warning codes", "// riven-disable-next-line RVN102, RVN104 -- why", "console.log(Date.now());"],
+  ["an error code", "// riven-disable-next-line RVN102 -- why", "Date();"],
+  ["an error code among warning codes", "// riven-disable-next-line RVN102, RVN104 -- why", "console.log(Date());"],
   ["no reason", "// riven-disable-next-line RVN104", "console.log(1);"],
   ["no dashes", "// riven-disable-next-line RVN104 for the workshop", "console.log(1);"],
   ["an unknown code", "// riven-disable-next-line RVN140404 -- why", "console.log(1);"],

@@ -38,12 +38,14 @@ function checkName(node: Node, { report }: Check): void {
   if (restriction !== undefined) report(restriction.code, `\`${printExternal(name)}\` ${restriction.because}`, node);
 }
 
-/** `new Date()` and `Date()` read the clock; `new Date(m.at)` does not. */
+/** `new Date()` is an input, and `new Date(m.at)` is a function of the message. */
 function checkDate(node: NewExpression | CallExpression, { report }: Check): void {
   const name = externalName(node.getExpression());
   if (name?.module !== undefined || name?.path.join(".") !== "Date") return;
-  if (Node.isCallExpression(node) || node.getArguments().length === 0) {
-    report("RVN102", `\`${Node.isCallExpression(node) ? "Date()" : "new Date()"}\` reads the clock`, node);
+  if (Node.isCallExpression(node)) {
+    report("RVN102", "`Date()` reads a clock that Riven does not record", node, {
+      help: "use `new Date().toISOString()`.",
+    });
   } else if (node.getArguments().length > 1) {
     report("RVN105", "a `Date` built from calendar fields depends on the machine's time zone", node);
   }

@@ -194,8 +194,8 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         code: "RVN225",
         summary: "an effect is not deterministic",
         label: "this yields a new value each time",
-        note: `\`${name}\` is forwarded at least once, so a retry would draw a second value and \`${component}\` would use both.`,
-        help: "store the value in a local before the moved statement",
+        note: `the state of \`${component}\` must be a function of the set of its messages, but \`${name}\` adds a value of its own.`,
+        help: "let the sender put the value in the message",
       };
     case "opaque":
       return {

@@ -3,7 +3,7 @@ import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/infe
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { LocalUse, Operand } from "../../../model/effect.ts";
+import type { Access, LocalUse, Operand } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
@@ -162,7 +162,7 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         help: "evaluate this in a statement of its own.",
       };
     case "reads":
-      return readsState(move, blocker.span, `\`${blocker.field}\``);
+      return readsState(move, blocker.access.span, blocker.access);
     case "throws":
       return mayThrow(move, blocker.span, blocker.why);
   }
@@ -170,24 +170,24 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
 
 /** Explains an operand that must be hoisted out of the slice, and cannot be for the given reason. */
 function operandReason(move: Move, { span, reads: [read], throws }: Operand, because: string): Reason {
-  const reason =
-    throws === undefined
-      ? readsState(move, span, read === undefined ? "mutable state" : `\`${read.cell.field}\``)
-      : mayThrow(move, span, throws.why);
+  const reason = throws === undefined ? readsState(move, span, read) : mayThrow(move, span, throws.why);
   return {
     ...reason,
     notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`],
   };
 }
 
-function readsState({ handler, component }: Move, span: Span, state: string): Reason {
+function readsState({ handler, component }: Move, span: Span, read: Access | undefined): Reason {
+  const state = read === undefined ? "mutable state" : `\`${read.cell.field}\``;
   return {
     code: "RVN205",
     summary: `it reads ${state}`,
     span,
     label: `this would read ${state} in \`${component}\``,
     notes: [
-      `\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`,
+      read?.input === undefined
+        ? `\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`
+        : `an activation takes its inputs where it begins. \`${component}\` would get another value, and yet another if the forward were repeated.`,
     ],
     help: "compute the value in a local before the moved statement, so that it is forwarded.",
   };

@@ -27,6 +27,12 @@ function describe(reason: RecoveryProblem): {
         consequence: "Riven cannot show that this code treats each entry independently.",
         help: "rewrite this code so that the compiler can analyse it",
       };
+    case "input":
+      return {
+        label: "this differs between partitions",
+        consequence: `Each would call \`${reason.name}()\` itself, whereas the original node acts on one value.`,
+        help: "set a timer for each entry and take the value in its handler",
+      };
     case "throws":
       return {
         label: labelThrow(reason.why),

@@ -118,6 +118,14 @@ function explainReplication(
         help: `move this statement to a handler that runs on one partition, or keep \`${handler}\` in an unpartitioned component.`,
       };
     }
+    case "input":
+      return {
+        code: "RVN331",
+        summary: `each partition would call \`${reason.input.name}()\` in \`${handler}\``,
+        label: "this differs between partitions",
+        scenario: [everywhere, "each partition would act on another value, whereas the original node has only one."],
+        help: `let the sender put the value in the message, or handle each entry in an activation of its own, such as a timer per key.`,
+      };
     case "fifo":
       return {
         code: "RVN312",

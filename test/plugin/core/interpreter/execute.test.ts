@@ -348,8 +348,11 @@ describe("opaque code", () => {
       "private n = 0; @On() h(): void { this.n = counter; }",
       "let counter = 0; export function bump(): void { counter++; }",
     ],
-    ["a clock", "private n = 0; @On() h(): void { this.n = Date.now(); }", ""],
-    ["randomness", "private n = 0; @On() h(): void { this.n = Math.random(); }", ""],
+    [
+      "a date from a text",
+      "private n = 0; @On() h(m: { at: string }): void { this.n = new Date(m.at).getTime(); }",
+      "",
+    ],
     ["a changed payload", 'private n = 0; @On() h(m: { list: string[] }): void { m.list.push("x"); }', ""],
     ["eval", 'private n = 0; @On() h(): void { eval("this.n = 1"); }', ""],
     ["a generator's state", "private it = [1].values(); @On() h(): void { this.it.next(); }", ""],

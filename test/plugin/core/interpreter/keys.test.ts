@@ -93,7 +93,7 @@ describe("a key that is a function", () => {
     ["[]", "(m) => []", "a key needs at least one column"],
     ["{ id: m.key }", "(m) => ({ id: m.key })", "not a supported function"],
     ["m.tags.map", "(m) => m.tags.map((tag) => tag + m.key).join()", "not a supported function"],
-    ["Math.random()", "(m) => m.key + Math.random()", "which is not a function of the message and the state"],
+    ["Math.random()", "(m) => m.key + Math.random()", "differs between two messages"],
     ["throw", "(m) => strict(m.key)", "a sender must not fail"],
     ["prefix", "prefix", "a literal or an inline function"],
   ])("is refused at %s", (_, by, message) => {

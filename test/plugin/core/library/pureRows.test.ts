@@ -1,10 +1,21 @@
 import fc from "fast-check";
-import type { Operand, PureRow, Result } from "../../../../plugin/core/library/row.ts";
+import type { Operand, PureRow } from "../../../../plugin/core/library/row.ts";
 import { findRow } from "../../../../plugin/core/library/table.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
 import { nativeOf, rowsOf, valueAt } from "./natives.ts";
-import { ARRAYS, childrenOf, evaluate, NUMBERS, operandOf, REGEXPS, STRINGS, typeOf, VALUES } from "./values.ts";
+import {
+  ARRAYS,
+  childrenOf,
+  evaluate,
+  isOfKind,
+  NUMBERS,
+  operandOf,
+  REGEXPS,
+  STRINGS,
+  typeOf,
+  VALUES,
+} from "./values.ts";
 
 const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
   String: STRINGS,
@@ -16,7 +27,8 @@ const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
   Object: VALUES,
   Error: ['new Error("a")'],
   URL: ['new URL("http://a:1/b?c#d")'],
-  Date: ["new Date(0)", "new Date(NaN)"],
+  Date: ["new Date(NaN)", "new Date(0)"],
+  Buffer: ["Buffer.alloc(0)", 'Buffer.from("0123456789abcdef")'],
   TextEncoder: ["new TextEncoder()"],
   TextDecoder: ["new TextDecoder()"],
 };
@@ -26,17 +38,6 @@ function receiversOf(name: string): readonly string[] {
   const [owner = "", member] = name.split(".prototype.");
   if (member === undefined) return ["undefined"];
   return RECEIVERS[owner] ?? [`new ${owner}(0)`, `new ${owner}(["2", "1"])`];
-}
-
-function isOfKind(value: unknown, kind: Result): boolean {
-  if (typeof kind === "object") return typeOf(value) === kind.instance;
-  const isMatch = (one: unknown): boolean => Array.isArray(one) && "index" in one;
-  if (kind === "strings")
-    return Array.isArray(value) && !isMatch(value) && value.every((one) => typeof one === "string");
-  if (kind === "match") return isMatch(value);
-  if (kind === "matches") return [...(value as Iterable<unknown>)].every(isMatch);
-  if (kind === "data") return typeof value === "object" && value !== null;
-  return typeOf(value) === kind;
 }
 
 function objectsIn(value: unknown): ReadonlySet<unknown> {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { findRow, ROWS } from "../../../../plugin/core/library/table.ts";
-import { nativeOf, rowsOf, valueAt } from "./natives.ts";
-import { evaluate, typeOf } from "./values.ts";
+import { nativeOf, rowsOf, valueAt, type Member } from "./natives.ts";
+import { evaluate, isOfKind } from "./values.ts";
 
 describe("the library table", () => {
   it("names only members that Node has", () => {
@@ -27,9 +27,10 @@ describe("the library table", () => {
     for (const [name, { value }] of rowsOf("constant")) expect([name, value]).toEqual([name, valueAt(name)]);
   });
 
-  it.each(rowsOf("input"))("knows the type of %s", (name, { result }) => {
-    const native = name.includes("#") ? (valueAt(name) as () => unknown) : nativeOf(name);
-    expect(typeOf(native())).toBe(typeof result === "object" ? result.instance : result);
+  it.each(rowsOf("input"))("knows the type of %s", (name, { result, applied, bits }) => {
+    const native = name.includes("#") ? (valueAt(name) as Member) : nativeOf(name);
+    const value = bits === "per byte" ? native(4) : native();
+    expect(isOfKind(value, applied?.result[0] ?? result)).toBe(true);
   });
 
   it.each(rowsOf("rearrange"))("knows what %s does with elements", (name, row) => {

@@ -1,6 +1,6 @@
 /** Operands for the tests of rows. Each is source text, so that every call gets fresh objects and a failure is legible. */
 import { types } from "node:util";
-import type { Operand } from "../../../../plugin/core/library/row.ts";
+import type { Operand, Result } from "../../../../plugin/core/library/row.ts";
 
 export const NUMBERS = [
   "0",
@@ -72,6 +72,7 @@ export function evaluate(text: string): unknown {
 export function typeOf(value: unknown): string {
   if (value === null) return "null";
   if (typeof value !== "object") return typeof value;
+  if (Buffer.isBuffer(value)) return "Buffer";
   const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
   const named: Record<string, string> = {
     Array: "array",
@@ -105,6 +106,19 @@ export function operandOf(value: unknown): Operand {
     types: new Set([typeOf(value)]),
     contents,
     ...(Object(value) !== value && { constant: { value: value as string } }),
+    ...(types.isDate(value) && !Number.isNaN(value.getTime()) && { isNow: true }),
     ...(types.isRegExp(value) && { flags: value.flags, pattern: value.source }),
   };
+}
+
+export function isOfKind(value: unknown, kind: Result): boolean {
+  if (typeof kind === "object") return typeOf(value) === kind.instance;
+  const isMatch = (one: unknown): boolean => Array.isArray(one) && "index" in one;
+  if (kind === "strings")
+    return Array.isArray(value) && !isMatch(value) && value.every((one) => typeof one === "string");
+  if (kind === "buffer") return typeOf(value) === "Buffer";
+  if (kind === "match") return isMatch(value);
+  if (kind === "matches") return [...(value as Iterable<unknown>)].every(isMatch);
+  if (kind === "data") return typeof value === "object" && value !== null;
+  return typeOf(value) === kind;
 }

@@ -80,7 +80,7 @@ describe("Engine", () => {
   it("analyses unsaved text, and the text on disk once it is discarded", () => {
     const engine = new Engine();
     expect(codes(engine, "echo")).toEqual([]);
-    const typed = ECHO.replace("m.text;", "m.text + String(Math.random());");
+    const typed = ECHO.replace("m.text;", "m.text + Date();");
     expect(engine.setText(at("echo/protocol.ts"), typed)).toEqual([at("echo")]);
     expect(codes(engine, "echo")).not.toEqual([]);
     expect(engine.setText(at("echo/protocol.ts"), undefined)).toEqual([at("echo")]);
@@ -100,7 +100,7 @@ describe("Engine", () => {
 
   it("reverts a warm-up edit, even if the warm-up is cancelled", () => {
     const engine = new Engine();
-    const typed = ECHO.replace("m.text;", "m.text + String(Math.random());");
+    const typed = ECHO.replace("m.text;", "m.text + Date();");
     engine.setText(at("echo/protocol.ts"), typed);
     const [counter, echo] = [engine.check(at("counter")), engine.check(at("echo"))];
     for (const iteration of [0, 1]) expect(engine.warmUp(at("echo"), iteration)).toBe(true);

@@ -130,7 +130,10 @@ describe("riven lsp", () => {
     // This nesting overflows TypeScript's stack. The server logs the failure and recovers on the next edit.
     await editor.type("typed/protocol.ts", `${whole}const deep = ${"(".repeat(100_000)}`);
     await editor.until(() => editor.log.some((line) => line.includes("The analysis failed")));
-    await editor.type("typed/protocol.ts", whole.replace("m.amount);", "m.amount + Date.now());"));
+    await editor.type(
+      "typed/protocol.ts",
+      whole.replace("m.amount);", "m.amount + (new WeakRef(m).deref()?.amount ?? 0));"),
+    );
     await editor.until(() => editor.codes("typed/protocol.ts").includes("RVN102"));
   });
 

@@ -146,3 +146,4 @@ export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing } from "./wire/message.ts";
 export { coordinationKind } from "./wire/reservedHandlers.ts";
 export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
+export { messageOf } from "./routing/variants.ts";

@@ -4,7 +4,7 @@
  */
 import type { Definitions, Schema } from "../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
-import type { Field } from "../model/protocol.ts";
+import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
@@ -18,7 +18,7 @@ import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
-import { resultsOf, type Analysed } from "./interpreter/results.ts";
+import { areAlike, resultsOf, type Analysed } from "./interpreter/results.ts";
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
@@ -74,6 +74,9 @@ export interface FieldDeclaration {
 export interface HandlerDeclaration extends Message {
   readonly name: string;
   readonly span: Span;
+  readonly variant?: Variant;
+  /** The handlers that replace this one, unless they all do the same. @defaultValue none */
+  readonly variants?: readonly HandlerDeclaration[];
 }
 
 /** What starts an activation. */
@@ -277,11 +280,13 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     root.properties.set(name, withDeclared(type, declared, declaration));
   }
 
+  let declared = role.handlers.flatMap((handler) => handler.variants ?? handler);
+
   function converge(): AnalysedRole {
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
     // The first round mostly discovers which fields are state, so it records no trace.
-    for (const handler of role.handlers) activate(world, instance, role, handler, definitions, false);
-    for (let stale = role.handlers, round = 0; stale.length > 0; round += 1) {
+    for (const handler of declared) activate(world, instance, role, handler, definitions, false);
+    for (let stale = declared, round = 0; stale.length > 0; round += 1) {
       for (const handler of stale) {
         const { version } = heap;
         const run =
@@ -290,9 +295,15 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
             : abandon(world, instance, handler, "state whose description does not converge");
         runs.set(handler, { run, version });
       }
-      stale = round < MAX_ROUNDS ? role.handlers.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
+      stale = round < MAX_ROUNDS ? declared.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
     const handlers = new Map([...runs].map(([{ name }, { run }]) => [name, resultsOf(run)]));
+    const alike = role.handlers.filter(({ variants = [] }) => areAlike(variants.map(({ name }) => handlers.get(name))));
+    if (alike.length > 0) {
+      const kept = new Set([...declared, ...alike]);
+      declared = role.handlers.flatMap((one) => (kept.has(one) ? one : (one.variants ?? [])));
+      return converge();
+    }
     const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
     const fields = new Map(role.fields.map((field) => [field.name, describeField(field, isOpaque)]));
     // Opaque code may write any field, so the other handlers must list their reads of all fields.
@@ -385,7 +396,8 @@ function activate(
     return run;
   }
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });
-  const method = load(run, self, run.constant(handler.name));
+  const method = load(run, self, run.constant(handler.variant?.message ?? handler.name));
+  run.variant = handler.variant;
   run.instruction = handler;
   [run.traces, run.discards] = [traces, true];
   try {

@@ -41,7 +41,7 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
       .map((method) => ({ method, trigger: { kind: "message", fifo: false } as const }));
     const methods = [...handlerMethods({ node, external: false }, open.root), ...forwards];
     const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);
-    return { name: output.name, node, methods, state, generated };
+    return { name: output.name, node, methods, state, variants: component.handlers, generated };
   });
   const analysis = analyseClasses(open, subjects);
   return subjects.flatMap(({ node, generated: { output, role, rewritten, component } }) => {

@@ -3,7 +3,7 @@
  * captures the values that the moved statement uses, narrowed to the columns used, and the columns of its routing key.
  */
 import { columnsOf, type Component, type Forward, type RoutingKey } from "../model/component.ts";
-import { findColumn, findHandler, seesPayload, type Handler, type Role } from "../model/protocol.ts";
+import { findColumn, findHandler, seesPayload, type Handler, type Role, type Variant } from "../model/protocol.ts";
 import { regionsIn, type LocalUse, type Region } from "../model/effect.ts";
 import { lookUp } from "../model/lookUp.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -142,7 +142,13 @@ function withRoutingColumn(
     );
   }
   const columns = [{ name, optional: isOptional(handler, [], name), type: undefined }];
-  return [{ name: payload.name, type: payload.type, columns, path: [], used: false }, ...values];
+  const type = handler.variant?.path.length === 1 ? printNarrowed(payload.type, handler.variant) : payload.type;
+  return [{ name: payload.name, type, columns, path: [], used: false }, ...values];
+}
+
+/** Prints a type such as `Extract<Request, { type: "deliver" }>`. */
+export function printNarrowed(union: string, { path, value }: Variant): string {
+  return `Extract<${union}, { ${printPropertyName(path.at(-1) ?? "")}: ${JSON.stringify(value)} }>`;
 }
 
 function carries({ path: prefix, columns }: CapturedValue, path: readonly string[]): boolean {

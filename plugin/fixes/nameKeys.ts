@@ -4,6 +4,7 @@ import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { componentsConcerned, type FixContext } from "./candidate.ts";
+import { messageOf } from "../model/variants.ts";
 
 export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component }) => {
@@ -16,7 +17,9 @@ export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly 
     const others = handlersOf(role, component, context).filter(({ name }) => name !== handler.name);
     return columnsOf(handler).map((column) => {
       const keys = [...others.map(({ name }) => [name, usual] as const), [handler.name, column] as const];
-      const written = keys.map(([name, key]) => `${name}: ${JSON.stringify(key)}`).join(", ");
+      const written = keys
+        .map(([name, key]) => `${name.includes(":") ? JSON.stringify(name) : name}: ${JSON.stringify(key)}`)
+        .join(", ");
       return {
         title: `Route \`${handler.name}\` by \`${column}\` and the other messages by \`${usual}\``,
         edits: [{ span: by.span, newText: `{ ${written} }` }],
@@ -42,7 +45,9 @@ function handlersOf(role: Role, component: RequestedComponent, { plans }: FixCon
   const moved = named(component);
   return messages.filter((handler) => {
     const fields = inferFootprint(role, handler).accesses.map(({ cell }) => cell.field);
-    const isNamed = moved.some((text) => text === handler.name || text.startsWith(`${handler.name} `));
+    const isNamed = moved.some(
+      (text) => text === handler.name || text === messageOf(handler) || text.startsWith(`${handler.name} `),
+    );
     return isNamed || fields.some((field) => moved.includes(field));
   });
 }

@@ -3,3 +3,4 @@ export type { Component, Proof, Rewrite, RewrittenRole } from "./component.ts";
 export type { SendEffect } from "./effect.ts";
 export { type Field, type Protocol, type Role, findHandler } from "./protocol.ts";
 export { type Span, contains, isSpan, printPlace } from "./span.ts";
+export { receiversOf } from "./variants.ts";

@@ -109,9 +109,18 @@ export interface DeclaredDependency {
   readonly to: string;
 }
 
+/** The messages to the method `message` that have `value` in the column `path`. See variants.ts. */
+export interface Variant {
+  readonly message: string;
+  readonly path: readonly string[];
+  readonly value: string | number;
+}
+
 export interface Handler {
   readonly role: string;
   readonly name: string;
+  /** Set if the handler is a method specialised for one variant of its payload. */
+  readonly variant?: Variant;
   readonly trigger: HandlerTrigger;
   readonly span: Span;
   readonly nameSpan: Span;

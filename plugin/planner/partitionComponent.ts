@@ -10,6 +10,7 @@ import { partitioningRules } from "../rules/rules.ts";
 import type { Draft } from "./draft.ts";
 import { forcePartitioning } from "./forceSteps.ts";
 import { validateKeys } from "./validateKeys.ts";
+import { handlersNamed } from "../model/variants.ts";
 
 export interface PartitionedComponent {
   readonly partitioning: Partitioning | undefined;
@@ -28,7 +29,8 @@ export function partitionComponent(
 ): PartitionedComponent {
   const { request, name, left } = draft;
   if (request?.into === undefined) return NOT_PARTITIONED;
-  const misnamed = validateKeys(role, request, draft.handlers, forwards);
+  const by = keysOfVariants(role, request.by, [...draft.handlers, ...forwards.map(({ handler }) => handler)]);
+  const misnamed = validateKeys(role, { ...request, by }, draft.handlers, forwards);
   if (misnamed.length > 0) return { ...NOT_PARTITIONED, diagnostics: misnamed };
   // A stateful forward must be routed by the key of its state. A forward that only sends can have any key.
   const fragments = forwards.filter(({ channel }) => channel !== undefined);
@@ -45,7 +47,7 @@ export function partitionComponent(
     forwards: forwards.filter((forward) => !fragments.includes(forward)),
     fragments,
     forwarding: [...left.map(({ handler }) => handler), ...Object.keys(draft.parks)],
-    by: keysOf(request.by, forwards),
+    by: keysOf(by, forwards),
     partitions: request.into.partitions,
     request: request.into.span,
   };
@@ -59,6 +61,20 @@ export function partitionComponent(
   }
   const [diagnostics = []] = refusals.filter((one) => one.length > 0);
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
+}
+
+/** Gives the key of a method to those of its variants among `handlers` that have no key of their own. */
+function keysOfVariants(
+  role: Role,
+  by: RequestedComponent["by"],
+  handlers: readonly string[],
+): RequestedComponent["by"] {
+  if (by?.kind !== "perHandler") return by;
+  const keys = Object.entries(by.keys).flatMap(([name, key]) => {
+    const here = handlersNamed(role, name).filter((one) => handlers.includes(one.name));
+    return (here.length === 0 ? [{ name }] : here).map((one) => [one.name, lookUp(by.keys, one.name) ?? key] as const);
+  });
+  return { ...by, keys: Object.fromEntries(keys) };
 }
 
 /** Extends per-handler keys to the forwards of each handler. */

@@ -10,6 +10,7 @@ import type { RequestedComponent, RequestedMove } from "../model/requestedPlan.t
 import type { Span } from "../model/span.ts";
 import type { MovedHandler, MovedFragment } from "../rules/rule.ts";
 import { headline } from "../rules/wording.ts";
+import { handlersNamed } from "../model/variants.ts";
 
 export interface ResolvedComponent {
   readonly request: RequestedComponent;
@@ -62,7 +63,8 @@ function resolveMove(
 ): { readonly targets: readonly Target[] } | { readonly diagnostic: Diagnostic } {
   const text = move.text.trim();
   if (text.includes("->")) return resolveSend(role, move);
-  if (findHandler(role, text) !== undefined) return { targets: [{ kind: "handler", handler: text, move }] };
+  const handlers = handlersNamed(role, text);
+  if (handlers.length > 0) return { targets: handlers.map(({ name }) => ({ kind: "handler", handler: name, move })) };
   const field = role.fields.find(({ name }) => name === text);
   if (field === undefined) return { diagnostic: unknownMove(role, move, text) };
   if (field.is.kind !== "state") {
@@ -124,7 +126,7 @@ function effectsOn({ body }: Handler, field: string): readonly number[] {
     .map(({ id }) => id);
 }
 
-const SEND = /^([\w$]+)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
+const SEND = /^([\w$]+(?::[\w$-]+)?)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
 
 function resolveSend(
   role: Role,

@@ -4,7 +4,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
-import type { Deployment } from "../system/deployment.ts";
+import { type Deployment, receives } from "../system/deployment.ts";
 import type { Transport } from "../transport/transport.ts";
 import { printLogical, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
@@ -296,7 +296,7 @@ export class ApplicationClient<C> implements Client<C> {
     if (role?.external !== false) return `the system has no role ${to.role} that clients can send to`;
     if (!role.instances.has(to.id))
       return `there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`;
-    if (role.handlers.get(handler)?.internal !== false) return `${to.role} has no such message handler`;
+    if (!receives(role, handler)) return `${to.role} has no such message handler`;
     [this.#message, this.#routed] = [message, "its payload is too large"];
     this.#carrier.runtime.hosts[0]?.request(0);
     this.#message = undefined;

@@ -52,6 +52,7 @@ import { protectBuiltIns, restoreBuiltIns } from "../state/builtIns.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References, type Outbox, type Target } from "../system/references.ts";
+import { discriminantOf } from "../routing/variants.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -231,7 +232,7 @@ export class ComponentHost {
         : role.issuesOperations
           ? [...named, requestMethodOf(role.roleClass)]
           : named;
-    const methods = [...findMethods(object, instance, names), ...(this.coordination?.methods ?? [])];
+    const methods = [...findMethods(object, instance, names, deployment.table), ...(this.coordination?.methods ?? [])];
     this.#handlers = new Map(
       methods.map(([name, method]) => {
         const decode = this.#decoderOf(name, forwarded.has(name));
@@ -485,15 +486,18 @@ export class ComponentHost {
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
     const encoded = encodePayload(payload, handler.shapes.writing, internal);
-    const sending = this.coordination?.sendingOf(target.role, name);
+    const sending = this.coordination?.sendingOf(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
     const { name: role, external, isRelayed } = this.#role;
     const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
     if (problem !== undefined) {
-      if (!external || isRelayed === true || isNarrowed) this.#reject(target, name, problem);
+      if (!external || isRelayed === true || isNarrowed) this.#reject(target, handler.message, problem);
       else this.#send(target, handler, input?.narrow(decodePayload(encoded)), true);
       return;
+    }
+    if (handler.variant !== undefined && discriminantOf(payload, handler.variant) !== handler.variant.value) {
+      return this.#reject(target, handler.message, `payload.${handler.variant.path.join(".")} names no variant`);
     }
     if (encoded.length > MAX_PAYLOAD_BYTES) {
       const reason = `it has ${String(encoded.length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;

@@ -3,6 +3,7 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import type { Incoming } from "../wire/message.ts";
+import { discriminantOf } from "../routing/variants.ts";
 
 /**
  * Repeats the sender's checks on a message from an external role in another process. The routing is checked too: a key
@@ -22,6 +23,9 @@ export function findArrivalProblem(
   // The transport admits forwards, which carry the original sender, only from the node's own components.
   const read = handler.input?.read(from.role, payload);
   if (read === undefined || read.problem !== undefined) return read?.problem;
+  const { variant } = handler;
+  if (variant !== undefined && discriminantOf(read.payload, variant) !== variant.value)
+    return "it is of another variant";
   const partitions = role?.instances.get(instance.id)?.[handler.component] ?? [];
   try {
     const { key } = handler;

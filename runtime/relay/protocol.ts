@@ -1,5 +1,5 @@
 /** Parses and validates the lines that a client sends to a relay. */
-import type { Deployment } from "../system/deployment.ts";
+import { type Deployment, receives } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { ClientMessage } from "../client/proxyDriver.ts";
 import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
@@ -58,7 +58,7 @@ export function readMessage(deployment: Deployment, line: string): ClientMessage
     throw new InvalidLineError(`there is no ${to.role} ${JSON.stringify(to.id)}`);
   }
   const handler = json["handler"];
-  if (typeof handler !== "string" || role.handlers.get(handler)?.internal !== false) {
+  if (typeof handler !== "string" || !receives(role, handler)) {
     throw new InvalidLineError(`${to.role} has no message handler ${quote(handler)}`);
   }
   try {

@@ -9,8 +9,17 @@ export type KeyValue = string | number | bigint | boolean | null | undefined | r
 /** Computes the key of a message from its payload and its logical sender. */
 export type KeyFunction = (payload: never, from: { readonly id: string }) => KeyValue;
 
+/** The messages to the method `message` that have `value` in the column `path`. */
+export interface Variant {
+  readonly message: string;
+  readonly path: readonly string[];
+  readonly value: string | number;
+}
+
 export interface HandlerRoute {
   readonly component: string;
+  /** Restricts the route to one variant of a message. The route's own name, such as `receive:put`, is then no method. */
+  readonly variant?: Variant;
   /** Without a key, every message goes to the first partition. */
   readonly key?: KeyFunction;
   /**

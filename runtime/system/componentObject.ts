@@ -5,6 +5,8 @@ import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import type { NodeReference } from "./references.ts";
+import type { RoutingTable } from "../routing/routingTable.ts";
+import { messageOf } from "../routing/variants.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
@@ -25,10 +27,11 @@ export function findMethods(
   object: object,
   instance: DeployedInstance,
   names: readonly string[],
+  table: RoutingTable,
 ): ReadonlyMap<string, Method> {
   return new Map(
     names.map((name) => {
-      const method: unknown = Reflect.get(object, name);
+      const method: unknown = Reflect.get(object, messageOf(table, instance.role, name));
       if (typeof method !== "function") {
         throw new Error(
           `${printInstance(instance)}: its class ${object.constructor.name} has no method ${name}, which the routing table sends to it.`,

@@ -86,6 +86,8 @@ export function sealedColumns(table: RoutingTable, role: string, handler: string
 
 function forward(name: string, component: number, replicated: DeployedReplication | undefined): DeployedHandler {
   const nothing = {
+    message: name,
+    variant: undefined,
     key: undefined,
     above: undefined,
     parks: undefined,

@@ -46,7 +46,11 @@ export interface DeploymentOptions {
 
 /** A message handler, as senders see it. */
 export interface DeployedHandler {
+  /** The name of the route, which messages carry. */
   readonly name: string;
+  /** The name of the method. It differs from `name` only for a variant. */
+  readonly message: string;
+  readonly variant: HandlerRoute["variant"];
   /**
    * The destination, as an index into {@link DeployedRole.components}. For a replicated handler it is the coordinator.
    */
@@ -155,6 +159,13 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     ...numbering,
     handlers: [...new Set([...roles.values()].flatMap((role) => [...role.handlers.keys()]))].sort(),
   };
+}
+
+/** Tests whether other nodes can send a message of this name to a role. */
+export function receives({ handlers }: DeployedRole, message: string): boolean {
+  const direct = handlers.get(message);
+  if (direct !== undefined) return !direct.internal && direct.message === message;
+  return [...handlers.values()].some((handler) => handler.message === message);
 }
 
 /** Lists the external instances that issue operations. */
@@ -311,17 +322,33 @@ function deployHandlers(
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
   const written = Object.entries(routes.handlers).map(([name, route]): DeployedHandler => {
-    const { component, key, channel, above, parks, wakes, internal = false } = route;
+    const { component, key, channel, above, parks, wakes, variant, internal = false } = route;
+    const message = variant?.message ?? name;
     const index =
       indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is not a component.`);
     const replicated = replicationOf(routes, route);
-    const sealedBy = sealedColumns(table, role, name);
+    const sealedBy = sealedColumns(table, role, message);
     const problem = findChannelProblem(route, sealedBy);
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
     const to = replicated?.coordinator ?? index;
     const shapes = new MessageShapes();
-    const input = internal ? undefined : createInputRules(schema, role, name, shapes);
-    return { name, component: to, key, internal, channel, above, parks, wakes, replicated, sealedBy, input, shapes };
+    const input = internal ? undefined : createInputRules(schema, role, message, shapes);
+    return {
+      name,
+      message,
+      variant,
+      component: to,
+      key,
+      internal,
+      channel,
+      above,
+      parks,
+      wakes,
+      replicated,
+      sealedBy,
+      input,
+      shapes,
+    };
   });
   const handlers = [...written, ...coordinationHandlers(routes, components)];
   return new Map(handlers.map((handler) => [handler.name, handler]));

@@ -4,6 +4,7 @@ import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts"
 import { unlistedInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import { howToAddClients } from "./system.ts";
+import { discriminantOf } from "../routing/variants.ts";
 
 /** Collects the messages of the running activation. */
 export interface Outbox {
@@ -218,11 +219,17 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   const known = referenceClasses.get(role);
   if (known !== undefined) return known;
   class RoleReference extends NodeReference {}
-  for (const handler of role.handlers.values()) {
-    if (handler.internal) continue;
-    Object.defineProperty(RoleReference.prototype, handler.name, {
+  const handlers = [...role.handlers.values()].filter(({ internal }) => !internal);
+  for (const handler of new Map(handlers.map((one) => [one.message, one])).values()) {
+    const { message, variant } = handler;
+    const variants = new Map<unknown, DeployedHandler>(
+      handlers.filter((one) => one.message === message).map((one) => [one.variant?.value, one]),
+    );
+    Object.defineProperty(RoleReference.prototype, message, {
       value(this: NodeReference, payload: unknown): void {
-        NodeReference.send(this, handler, payload);
+        // Any route refuses a payload that is of no variant.
+        const own = variant === undefined ? handler : (variants.get(discriminantOf(payload, variant)) ?? handler);
+        NodeReference.send(this, own, payload);
       },
     });
   }

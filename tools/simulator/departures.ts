@@ -3,6 +3,7 @@ import {
   type DeployedInstance,
   type Deployment,
   mergePayloads,
+  messageOf,
   type Outgoing,
   printInstance,
   type SealedColumn,
@@ -118,7 +119,7 @@ export class Departures {
       id: this.#options.activations.nextId(),
       from,
       to: destination.node,
-      handler,
+      handler: messageOf(this.#options.deployment.table, destination.role, handler),
       payload,
       sender,
       origin,
@@ -144,6 +145,6 @@ function columnsOf(
   const routes = table.roles[role];
   const by = fragment?.by ?? "";
   const { replicated } = routes?.handlers[by] ?? routes?.timers[by] ?? {};
-  const send = replicated?.sends?.[`${destination.role}.${handler}`];
+  const send = replicated?.sends?.[`${destination.role}.${messageOf(table, destination.role, handler)}`];
   return typeof send === "object" ? send.sealed : [];
 }

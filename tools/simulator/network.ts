@@ -70,7 +70,9 @@ export class Network {
 
   constructor(deployment: Deployment, ids: EventIds, intercept: TransmitHook) {
     this.#ids = ids;
-    this.#fifo = fifoHandlers(deployment);
+    const ordered = fifoHandlers(deployment);
+    this.#fifo = ({ destination, content }) =>
+      content.kind !== "acknowledgement" && ordered.get(destination.role)?.has(content.outgoing.handler) === true;
     this.#intercept = intercept;
   }
 
@@ -150,18 +152,16 @@ export class Network {
   }
 }
 
-/**
- * Returns a test for packets to `@Fifo` handlers. It reads role classes, because rewritten components lack the
- * decorator.
- */
-function fifoHandlers(deployment: Deployment): (packet: Packet) => boolean {
-  const byRole = new Map<string, ReadonlySet<string>>();
-  for (const role of deployment.roles.values()) {
-    const handlers = [...triggersOf(role.roleClass)].filter(
-      ([, trigger]) => trigger.kind === "message" && trigger.fifo,
-    );
-    byRole.set(role.name, new Set(handlers.map(([name]) => name)));
-  }
-  return ({ destination, content }) =>
-    content.kind !== "acknowledgement" && byRole.get(destination.role)?.has(content.outgoing.handler) === true;
+/** Finds the routes to `@Fifo` handlers, by role. It reads role classes, because rewritten components lack the decorator. */
+export function fifoHandlers(deployment: Deployment): ReadonlyMap<string, ReadonlySet<string>> {
+  return new Map(
+    [...deployment.roles.values()].map(({ name: role, roleClass, handlers }) => {
+      const triggers = triggersOf(roleClass);
+      const ordered = [...handlers.values()].filter(({ message }) => {
+        const trigger = triggers.get(message);
+        return trigger?.kind === "message" && trigger.fifo;
+      });
+      return [role, new Set(ordered.map(({ name }) => name))];
+    }),
+  );
 }

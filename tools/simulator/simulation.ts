@@ -242,7 +242,7 @@ class Simulation {
       [...this.#cluster.parked(instance), ...this.#cluster.deferred(instance)].flatMap((incoming) => {
         const message = this.#messageOf(incoming);
         if (message === undefined) return [];
-        return [this.#activations.create(message.id, instance, message.handler, { kind: "message", message })];
+        return [this.#activations.create(message.id, instance, incoming.handler, { kind: "message", message })];
       }),
     );
   }
@@ -302,7 +302,7 @@ class Simulation {
     else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
     else if (message !== undefined) {
       const cause = { kind: "message", message } as const;
-      this.#deliver(this.#begin(message.id, instance, message.handler, cause), instance, incoming);
+      this.#deliver(this.#begin(message.id, instance, incoming.handler, cause), instance, incoming);
     }
     this.#ensureStarted(instance); // The instance may have been stopped until now.
     for (const woken of this.#cluster.takeWoken(instance)) this.#handle(instance, woken);

@@ -5,6 +5,7 @@
 import type { SendEffect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
+import { receiversOf } from "../../model/variants.ts";
 
 /** The source of an edge in the message-flow graph. */
 export type Sender =
@@ -35,7 +36,7 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
   const targets = protocol.roles.flatMap((role) =>
     role.handlers.filter(isReachable).map((handler) => ({ role, handler })),
   );
-  const sends = inside.flatMap((role) => role.handlers.flatMap((handler) => sendEdges(role, handler)));
+  const sends = inside.flatMap((role) => role.handlers.flatMap((handler) => sendEdges(protocol, role, handler)));
   const unknown = inside.flatMap((role) =>
     role.handlers.flatMap((handler) => {
       const [why] = [...role.opaque, ...(handler.body?.opaque ?? [])];
@@ -92,10 +93,10 @@ export function canLeadTo(
 
 /** Lists the `@Fifo` handlers that a send may reach. */
 export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Handler[] {
-  return protocol.roles
-    .filter((role) => send.roles.includes(role.name))
-    .flatMap((role) => role.handlers)
-    .filter((handler) => handler.name === send.message && isFifo(handler));
+  // The variants of a handler share its order, so the first stands for all.
+  return receiversOf(protocol, undefined, send)
+    .filter(isFifo)
+    .filter((handler, i, all) => all.findIndex(({ role }) => role === handler.role) === i);
 }
 
 export function isFifo(handler: Handler): boolean {
@@ -106,14 +107,14 @@ function isReachable(handler: Handler): boolean {
   return handler.trigger.kind === "message";
 }
 
-function sendEdges(role: Role, handler: Handler): readonly FlowEdge[] {
+function sendEdges(protocol: Protocol, role: Role, handler: Handler): readonly FlowEdge[] {
   const effects = handler.body?.effects ?? [];
   return effects
     .filter((effect): effect is SendEffect => effect.kind === "send")
     .flatMap((send) =>
-      send.roles.map((receiver) => ({
+      receiversOf(protocol, handler, send).map((receiver) => ({
         from: { kind: "send", role: role.name, handler: handler.name, effect: send.id, span: send.span } as const,
-        to: { role: receiver, handler: send.message },
+        to: { role: receiver.role, handler: receiver.name },
       })),
     );
 }

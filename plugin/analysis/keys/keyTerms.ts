@@ -138,7 +138,10 @@ function withDefaults(term: Term): Term {
 /** Returns the columns by which a handler's messages can be routed, in declaration order, followed by the sender. */
 export function routableKeys(handler: Handler): readonly RouteTerm[] {
   const columns = (handler.payload?.columns ?? []).map(({ path }) => asTerm(path));
-  return [...columns, SENDER].filter((key) => findRoutingProblem(handler, key) === undefined);
+  // The discriminant of a variant has a single value.
+  const isConstant = (key: Term): boolean =>
+    handler.variant !== undefined && sameTerm(key, asTerm(handler.variant.path));
+  return [...columns, SENDER].filter((key) => findRoutingProblem(handler, key) === undefined && !isConstant(key));
 }
 
 /** Estimates from its type how few values a key has: from 0 for many values to 3 for very few. */

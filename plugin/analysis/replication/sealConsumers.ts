@@ -20,6 +20,7 @@ import { isElementOf } from "./entryLists.ts";
 import type { Seal } from "./seals.ts";
 import { isWhole } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
+import { fifoTargets } from "../footprints/inferMessageFlow.ts";
 
 export interface OrderDependence {
   readonly handler: string;
@@ -97,9 +98,7 @@ function findOrderUse(
 
 /** Tests whether an effect sends to a `@Fifo` handler, which observes the order of sends. */
 function isOrdered(protocol: Protocol, effect: Effect): boolean {
-  if (effect.kind !== "send") return false;
-  const handlers = effect.roles.flatMap((name) => findRole(protocol, name)?.handlers ?? []);
-  return handlers.some(({ name, trigger }) => name === effect.message && trigger.kind === "message" && trigger.fifo);
+  return effect.kind === "send" && fifoTargets(protocol, effect).length > 0;
 }
 
 /** An effect in a loop over the source. */

@@ -62,7 +62,11 @@ type Sequence = readonly Region[];
 /** Searches for slices inside a region that cannot move as a whole because of `reason`. */
 function descend(context: SliceContext, region: Region, reason: SliceBlocker | undefined): Slices {
   const children = sliceableChildren(region).filter((child) => isReplaceable(context.role, child));
-  const covered = new Set(children.flatMap(({ effects }) => effects));
+  // A statement that several variants run stays, but a branch inside it may belong to one variant alone.
+  const shared = sliceableChildren(region).filter(
+    (child) => context.handler.variant !== undefined && child.position?.isPinned === false && !children.includes(child),
+  );
+  const covered = new Set([...children, ...shared].flatMap(({ effects }) => effects));
   const direct = region.effects.filter((id) => context.moving.has(id) && !covered.has(id));
   const refused = direct.map((id) => refuse(context, id, reason ?? { kind: "exits", region }));
   const sequences = sequencesOf(region, children);
@@ -72,6 +76,9 @@ function descend(context: SliceContext, region: Region, reason: SliceBlocker | u
     ...children
       .filter((child) => child.position === undefined && hasMovingEffect(context, child))
       .map((child) => descend(context, child, { kind: "exits", region: child })),
+    ...shared
+      .filter((child) => hasMovingEffect(context, child))
+      .map((child) => descend(context, child, { kind: "shared", region: child })),
   ];
   return {
     slices: found.flatMap(({ slices }) => slices),

@@ -23,6 +23,8 @@ export type SliceBlocker =
   | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region }
   /** The statement returns from or breaks out of the enclosing code. */
   | { readonly kind: "exits"; readonly region: Region }
+  /** Another variant of the handler runs the statement too. */
+  | { readonly kind: "shared"; readonly region: Region }
   /** The statement declares, assigns or mutates a variable that the rest of the handler uses. */
   | { readonly kind: "assigns"; readonly name: string; readonly region: Region }
   /** The operand is not evaluated every time that the statement is. */

@@ -6,6 +6,7 @@ import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Row } from "../library/row.ts";
 import { ABSENT, BIGINT, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
 import type { Closure, Value } from "./values.ts";
+import type { Term } from "../../model/term.ts";
 
 export type ObjectKind =
   | ("record" | "array" | "map" | "set" | "bytes")
@@ -75,6 +76,8 @@ export interface HeapObject {
   readonly homes: string[];
   /** The values that each discriminant of a message's variant may have. */
   tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
+  /** The properties of a module's object that are literals, such as the members of an enum. Any change to the object drops them. */
+  constants?: ReadonlyMap<string, Term> | undefined;
   callee?: Callee;
   /** The module-level name of a function, as in terms. */
   name?: string;
@@ -163,6 +166,8 @@ export class Heap {
 
   /** Adds values to a property, or to the elements. */
   add(object: HeapObject, name: Name, type: Type): void {
+    if (object.constants !== undefined) this.version += 1;
+    object.constants = undefined;
     const before = name === undefined ? object.elements : object.properties.get(name);
     const after = union(before ?? primitive(ABSENT), type);
     if (after === before) return;

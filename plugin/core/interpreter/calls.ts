@@ -236,7 +236,16 @@ function callNamed(run: Activation, inline: Inline, closure: Closure, name: stri
     result.objects.every(({ origin, kind }) => origin === run.phase && kind === "bytes");
   if (!isPrimitive(result) && !isNew) return result;
   const terms = args.map((arg) => peek(run, arg));
-  return isExact && isTransparent(peek(run, result), args, terms)
+  // A type guard, or another function that only looks at the discriminant, is a constant for each variant.
+  const isDecided =
+    peek(run, result).kind === "literal" &&
+    terms.some(
+      (term) =>
+        term.kind === "payload" &&
+        term.path.every((name, i) => name === run.variant?.path[i]) &&
+        run.variant !== undefined,
+    );
+  return isExact && (isDecided || isTransparent(peek(run, result), args, terms))
     ? result
     : asFunction(run, mark, result, name, terms, false);
 }

@@ -1,6 +1,13 @@
 /** Turns the events of an activation into the model's effects, reads and throw sites, and into a trace. */
-import type { Access, Condition, Effect, HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import {
+  printEffect,
+  type Access,
+  type Condition,
+  type Effect,
+  type HandlerBody,
+  type OpaqueConstruct,
+} from "../../model/effect.ts";
+import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
@@ -73,6 +80,20 @@ export function resultsOf({ events }: Activation): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Tests whether several variants of a handler were analysed, and all have the same effects and reads. */
+export function areAlike(variants: readonly (Analysed | undefined)[]): boolean {
+  const signatures = variants.map(
+    (one) =>
+      one &&
+      JSON.stringify([
+        one.effects.map((effect) => [effect.span, printEffect(effect, termSignature)]),
+        one.reads.map(({ span, cell }) => [span, printCell(cell, termSignature)]),
+        one.opaque.map(({ span }) => span),
+      ]),
+  );
+  return signatures[0] !== undefined && new Set(signatures).size === 1;
 }
 
 function copiesByOriginal(

@@ -11,6 +11,7 @@ import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../dom
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Constant, Program, Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
+import type { Variant } from "../../model/protocol.ts";
 
 /** A write to an object of a message, which is frozen. */
 export interface FrozenWrite {
@@ -190,6 +191,8 @@ export class Activation {
   speculates = false;
   /** The execution records a trace. */
   traces = false;
+  /** The variant of the message, whose discriminant is a constant in this execution. */
+  variant: Variant | undefined;
   #probes = false;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
@@ -223,6 +226,13 @@ export class Activation {
   }
 
   data(term: Term, { bits, objects }: Type, place?: Place): Data {
+    if (
+      this.variant !== undefined &&
+      bits !== 0 &&
+      term.kind === "payload" &&
+      term === this.terms.payload(this.variant.path)
+    )
+      return this.constant(this.variant.value);
     return place === undefined || objects.length === 0
       ? { kind: "data", term, bits, objects }
       : { kind: "data", term, bits, objects, place };

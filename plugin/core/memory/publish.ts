@@ -246,7 +246,22 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     }
   });
   if (kind === "array" && mayHaveHoles(entries)) heap.add(site, undefined, primitive(ABSENT));
+  const isFirst = !described.has(site) && site.properties.size === 0 && site.elements === NOTHING;
   mergeProperties(run, site, properties);
+  if (isFirst && run.phase === "module" && !isKeyed && object.scope === undefined)
+    site.constants = constantsOf(entries);
+}
+
+/** Lists the literal properties of an object that was built by unconditional assignments alone. */
+function constantsOf(entries: readonly Entry[]): HeapObject["constants"] {
+  const constants = new Map<string, Term>();
+  for (const entry of entries) {
+    const name = entry.kind === "put" && entry.conjuncts.length === 0 ? nameOf(entry.key) : undefined;
+    if (entry.kind !== "put" || name === undefined) return undefined;
+    if (entry.value.kind === "data" && entry.value.term.kind === "literal") constants.set(name, entry.value.term);
+    else constants.delete(name);
+  }
+  return constants;
 }
 
 function isOverwritten(entries: readonly Entry[], index: number, name: string): boolean {

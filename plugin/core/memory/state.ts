@@ -96,8 +96,10 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const mutable = inspect(run, objects, name, span);
   const { place } = container;
   const result = loaded(type);
+  const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
+  const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
   if (place === undefined) {
-    if (mutable.length === 0) return run.data(pure(container.term), result);
+    if (mutable.length === 0) return run.data(constant ?? pure(container.term), result);
     touch(run, mutable, false, span);
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }

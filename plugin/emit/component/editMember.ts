@@ -11,6 +11,7 @@ import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
 import { parameterEdits } from "./parameterEdits.ts";
 import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
 import { remainingRanges, slicesIn } from "./slices.ts";
+import { methodsOf } from "../../model/variants.ts";
 
 export interface MemberContext {
   readonly role: Role;
@@ -57,7 +58,7 @@ function decoratorEdits(node: ts.ClassElement, { role, component, selected, sour
   const name = nameOf(node) ?? "";
   const applies = isField(node)
     ? selected.used.has(name) && role.fields.some((field) => field.name === name && field.is.kind === "state")
-    : component.handlers.includes(name);
+    : methodsOf(role, component.handlers).includes(name);
   const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
   return decorators
     .filter((one) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === one.end))
@@ -87,7 +88,7 @@ function unusedTypes(code: readonly Range[], sources: Sources): readonly Edit[] 
 function editParameters(
   method: ts.ClassElement & ts.SignatureDeclaration,
   code: readonly Range[],
-  { selected, sources, component }: MemberContext,
+  { selected, sources, role, component }: MemberContext,
 ): readonly Edit[] {
   const { checker } = sources;
   const uses = usesIn(code, sources);
@@ -102,6 +103,7 @@ function editParameters(
         (symbol) => symbol?.valueDeclaration === declared.parent,
       ),
     isField: (parameter) => ts.isParameterPropertyDeclaration(parameter, method) && selected.members.has(parameter),
-    isCalled: !component.handlers.includes(name) || selected.mentioned.has(name) || namesakes.length > 1,
+    isCalled:
+      !methodsOf(role, component.handlers).includes(name) || selected.mentioned.has(name) || namesakes.length > 1,
   });
 }

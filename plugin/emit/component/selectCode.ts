@@ -7,13 +7,14 @@ import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
 import { isAssigned } from "../../frontend/syntax/references.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import { exposes, isStatic, mayAct } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { workOf } from "../work.ts";
 import { findSlices, incomingRanges, remainingRanges, type MovedText } from "./slices.ts";
+import { methodsOf } from "../../model/variants.ts";
 
 /** A class element, or a parameter of a constructor that declares a field. */
 export type Member = ts.ClassElement | ts.ParameterPropertyDeclaration;
@@ -56,15 +57,33 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     classes,
   );
   const nodeFields = incoming.flatMap(({ shape }) => shape.nodes.map(({ field }) => field));
-  const roots = [...[...component.handlers, ...nodeFields].map((name) => ({ name, isSuper: false })), ...inSlices];
+  const roots = [
+    ...[...methodsOf(role, component.handlers), ...nodeFields].map((name) => ({ name, isSuper: false })),
+    ...inSlices,
+  ];
   const work = workOf(role, rewritten, component);
   // An overridden member runs only through `super`. Where `this` escapes, the analysis usually knows which fields are used.
   const running = (mention: Omit<Mention, "node">): readonly Member[] =>
     mention.name === undefined
       ? all.filter(() => !work.every(({ isUnderstood }) => isUnderstood))
       : named(mention).filter((one, _, found) => mention.isSuper || classOf(one) === classOf(found.at(-1) ?? one));
+  // A method keeps the branches of variants that run elsewhere, and these mention state that the component never uses.
+  const hasDeadBranches =
+    work.every(({ isUnderstood }) => isUnderstood) &&
+    [...component.handlers, ...component.forwards.map(({ handler }) => handler)].some(
+      (name) => findHandler(role, name)?.variant !== undefined,
+    );
+  const isState = (name: string): boolean =>
+    role.fields.some((field) => field.name === name && field.is.kind === "state");
+  const isElsewhere = (name: string): boolean =>
+    hasDeadBranches &&
+    isState(name) &&
+    !work.some(({ forgetting }) => forgetting.has(name)) &&
+    rewritten.components.some((other) => workOf(role, rewritten, other).some(({ fields }) => fields.has(name)));
   const used = new Set([
-    ...[...close(roots.flatMap(running), running)].flatMap((member) => nameOf(member) ?? []),
+    ...[...close(roots.flatMap(running), running)]
+      .flatMap((member) => nameOf(member) ?? [])
+      .filter((name) => !isElsewhere(name)),
     ...work.flatMap(({ fields }) => [...fields]),
   ]);
 

@@ -1,6 +1,6 @@
 import { ts } from "ts-morph";
 import type { Component, Forward, Rewrite } from "../../model/component.ts";
-import { findColumn, findHandler, findRole, type Protocol, type Role } from "../../model/protocol.ts";
+import { findColumn, findHandler, findRole, type Protocol, type Role, type Variant } from "../../model/protocol.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Sources } from "../source/sources.ts";
 import { parseType } from "../text/typeSyntax.ts";
@@ -181,6 +181,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     const reader = readerOfMessage(handler, names);
     const parks = lookUp(component.parks, name);
     return printRoute(name, component, reader, [
+      ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
       ...printReplicated(component, name, names),
     ]);
@@ -190,6 +191,11 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     return printRoute(shape.forward.name, component, reader, printInternal(shape, reader));
   });
   return [...direct, ...forwarded];
+}
+
+function printVariant({ message, path, value }: Variant): string {
+  const steps = path.map((step) => JSON.stringify(step)).join(", ");
+  return `{ message: ${JSON.stringify(message)}, path: [${steps}], value: ${JSON.stringify(value)} }`;
 }
 
 /**

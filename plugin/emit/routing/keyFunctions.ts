@@ -2,7 +2,7 @@
 import { columnsOf, type RoutingKey, usesSender, type AwaitedEntry } from "../../model/component.ts";
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
-import { pathInForward, type ForwardShape } from "../forwardShape.ts";
+import { pathInForward, printNarrowed, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
 import { isPrimitiveType, parseType } from "../text/typeSyntax.ts";
 
@@ -99,7 +99,9 @@ function printPayloadType(
         optional: found?.optional === true,
         type: () =>
           printKeyType(found?.type, () =>
-            computed.includes(column) ? columnType(payloadType(handler), column) : runtimeType("KeyValue"),
+            computed.includes(column)
+              ? columnType(payloadType(handler), column, handler.variant)
+              : runtimeType("KeyValue"),
           ),
         children: new Map(),
       };
@@ -124,9 +126,10 @@ function printKeyType(type: string | undefined, otherwise: () => string): string
 }
 
 /** Prints a type such as `Parameters<Storage["put"]>[0]["value"]`, applying `NonNullable` to the intermediate steps. */
-function columnType(payload: string, path: readonly string[]): string {
+function columnType(payload: string, path: readonly string[], variant: Handler["variant"]): string {
   return path.reduce((type, name, i) => {
-    const object = i === 0 ? type : `NonNullable<${type}>`;
+    const isUnion = variant?.path.length === i + 1 && path.slice(0, i).every((step, j) => step === variant.path[j]);
+    const object = isUnion ? printNarrowed(type, variant) : i === 0 ? type : `NonNullable<${type}>`;
     return `${object}[${JSON.stringify(name)}]`;
   }, payload);
 }

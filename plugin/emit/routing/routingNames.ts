@@ -7,6 +7,7 @@ import type { NameResolver } from "./keyFunctions.ts";
 import { originalRole } from "../outputClasses.ts";
 import type { Sources } from "../source/sources.ts";
 import { specifierOf, type ImportEnding } from "../text/specifiers.ts";
+import { messageOf } from "../../model/variants.ts";
 
 /** The names that the routing table itself uses, including function parameters. */
 const RESERVED = [
@@ -16,6 +17,7 @@ const RESERVED = [
   "Bound",
   "Parameters",
   "NonNullable",
+  "Extract",
   "m",
   "f",
   "from",
@@ -41,7 +43,7 @@ export class RoutingNames implements NameResolver {
   readonly declared = (file: string, name: string): string =>
     this.import({ specifier: specifierOf(file, this.folder, this.ending), name, local: name, typeOnly: false });
 
-  readonly payloadType = (handler: Handler): string => this.messageType(handler.role, handler.name);
+  readonly payloadType = (handler: Handler): string => this.messageType(handler.role, messageOf(handler));
 
   /** Prints a type such as `Parameters<Leader["vote"]>[0]`. */
   messageType(roleName: string, message: string): string {

@@ -24,6 +24,7 @@ import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
+import { variantsOf } from "../types/unions.ts";
 
 /** A class to analyse. */
 export interface Subject {
@@ -32,10 +33,17 @@ export interface Subject {
   readonly methods: readonly HandlerMethod[];
   /** The fields that count as state even if the class does not write them. @defaultValue none */
   readonly state?: readonly string[];
+  /** The names of the variants to analyse. Other methods stay whole. @defaultValue those of every handler that switches */
+  readonly variants?: readonly string[];
 }
 
 export interface ProjectAnalysis {
   role(node: ClassDeclaration): AnalysedRole | undefined;
+  /** Lists the variants for which a handler was specialised, or else the handler itself. */
+  specialised(
+    owner: ClassDeclaration,
+    method: MethodDeclaration,
+  ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   readonly frozenWrites: readonly FrozenWrite[];
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
@@ -101,7 +109,15 @@ export function analyseClasses(
     return { name, span: spanOf(method.getNameNode(), root), input, senders, open };
   }
 
-  function declareRole({ name, node, methods, state = [] }: Subject): RoleDeclaration {
+  function withVariants(whole: HandlerDeclaration, only: Subject["variants"]): readonly HandlerDeclaration[] {
+    const found = typeof whole.input === "object" ? variantsOf(whole.name, whole.input, definitions()) : [];
+    const variants = found.filter(({ name }) => only?.includes(name) ?? true).map((one) => ({ ...whole, ...one }));
+    if (variants.length === 0) return [whole];
+    if (only !== undefined) return variants;
+    return [slicedWhole.has(whole.name) ? whole : { ...whole, variants }];
+  }
+
+  function declareRole({ name, node, methods, state = [], variants }: Subject): RoleDeclaration {
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const parameters = (checker.getTypeOfSymbol(instance.symbol).getConstructSignatures()[0]?.parameters ?? []).flatMap(
       (symbol) => {
@@ -127,7 +143,7 @@ export function analyseClasses(
           ...(state.includes(field.getName()) && { isState: true }),
         };
       }),
-      handlers: methods.map((method) => declareHandler(node, method)),
+      handlers: methods.flatMap((method) => withVariants(declareHandler(node, method), variants)),
       forgets: [...readForgetConditions(node)].map(([field, condition]) => ({
         field,
         code: desugared.expression(condition.compilerNode),
@@ -158,6 +174,14 @@ export function analyseClasses(
 
   const classes = [...roles, ...subjects].flatMap(({ node }) => lineageOf(node).classes);
   const plan = open.plan?.getFullText() ?? "";
+  // A statement that several variants run can be sliced only from the whole handler, which `"receive -> Role.message"` names.
+  const slicedWhole = new Set(
+    open.plan
+      ?.getDescendants()
+      .flatMap(({ compilerNode: node }) =>
+        ts.isStringLiteralLike(node) ? (/^\s*([\w$]+)\s*->/.exec(node.text)?.[1] ?? []) : [],
+      ),
+  );
   const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
   const declared = subjects.map((subject) => {
     const known = cache?.role(placeOf(subject));
@@ -212,19 +236,28 @@ export function analyseClasses(
     };
   }
 
+  const specialised: ProjectAnalysis["specialised"] = (owner, method) => {
+    const [i, name] = [subjects.findIndex(({ node }) => node === owner), method.getName()];
+    const variants = declared[i]?.handlers.find((one) => one.name === name)?.variants;
+    return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
+  };
+
   const results = subjects.map((subject, i) => {
     const [role, alone] = [analysis.roles[i], analysis.alone?.[i]];
     if (cache === undefined || role === undefined || alone === undefined) return role;
-    const handlers = subject.methods.flatMap(({ method }) => {
-      const result = role.handlers.get(method.getName());
-      return result ? [[method.getName(), { ...body(subject.node, method, result), trace: undefined }] as const] : [];
-    });
+    const handlers = subject.methods.flatMap(({ method }) =>
+      specialised(subject.node, method).flatMap(({ name }) => {
+        const result = role.handlers.get(name);
+        return result ? [[name, { ...body(subject.node, method, result), trace: undefined }] as const] : [];
+      }),
+    );
     const complete = { ...role, handlers: new Map(handlers) };
     cache.keepRole(placeOf(subject), { role: complete, alone });
     return complete;
   });
   return {
     role: (node) => results[subjects.findIndex((subject) => subject.node === node)],
+    specialised,
     frozenWrites: analysis.frozenWrites,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());
@@ -243,7 +276,9 @@ export function analyseClasses(
 /** The message type of a key function merges those of all handlers, and does not say which columns may be missing. */
 function withOptionalColumns(message: Schema, roles: readonly RoleDeclaration[]): Schema {
   if (message.kind !== "object") return message;
-  const inputs = roles.flatMap(({ handlers }) => handlers.map(({ input }) => input));
+  const inputs = roles.flatMap(({ handlers }) =>
+    handlers.flatMap((one) => one.variants ?? one).map(({ input }) => input),
+  );
   const columns = inputs.flatMap((input) =>
     typeof input === "object" && input.kind === "object" ? input.properties : [],
   );

@@ -1,14 +1,23 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Node, Type } from "ts-morph";
-import type { Column } from "../../model/protocol.ts";
+import type { Column, Variant } from "../../model/protocol.ts";
 import { typeText } from "../types/typeText.ts";
 import { gives, isScalar, mayBeNull, shapeOf } from "../types/shapes.ts";
 
 /** The maximum nesting depth of a column. */
 const MAX_COLUMN_DEPTH = 4;
 
-/** Lists the columns of a payload: its properties, including nested ones. */
-export function columnsOf(type: Type, at: Node, path: readonly string[] = []): readonly Column[] {
+/** Lists the columns of a payload, or of one of its variants: its properties, including nested ones. */
+export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonly string[] = []): readonly Column[] {
   const bare = type.getNonNullableType();
+  if (variant !== undefined && isDeepStrictEqual(path, variant.path.slice(0, -1))) {
+    const members = bare.getUnionTypes().filter((member) => isOfVariant(member, variant, at));
+    const [first = [], ...others] = members.map((member) => columnsOf(member, at, undefined, path));
+    if (others.length === 0) return first;
+    const isCommon = (column: Column): boolean =>
+      others.every((own) => own.some((one) => isDeepStrictEqual(one, column)));
+    return first.filter(isCommon).map((column) => ({ ...column, partial: true }));
+  }
   if (path.length >= MAX_COLUMN_DEPTH || (!bare.isObject() && !bare.isUnion() && !bare.isIntersection())) return [];
   if (bare.isArray() || bare.isTuple() || ["Map", "Set", "Uint8Array"].includes(bare.getSymbol()?.getName() ?? ""))
     return [];
@@ -30,9 +39,16 @@ export function columnsOf(type: Type, at: Node, path: readonly string[] = []): r
         ...(isPartial ? { partial: true } : {}),
         ...(isCollection(present) ? { collection: shapeOf(present, at) } : {}),
       },
-      ...(isScalar(present) ? [] : columnsOf(column, at, own)),
+      ...(isScalar(present) ? [] : columnsOf(column, at, variant, own)),
     ];
   });
+}
+
+function isOfVariant(member: Type, { path, value }: Variant, at: Node): boolean {
+  const tag = member.getProperty(path.at(-1) ?? "")?.getTypeAtLocation(at);
+  return (
+    tag !== undefined && (tag.isUnion() ? tag.getUnionTypes() : [tag]).some((one) => one.getLiteralValue() === value)
+  );
 }
 
 function isCollection(type: Type): boolean {

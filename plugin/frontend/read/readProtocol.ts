@@ -63,20 +63,26 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     };
   }
 
-  function readHandler({ method, trigger }: HandlerMethod): Handler {
-    const name = method.getName();
+  function readHandler(
+    { method, trigger }: HandlerMethod,
+    { name, variant }: Pick<Handler, "name" | "variant">,
+  ): Handler {
     const [payload, from] = trigger.kind === "message" ? method.getParameters() : [];
     const result = analysed?.handlers.get(name);
-    const used = members.filter((member) => member.name === name).flatMap(({ uses }) => uses);
+    const used = members.filter((member) => member.name === method.getName()).flatMap(({ uses }) => uses);
     return {
       role: declaration.name,
       name,
+      ...(variant && { variant }),
       trigger,
       span: span(method),
       nameSpan: span(method.getNameNode()),
       payload: payload && {
         ...parameter(payload, root),
-        columns: visible(cache?.columns, payload, () => columnsOf(payload.getType(), payload)),
+        columns:
+          variant === undefined
+            ? visible(cache?.columns, payload, () => columnsOf(payload.getType(), payload))
+            : columnsOf(payload.getType(), payload, variant),
       },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
       ...assumptionsOf(method),
@@ -92,7 +98,9 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
     fields: fieldDeclarations(owner).map(readField),
-    handlers: handlerMethods(declaration, root).map(readHandler),
+    handlers: handlerMethods(declaration, root).flatMap((handler) =>
+      analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
+    ),
     members,
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,

@@ -9,6 +9,7 @@ import { readProtocol } from "../read/readProtocol.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { permittedSenders } from "./senders.ts";
+import { messageOf } from "../../model/variants.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
@@ -39,7 +40,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
     };
     const describeHandler = (handler: Handler): HandlerSchema => {
-      const parameter = typeOf(handler.name).getCallSignatures()[0]?.parameters[0];
+      const parameter = typeOf(messageOf(handler)).getCallSignatures()[0]?.parameters[0];
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
       const permitted = senders(handler);
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
@@ -54,7 +55,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
       ...(rest && { rest }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
-      handlers: Object.fromEntries(handlers.map((handler) => [handler.name, describeHandler(handler)])),
+      handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
     };
   };
 
@@ -72,7 +73,7 @@ function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): 
   const isUnproven = (effect: Effect): boolean =>
     effect.kind === "send" &&
     effect.unproven === true &&
-    effect.message === receiver.name &&
+    effect.message === messageOf(receiver) &&
     effect.roles.includes(receiver.role);
   return (
     role.opaque.length > 0 ||

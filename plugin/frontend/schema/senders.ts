@@ -3,7 +3,7 @@ import { Node } from "ts-morph";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { foreignDecorators } from "../read/foreignDecorators.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -13,6 +13,7 @@ import { roleDeclaration, roleDeclarations } from "../syntax/riven/roleDeclarati
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { decoratorCode, roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
+import { handlersNamed, messageOf } from "../../model/variants.ts";
 
 /** A place where the code of one role sends a message. */
 interface Send {
@@ -29,7 +30,8 @@ interface Send {
 export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
   const { sends, opaque } = findSends(open, protocol);
   const externals = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
-  return ({ role, name, from }) => {
+  return (handler) => {
+    const [{ role, from }, name] = [handler, messageOf(handler)];
     if (from !== undefined) return [...from.roles].sort();
     const known = sends.filter((send) => send.role === role && send.handler === name).map(({ sender }) => sender);
     // Opaque code can send through an alias that has lost the type of the reference.
@@ -41,7 +43,7 @@ export function permittedSenders(open: OpenProject, protocol: Protocol): (handle
 export function checkSenders(open: OpenProject, protocol: Protocol): readonly Diagnostic[] {
   const diagnostics = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
     const receiver = findRole(protocol, role);
-    const from = receiver && findHandler(receiver, handler)?.from;
+    const from = receiver && handlersNamed(receiver, handler)[0]?.from;
     // A `from` that names no role is reported separately.
     if (from === undefined || from.roles.length === 0 || from.roles.includes(sender)) return [];
     const message = `\`${role}.${handler}\` does not accept messages from \`${sender}\``;
@@ -62,9 +64,15 @@ function findSends(
 ): { readonly sends: readonly Send[]; readonly opaque: ReadonlySet<string> } {
   const { edges } = inferMessageFlow(protocol);
   const opaque = new Set(edges.filter(({ from }) => from.kind === "unknown").map(({ from }) => from.role));
-  const analysed = edges
-    .filter(({ from }) => from.kind === "send")
-    .map(({ from, to }): Send => ({ sender: from.role, ...to, span: from.span }));
+  const analysed = protocol.roles
+    .flatMap(({ handlers }) => handlers)
+    .flatMap(({ role: sender, body }) =>
+      (body?.effects ?? []).flatMap((effect): readonly Send[] =>
+        effect.kind === "send"
+          ? effect.roles.map((role) => ({ sender, role, handler: effect.message, span: effect.span }))
+          : [],
+      ),
+    );
   if (opaque.size === 0) return { sends: analysed, opaque };
   // In opaque code the types still show the sends. Missing one would open its handler to external roles.
   const code = new SearchedCode(open.cache?.search ?? searchAnew);

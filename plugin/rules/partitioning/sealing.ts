@@ -29,7 +29,8 @@
 import { findOrderDependence, type OrderDependence } from "../../analysis/replication/sealConsumers.ts";
 import type { SealedSend } from "../../analysis/replication/replicatedHandler.ts";
 import type { Seal } from "../../analysis/replication/seals.ts";
-import { findHandler, findRole, type Protocol } from "../../model/protocol.ts";
+import { findRole, type Protocol } from "../../model/protocol.ts";
+import { receiversOf } from "../../model/variants.ts";
 
 export interface SealBlocker {
   readonly send: SealedSend;
@@ -48,8 +49,8 @@ export function checkSealing(protocol: Protocol, send: SealedSend): readonly Sea
 function checkSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: string): SealBlocker | undefined {
   if (seal.column.order !== undefined) return undefined;
   const role = findRole(protocol, receiver);
-  const handler = role === undefined ? undefined : findHandler(role, send.effect.message);
-  if (role === undefined || role.external || handler === undefined) return { send, seal, receiver, seen: undefined };
-  const seen = findOrderDependence(protocol, role, handler, seal);
+  const handlers = receiversOf(protocol, undefined, send.effect).filter((handler) => handler.role === receiver);
+  if (role === undefined || role.external || handlers.length === 0) return { send, seal, receiver, seen: undefined };
+  const [seen] = handlers.flatMap((handler) => findOrderDependence(protocol, role, handler, seal) ?? []);
   return seen === undefined ? undefined : { send, seal, receiver, seen };
 }

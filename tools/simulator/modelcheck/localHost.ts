@@ -14,6 +14,7 @@ import {
   type Incoming,
   type Outgoing,
   printInstance,
+  messageOf,
 } from "../../../runtime/index.ts";
 import { SimulatedClock, nameOf } from "../host/simulatedClock.ts";
 import { SimulatedStorage } from "../host/simulatedStorage.ts";
@@ -296,7 +297,7 @@ export class LocalHost {
         kind: "sent",
         node: this.instance.node,
         other: outgoing.destination.node,
-        message: outgoing.handler,
+        message: messageOf(this.#deployment.table, outgoing.destination.role, outgoing.handler),
         payload: decodePayload(outgoing.payload),
       });
     }

@@ -8,9 +8,9 @@ import {
   type Deployment,
   describeMessage,
   type Outgoing,
-  triggersOf,
 } from "../../../runtime/index.ts";
 import type { Input } from "./input.ts";
+import { fifoHandlers } from "../network.ts";
 
 export type Departure =
   | { readonly kind: "message"; readonly outgoing: Outgoing }
@@ -44,7 +44,7 @@ export class Wire {
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
-    this.#fifoHandlers = findFifoHandlers(deployment);
+    this.#fifoHandlers = fifoHandlers(deployment);
   }
 
   /** The number of distinct parcels. Parcel numbers are smaller than it. */
@@ -116,16 +116,4 @@ export class Wire {
     this.#numbers.set(text, number);
     return number;
   }
-}
-
-/**
- * Finds the `@Fifo` handlers of each role. It reads the role's class, because rewritten components lack the decorator.
- */
-function findFifoHandlers(deployment: Deployment): ReadonlyMap<string, ReadonlySet<string>> {
-  return new Map(
-    [...deployment.roles.values()].map(({ name, roleClass }) => {
-      const fifo = [...triggersOf(roleClass)].filter(([, trigger]) => trigger.kind === "message" && trigger.fifo);
-      return [name, new Set(fifo.map(([handler]) => handler))];
-    }),
-  );
 }

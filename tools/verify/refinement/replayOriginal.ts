@@ -169,7 +169,10 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Comm
   switch (cause.kind) {
     case "message": {
       const { message } = cause;
-      return { kind: "deliver", incoming: { handler, from: message.from, payload: observer.payloadOf(message) } };
+      return {
+        kind: "deliver",
+        incoming: { handler: message.handler, from: message.from, payload: observer.payloadOf(message) },
+      };
     }
     case "timer":
       return cause.timer === undefined ? { kind: "fire", handler } : { kind: "expire", timer: cause.timer };

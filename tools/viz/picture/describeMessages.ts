@@ -1,6 +1,6 @@
 /** Describes the message routes before and after the rewrite. */
 import { inferMessageFlow, printKey, sendersOf } from "../../../plugin/internal.ts";
-import type { Protocol, Rewrite, SendEffect } from "../../../plugin/model/index.ts";
+import { type Protocol, receiversOf, type Rewrite, type SendEffect } from "../../../plugin/model/index.ts";
 import type { Message } from "./picture.ts";
 import { cardId, placementOf, type Placement } from "./placement.ts";
 
@@ -47,12 +47,12 @@ function handlerSends(protocol: Protocol, placed: (role: string) => Placement): 
     role.handlers.flatMap((handler) =>
       (handler.body?.effects ?? [])
         .filter((effect): effect is SendEffect => effect.kind === "send")
-        .flatMap(({ id, roles, message }) =>
-          roles.map((receiver) => ({
+        .flatMap((send) =>
+          receiversOf(protocol, handler, send).map((receiver) => ({
             sender: `${role.name}.${handler.name}`,
-            receiver: `${receiver}.${message}`,
+            receiver: `${receiver.role}.${receiver.name}`,
             before: placed(role.name).ofHandler(handler.name),
-            after: placed(role.name).ofEffect(handler.name, id),
+            after: placed(role.name).ofEffect(handler.name, send.id),
           })),
         ),
     ),

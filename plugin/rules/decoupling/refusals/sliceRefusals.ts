@@ -67,6 +67,15 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         notes: [`the rest of \`${handler}\` depends on how this code ends, and only \`${component}\` would know that.`],
         help: "make the effect a statement of its own, in the handler or in a helper that has one caller.",
       };
+    case "shared":
+      return {
+        code: "RVN209",
+        summary: "other variants run the same statement",
+        span: blocker.region.span,
+        label: "several variants run this statement",
+        notes: [`a forward would replace the statement for every variant, and not only for \`${handler}\`.`],
+        help: "move the statement into this variant's branch, or name the send without a variant to move it for all.",
+      };
     case "assigns":
       return {
         code: "RVN209",

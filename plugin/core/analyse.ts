@@ -18,7 +18,7 @@ import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
-import { areAlike, resultsOf, type Analysed } from "./interpreter/results.ts";
+import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/results.ts";
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
@@ -77,6 +77,8 @@ export interface HandlerDeclaration extends Message {
   readonly variant?: Variant;
   /** The handlers that replace this one, unless they all do the same. @defaultValue none */
   readonly variants?: readonly HandlerDeclaration[];
+  /** Fields that the plan moves. The handler also stays whole if its variants share a write to one. @defaultValue none */
+  readonly moved?: readonly string[];
 }
 
 /** What starts an activation. */
@@ -298,7 +300,10 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       stale = round < MAX_ROUNDS ? declared.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
     const handlers = new Map([...runs].map(([{ name }, { run }]) => [name, resultsOf(run)]));
-    const alike = role.handlers.filter(({ variants = [] }) => areAlike(variants.map(({ name }) => handlers.get(name))));
+    const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
+      const results = variants.map(({ name }) => handlers.get(name));
+      return areAlike(results) || shareWrite(results, moved);
+    });
     if (alike.length > 0) {
       const kept = new Set([...declared, ...alike]);
       declared = role.handlers.flatMap((one) => (kept.has(one) ? one : (one.variants ?? [])));

@@ -96,6 +96,18 @@ export function areAlike(variants: readonly (Analysed | undefined)[]): boolean {
   return signatures[0] !== undefined && new Set(signatures).size === 1;
 }
 
+/** Tests whether several variants of a handler write one of these fields in the same statement. */
+export function shareWrite(variants: readonly (Analysed | undefined)[], fields: readonly string[]): boolean {
+  const spans = variants.flatMap((one) => [
+    ...new Set(
+      one?.effects.flatMap((effect) =>
+        effect.kind === "write" && fields.includes(effect.cell.field) ? effect.span : [],
+      ),
+    ),
+  ]);
+  return new Set(spans).size < spans.length;
+}
+
 function copiesByOriginal(
   copies: readonly Extract<Event, { kind: "read" }>[],
 ): ReadonlyMap<Access | undefined, readonly Access[]> {

@@ -114,7 +114,10 @@ export function analyseClasses(
     const variants = found.filter(({ name }) => only?.includes(name) ?? true).map((one) => ({ ...whole, ...one }));
     if (variants.length === 0) return [whole];
     if (only !== undefined) return variants;
-    return [slicedWhole.has(whole.name) ? whole : { ...whole, variants }];
+    // A statement that several variants run can be sliced only from the whole handler.
+    const isPlanned = (prefix: string): boolean => planned.some((text) => text.startsWith(prefix));
+    if (isPlanned(`${whole.name}:`)) return [{ ...whole, variants }];
+    return [isPlanned(`${whole.name}->`) ? whole : { ...whole, variants, moved: planned }];
   }
 
   function declareRole({ name, node, methods, state = [], variants }: Subject): RoleDeclaration {
@@ -174,13 +177,8 @@ export function analyseClasses(
 
   const classes = [...roles, ...subjects].flatMap(({ node }) => lineageOf(node).classes);
   const plan = open.plan?.getFullText() ?? "";
-  // A statement that several variants run can be sliced only from the whole handler, which `"receive -> Role.message"` names.
-  const slicedWhole = new Set(
-    open.plan
-      ?.getDescendants()
-      .flatMap(({ compilerNode: node }) =>
-        ts.isStringLiteralLike(node) ? (/^\s*([\w$]+)\s*->/.exec(node.text)?.[1] ?? []) : [],
-      ),
+  const planned = (open.plan?.getDescendants() ?? []).flatMap(({ compilerNode: node }) =>
+    ts.isStringLiteralLike(node) ? node.text.replace(/\s/g, "") : [],
   );
   const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
   const declared = subjects.map((subject) => {

@@ -11,6 +11,7 @@ import type { Draft } from "./draft.ts";
 import { forcePartitioning } from "./forceSteps.ts";
 import { validateKeys } from "./validateKeys.ts";
 import { handlersNamed } from "../model/variants.ts";
+import { findRoutingProblem } from "../analysis/keys/keyTerms.ts";
 
 export interface PartitionedComponent {
   readonly partitioning: Partitioning | undefined;
@@ -63,7 +64,7 @@ export function partitionComponent(
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 
-/** Gives the key of a method to those of its variants among `handlers` that have no key of their own. */
+/** Gives the key of a method to those of its variants among `handlers` that have its columns, and no key of their own. */
 function keysOfVariants(
   role: Role,
   by: RequestedComponent["by"],
@@ -72,7 +73,9 @@ function keysOfVariants(
   if (by?.kind !== "perHandler") return by;
   const keys = Object.entries(by.keys).flatMap(([name, key]) => {
     const here = handlersNamed(role, name).filter((one) => handlers.includes(one.name));
-    return (here.length === 0 ? [{ name }] : here).map((one) => [one.name, lookUp(by.keys, one.name) ?? key] as const);
+    const fitting = here.filter((one) => key.every((segment) => findRoutingProblem(one, segment)?.kind !== "missing"));
+    const keyed = [fitting, here].find(({ length }) => length > 0) ?? [{ name }];
+    return keyed.map((one) => [one.name, lookUp(by.keys, one.name) ?? key] as const);
   });
   return { ...by, keys: Object.fromEntries(keys) };
 }

@@ -24,9 +24,11 @@ import { Activation, type FrozenWrite, type Instance, type World } from "./memor
 import { observe } from "./memory/observe.ts";
 import { accountForUntracked } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
+import { awaitValue } from "./operations/continuations.ts";
 import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
+import { encoded } from "./operations/rivenCalls.ts";
 
 export type { Analysed, Forget, FrozenWrite };
 
@@ -36,6 +38,8 @@ export interface Declarations {
   readonly definitions: () => Definitions;
   /** Returns the declared payload of a message, or undefined if its handler has no parameter. */
   readonly payloadOf: (role: string, message: string) => Schema | undefined;
+  /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
+  readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
   /** The variables that the modules export. */
@@ -72,6 +76,8 @@ export interface FieldDeclaration {
 }
 
 export interface HandlerDeclaration extends Message {
+  /** The runtime sends the handler's result to the sender. */
+  readonly replies?: true;
   readonly name: string;
   readonly span: Span;
   readonly variant?: Variant;
@@ -223,6 +229,12 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
     heap,
     terms: new Terms(span),
     globals: new Map(),
+    sharedVariables: new Map(),
+    replyOf: (role, message, site) => {
+      const reply = declarations.replyOf(role, message);
+      const declaration = { heap, key: `reply ${role} ${message}`, origin: "message", open: true, span: site } as const;
+      return reply && declaredType(reply, { ...declaration, definitions: declarations.definitions() });
+    },
     roles: declarations.roles.map(({ slot }) => slot),
     clock: 0,
     violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
@@ -239,7 +251,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
         ),
       ),
     call: (run, callee, receiver, args) => {
-      run.discards = false;
+      [run.discards, run.awaits] = [false, false];
       return call(run, inline, callee, receiver, args);
     },
   };
@@ -255,7 +267,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const { heap } = world;
   const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
   const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
-  const { initial } = constructRole(
+  const { initial, run: construction } = constructRole(
     world,
     instance,
     { ...role, fields: role.fields.map(({ name }) => name) },
@@ -263,6 +275,10 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   );
   const written = [...heap.all()].flatMap((object) =>
     object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
+  );
+  // Every component and partition runs the constructor, so each would start the timer.
+  const started = construction.events.flatMap(({ kind, span }) =>
+    kind === "continues" ? [{ why: "a timer or an async function that the constructor starts", span }] : [],
   );
   const { root } = instance;
   for (const { name, schema, isState } of root === undefined ? [] : role.fields) {
@@ -325,7 +341,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     return {
       fields,
       handlers,
-      opaque: [...written, ...used].slice(0, 1).map(({ why, span }) => ({ why, span })),
+      opaque: [...started, ...written, ...used].slice(0, 1).map(({ why, span }) => ({ why, span })),
     };
   }
 
@@ -404,9 +420,17 @@ function activate(
   const method = load(run, self, run.constant(handler.variant?.message ?? handler.name));
   run.variant = handler.variant;
   run.instruction = handler;
-  [run.traces, run.discards] = [traces, true];
+  [run.traces, run.discards, run.awaits] = [traces, handler.replies !== true, true];
   try {
-    call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
+    const result = call(
+      run,
+      inline,
+      method,
+      self,
+      receive(run, `${instance.key} ${handler.name}`, handler, definitions),
+    );
+    run.awaits = false;
+    if (handler.replies === true) reply(run, result);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
@@ -416,6 +440,13 @@ function activate(
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
   return run;
+}
+
+/** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
+function reply(run: Activation, result: Value): void {
+  run.inexact("the reply of an `@Ask` handler");
+  const value = run.reachable ? awaitValue(run, result) : run.never;
+  if (run.reachable) encoded(run, value);
 }
 
 /** Returns an activation that may do anything. */

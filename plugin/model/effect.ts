@@ -308,6 +308,8 @@ export interface HandlerBody {
   readonly inputs?: readonly InputSite[];
   /** The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none */
   readonly sinks?: readonly string[];
+  /** The first timer or request whose continuation may outlive the activation. It is volatile state of the component. */
+  readonly continues?: Span;
   readonly opaque: readonly OpaqueConstruct[];
   /**
    * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every

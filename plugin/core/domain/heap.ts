@@ -11,6 +11,8 @@ import type { Term } from "../../model/term.ts";
 export type ObjectKind =
   | ("record" | "array" | "map" | "set" | "bytes")
   | ("function" | "accessor" | "iterator" | "regexp")
+  /** The cells that continuations wait on: a promise, and the result of `setTimeout`. */
+  | ("promise" | "timeout")
   /** An immutable object of the library, such as a `URL`. */
   | "instance"
   /** A part of the runtime; see {@link Handle}. */
@@ -37,6 +39,7 @@ export type Callee =
   | { readonly kind: "library"; readonly name: string; readonly row: Row }
   /** The result of `pure(f)` or `injective(f)`. */
   | { readonly kind: "trusted"; readonly inner: Value; readonly injective: boolean; readonly result: Type }
+  | { readonly kind: "resolver"; readonly target: HeapObject; readonly rejects: boolean }
   | { readonly kind: "send"; readonly message: string };
 
 /** Facts that hold once they have been observed. */
@@ -104,6 +107,8 @@ const PROTOTYPES: { readonly [kind in ObjectKind]?: string } = {
   function: "Function",
   iterator: "Iterator",
   regexp: "RegExp",
+  promise: "Promise",
+  timeout: "Timeout",
 };
 
 export function defaultPrototype(kind: ObjectKind): string | undefined {

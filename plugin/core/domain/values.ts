@@ -64,6 +64,9 @@ export interface Binding {
   read: number;
   /** The binding belongs to the initial heap. */
   settled?: true;
+  /** A continuation can reach the variable. */
+  isCaptured?: true;
+  isReassigned?: true;
   escape?: Escape;
 }
 

@@ -24,6 +24,7 @@ import { allocate } from "../operations/objects.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
+import { callResolver } from "./asynchronous.ts";
 
 /** Executes a function's body. `target` is `new.target`. */
 export type Inline = (run: Activation, closure: Closure, receiver: Value, args: Given, target?: Value) => Value;
@@ -40,7 +41,7 @@ function eachCallee(
   operands: readonly Value[],
   apply: (callee: Callee, one: Case) => Value,
 ): Value {
-  const { discards } = run;
+  const { discards, awaits } = run;
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0)
     return unanalysed(run, "a call of a function that is not known", operands);
   return dispatch(run, required(run, value), (one) => {
@@ -52,7 +53,7 @@ function eachCallee(
     }
     if (object !== undefined) inspect(run, [object], undefined);
     const callee = calleeOf(one);
-    run.discards = discards;
+    [run.discards, run.awaits] = [discards, awaits];
     return callee === undefined
       ? run.fail("the value may not be a function, and then this throws")
       : apply(callee, one);
@@ -66,6 +67,8 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
     switch (callee.kind) {
       case "send":
         return send(run, callee.message, self, args);
+      case "resolver":
+        return one.kind === "data" ? callResolver(run, callee, one, argumentAt(run, args, 0)) : run.never;
       case "library":
         return callRow(run, inline, callee.name, callee.row, self, args);
       case "trusted":
@@ -88,7 +91,7 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
 }
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
-  run.discards = false;
+  [run.discards, run.awaits] = [false, false];
   return eachCallee(run, value, allArguments(args), (callee, one) => {
     const prototype = (): Value => load(run, target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
@@ -177,7 +180,7 @@ function isQuiet(events: readonly Event[], { born }: Mark): boolean {
     if (event.kind === "mutate") return event.object.born > born;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
-    return event.kind !== "effect" && event.kind !== "read" && event.kind !== "opaque" && event.kind !== "input";
+    return !["effect", "read", "opaque", "input", "continues"].includes(event.kind);
   });
 }
 
@@ -482,7 +485,7 @@ function execute(
   run.traces = false;
   while (generic.hasGrown) {
     generic.hasGrown = false;
-    [run.guard, run.reachable, run.discards] = [ALWAYS, true, false];
+    [run.guard, run.reachable, run.discards, run.awaits] = [ALWAYS, true, false, false];
     run.assume(unknown(), false);
     const [receiver = run.undefined, ...args] = generic.operands.map((one) =>
       one instanceof Widened ? one.value(run, unknown, run.scope) : one,

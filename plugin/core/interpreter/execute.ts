@@ -3,6 +3,7 @@ import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at } from "../domain/choices.ts";
+import type { HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
 import {
@@ -23,10 +24,12 @@ import { contentsOf, factsOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding } from "../memory/publish.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
+import { awaitValue, shareVariable, useSharedVariable } from "../operations/continuations.ts";
 import { append, forEach, knownElements, spread } from "../operations/iteration.ts";
 import { allocate, idOf, libraryValue } from "../operations/objects.ts";
 import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";
+import { callAsync } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct, type Inline } from "./calls.ts";
 
@@ -48,6 +51,17 @@ const MAX_UNROLLED = 64;
 
 /** Runs the body of a function in place of its call. */
 export const inline: Inline = (run, closure, receiver, args, target) => {
+  const { awaits } = run;
+  run.awaits = false;
+  if (closure.code().isAsync !== true) return runBody(run, closure, receiver, args, target);
+  // The result may be a promise, whose outcome matters even if its value is unused.
+  run.discards = false;
+  return callAsync(run, closure, [receiver, ...allArguments(args)], awaits, () =>
+    runBody(run, closure, receiver, args),
+  );
+};
+
+const runBody: Inline = (run, closure, receiver, args, target) => {
   const code = closure.code();
   const isModel = code.span.file === LIBRARY_FILE;
   if (run.phase !== "module") run.world.called.add(code.span);
@@ -208,6 +222,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const args = given(run, frame, instruction.args);
       const usage = usesOf(frame.code).get(instruction.to);
       run.discards = usage === undefined || (usage === "returned" && frame.discards);
+      run.awaits = instruction.awaited === true;
       const result = call(
         run,
         inline,
@@ -215,8 +230,13 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         optional(instruction.receiver) ?? run.undefined,
         args,
       );
-      run.discards = false;
+      [run.discards, run.awaits] = [false, false];
       return result;
+    }
+    case "await": {
+      const operand = value(instruction.value);
+      if (run.phase === "handler") return awaitValue(run, operand);
+      return unanalysed(run, "`await` at the top of a module", [operand]);
     }
     case "construct":
       return construct(
@@ -349,13 +369,23 @@ function read(run: Activation, frame: Frame, slot: Slot): Value {
   }
   if (binding?.escape !== undefined && (slot.mutable || binding.value === undefined))
     return useEscaped(run, { ...binding.escape, reported: false });
+  const shared = sharedCell(run, slot, binding);
+  if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   return run.refine(binding.value);
 }
 
+function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
+  return run.phase === "handler" && binding?.settled !== true ? run.world.sharedVariables.get(slot) : undefined;
+}
+
 function write(run: Activation, frame: Frame, slot: Slot, value: Value, initializes: boolean): void {
   const binding = bindingOf(run, frame, slot);
-  if (binding === undefined || (binding.value === undefined && !initializes)) {
+  if (binding?.value !== undefined) binding.isReassigned = true;
+  if (binding?.isCaptured === true) shareVariable(run, slot);
+  const shared = sharedCell(run, slot, binding);
+  if (shared !== undefined) useSharedVariable(run, shared, value);
+  else if (binding === undefined || (binding.value === undefined && !initializes)) {
     unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
   } else if (binding.settled === true) {
     const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;

@@ -71,7 +71,9 @@ export function resultsOf({ events }: Activation): Analysed {
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
   );
+  const continues = events.find(({ kind }) => kind === "continues")?.span;
   return {
+    ...(continues && { continues }),
     effects,
     ...(inputs.length > 0 && { inputs }),
     reads: [...accesses.values()],

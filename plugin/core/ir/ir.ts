@@ -123,7 +123,11 @@ type Call =
       readonly callee: Temp;
       readonly receiver?: Temp;
       readonly args: Arguments;
+      /** The only use of the result is an `await` that follows at once. */
+      readonly awaited?: true;
     }
+  /** Suspends an `async` function. */
+  | { readonly op: "await"; readonly to: Temp; readonly value: Temp }
   /** `Reflect.construct(callee, args, target ?? callee)`. `super(...)` passes its `new.target`. */
   | {
       readonly op: "construct";
@@ -193,6 +197,7 @@ export interface Code {
   readonly span: Span;
   /** A `base` constructor receives a new object as `this`. A `derived` one initialises `self` from `super(...)`. */
   readonly kind: "arrow" | "function" | "method" | "base" | "derived";
+  readonly isAsync?: true;
   /** `this`. An arrow function captures it instead. */
   readonly self?: Slot;
   /** `new.target`, in a constructor. */

@@ -102,6 +102,7 @@ export function operandsOf(instruction: Instruction): readonly (Temp | undefined
     case "set":
     case "br":
     case "throw":
+    case "await":
       return [instruction.value];
     case "alloc":
       return [instruction.prototype];

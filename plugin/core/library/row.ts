@@ -167,11 +167,18 @@ export type RivenPrimitive =
   | ("lattice" | "growMapAt" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
   | ("tallyAdd" | "tallyHas" | "tallyCount");
 
+/**
+ * `$deferred()` is `Promise.withResolvers()`, `$either()` is true or false, `$timeout(delay)` creates a timer, and
+ * `$changeTimeout` stands for any method of one.
+ */
+export type ContinuationPrimitive = "deferred" | "either" | "timeout" | "changeTimeout";
+
 export type Row =
   | PureRow
   | ModelRow
   | RearrangeRow
   | { readonly class: "memory"; readonly primitive: Primitive }
+  | { readonly class: "continuation"; readonly primitive: ContinuationPrimitive }
   /** An object that only holds other rows, such as `Math`, or a class that cannot be called without `new`. */
   | { readonly class: "namespace" }
   /** A primitive such as `Math.PI` or `Infinity`. */

@@ -1,6 +1,7 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
 import { isBuiltin } from "node:module";
 import { NEW_DATE, PURE_ROWS, rows, type Entries } from "./pureRows.ts";
+import { CONTINUATION_ROWS } from "./continuationModels.ts";
 import { RIVEN_ROWS } from "./riven.ts";
 import type { Primitive, Row } from "./row.ts";
 
@@ -94,6 +95,7 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...MEMORY,
   ...REARRANGING,
   ...MODELLED,
+  ...CONTINUATION_ROWS,
   ...OUTSIDE,
   ...VALUES,
   ...RIVEN_ROWS,

@@ -43,12 +43,16 @@ export interface World {
   readonly heap: Heap;
   readonly terms: Terms;
   readonly globals: Map<Slot, Binding>;
+  /** The variables that change while a continuation can reach them. The elements of the object are their values. */
+  readonly sharedVariables: Map<Slot, HeapObject>;
   /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */
   readonly roles: readonly Slot[];
   /** Orders the creation and the use of variables and objects. */
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Type;
+  /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
+  readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
   /** Tests whether the receivers of a message declare a type that its payload certainly has. */
   readonly conforms: (run: Activation, roles: readonly string[], message: string, payload: Value) => boolean;
   /** Calls a function. It is injected, because memory operations run accessors and the interpreter uses memory. */
@@ -96,6 +100,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
+  /** A timer has been started, or a request sent. */
+  | { readonly kind: "continues" }
   | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
   | {
       readonly kind: "assign";
@@ -185,6 +191,8 @@ export class Activation {
   entry: Guard = ALWAYS;
   /** Nothing uses the result of the current call. */
   discards = false;
+  /** The result of the current call is awaited at once. */
+  awaits = false;
   /** The execution is inside a function of a module. */
   inFunction = false;
   /** The execution is an attempt that is taken back if it meets an opaque construct, so nothing escapes. */

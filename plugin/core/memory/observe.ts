@@ -262,6 +262,8 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
   function: "a function",
   accessor: "a getter or a setter",
   iterator: "an iterator",
+  promise: "a promise",
+  timeout: "a timer",
   regexp: "a regular expression",
   instance: "an instance of a class",
   foreign: "a value that is not known to be plain data",

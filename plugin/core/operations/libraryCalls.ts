@@ -9,6 +9,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import * as collections from "./collections.ts";
+import { callContinuation } from "./continuations.ts";
 import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { binary, boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
@@ -30,6 +31,8 @@ export function callLibrary(
       return callPure(run, name, row, receiver, args);
     case "rearrange":
       return dispatch(run, required(run, receiver), (array) => collections.rearrange(run, row, array, args), true);
+    case "continuation":
+      return callContinuation(run, row.primitive, receiver, argumentAt(run, args, 0));
     case "memory":
       return callPrimitive(run, name, row.primitive, receiver, args, prototype);
     case "input":

@@ -1,7 +1,7 @@
 /** Loads, stores, tests and deletes properties. */
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
-import { INDEX, type HeapObject, type Name } from "../domain/heap.ts";
+import { INDEX, isWritten, type HeapObject, type Name } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -93,11 +93,22 @@ export function unanalysedQuietly(run: Activation, values: readonly Value[], unk
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {
+  const fixed = fixedProperty(run, object, key);
+  if (fixed !== undefined) return fixed;
   return access(run, object, key, [], false, (one, name) => {
     const found = withInherited(run, find(run, one, name), name);
     if (!leavesOf(run.terms, found).some(isGetter)) return found;
     return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
   });
+}
+
+/** Returns a primitive property of a stored record that this activation has created, if nothing ever changes it there. */
+function fixedProperty(run: Activation, object: Value, key: Value): Value | undefined {
+  const name = key.kind === "data" && isPrimitive(key) ? nameOf(key) : undefined;
+  if (object.kind !== "local" || object.object.kind !== "record" || name === undefined) return undefined;
+  if (!isWritten(object.object.site) || isWritten(object.object.site, name)) return undefined;
+  const { value, isExact, mayBeAbsent } = lookup(run, object.object, run.constant(name), () => run.never);
+  return isExact && !mayBeAbsent && isPrimitive(value) ? value : undefined;
 }
 
 /** A computed name may find a member of `Object.prototype`, so the result may be truthy even if no own property is. */

@@ -13,6 +13,7 @@ import { publish, summarise } from "../memory/publish.ts";
 import { placeAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
+import { promise, suspend } from "./continuations.ts";
 import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { define, load, writable } from "./properties.ts";
@@ -29,7 +30,14 @@ export function send(run: Activation, message: string, receiver: Value, args: Gi
     const isProven =
       !run.traces || run.probe(() => run.world.conforms(run, target.roles, message, argumentAt(run, args, 0)));
     run.perform({ kind: "send", ...target, message, ordinal: 0, payload, ...(!isProven && { unproven: true }) });
-    return run.undefined;
+    const replies = target.roles.map((role) => run.world.replyOf(role, message, run.span));
+    if (replies.every((reply) => reply === undefined)) return run.undefined;
+    suspend(run);
+    const result = promise(
+      run,
+      replies.reduce<Type>((all, reply) => union(all, reply ?? NOTHING), NOTHING),
+    );
+    return replies.includes(undefined) ? run.anyOf([result, run.undefined], []) : result;
   });
 }
 
@@ -51,7 +59,7 @@ function targetOf(
 }
 
 /** Reads a value as the codec does. */
-function encoded(run: Activation, value: Value): Term {
+export function encoded(run: Activation, value: Value): Term {
   const failure = isPrimitive(value) ? undefined : encodingFailure(contentsOf(run, value));
   if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
   return observe(run, value);

@@ -82,6 +82,7 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     callee,
     ...(receiver !== undefined && { receiver }),
     args: argumentsOf(b, node),
+    ...(ts.isAwaitExpression(node.parent) && { awaited: true }),
   });
 }
 

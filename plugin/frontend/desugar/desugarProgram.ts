@@ -5,6 +5,7 @@
  */
 import { ts } from "ts-morph";
 import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
+import { CONTINUATION_MODELS } from "../../core/library/continuationModels.ts";
 import { MODELS } from "../../core/library/models.ts";
 import type { Span } from "../../model/span.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
@@ -112,7 +113,12 @@ function model(name: string): Code {
 
 function parseModels(): ReadonlyMap<string, () => Code> {
   const fileName = "/models.ts";
-  const file = ts.createSourceFile(fileName, `${MODELS}\nexport {};`, ts.ScriptTarget.ES2022, true);
+  const file = ts.createSourceFile(
+    fileName,
+    `${MODELS}${CONTINUATION_MODELS}\nexport {};`,
+    ts.ScriptTarget.ES2022,
+    true,
+  );
   const host: ts.CompilerHost = {
     getSourceFile: (name) => (name === fileName ? file : undefined),
     fileExists: (name) => name === fileName,

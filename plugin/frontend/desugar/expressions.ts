@@ -49,6 +49,7 @@ function operation(b: Builder, node: ts.Expression): Temp | undefined {
   if (isUpdate(node)) return update(b, node);
   if (ts.isBinaryExpression(node)) return isAssignment(node) ? assignment(b, node) : binary(b, node);
   if (ts.isDeleteExpression(node)) return deletion(b, node);
+  if (ts.isAwaitExpression(node)) return b.compute(node, { op: "await", value: b.value(node.expression) });
   if (ts.isTypeOfExpression(node)) return b.unary(node, "typeof", b.value(node.expression));
   if (ts.isPrefixUnaryExpression(node)) {
     const operator = UNARY.find((text) => text === ts.tokenToString(node.operator));

@@ -43,6 +43,7 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
   if (why === undefined) {
     return {
       ...head,
+      ...(hasModifier(node, ts.SyntaxKind.AsyncKeyword) && { isAsync: true }),
       parameters,
       ...(last && { rest: argumentSlot(b, last) }),
       label: RETURN,
@@ -59,7 +60,6 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
 
 function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): string | undefined {
   if (node.asteriskToken !== undefined) return "a generator function";
-  if (hasModifier(node, ts.SyntaxKind.AsyncKeyword)) return "an async function";
   if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
     return "a function that uses `arguments` or `eval`";
   }

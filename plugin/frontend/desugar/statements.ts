@@ -180,12 +180,13 @@ function forEachLoop(b: Builder, node: ts.ForOfStatement | ts.ForInStatement): v
   for (const slot of slots) if (b.unit.mentions.free(expression).includes(slot)) b.declare(initializer, slot);
   let iterable = b.value(expression);
   if (ts.isForInStatement(node)) iterable = b.callLibrary(expression, "$forIn", iterable);
-  else if (node.awaitModifier !== undefined) iterable = b.opaque(node, "`for await`", [iterable]);
+  const awaits = ts.isForOfStatement(node) && node.awaitModifier !== undefined;
   breakable(b, node, () => {
     b.each(expression, iterable, (item, next) => {
       b.continues.set(node, next);
       for (const slot of slots) b.declare(initializer, slot);
-      if (target !== undefined) assign(b, target, target, () => item);
+      const value = awaits ? b.compute(expression, { op: "await", value: item }) : item;
+      if (target !== undefined) assign(b, target, target, () => value);
       if (isUsing(initializer)) b.opaque(initializer, "a `using` declaration", [item]);
       body(b, node.statement);
     });

@@ -1,0 +1,155 @@
+/**
+ * The rows and models of promises and timers. Unlike the other models, these are not equivalent to the built-ins: they call
+ * the same callbacks with the same values, but `$either` leaves the time and the order open. Only summaries use them.
+ */
+import { rows, type Entries } from "./pureRows.ts";
+import type { Row } from "./row.ts";
+
+const MODEL: Row = { class: "model" };
+const TIMERS = "setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate";
+
+export const CONTINUATION_ROWS: Entries = [
+  ...rows("", "Promise timers# node:timers# timers/promises# node:timers/promises#", { class: "namespace" }),
+  ...rows("", "$deferred Promise.withResolvers", { class: "continuation", primitive: "deferred" }),
+  ...rows("", "$either", { class: "continuation", primitive: "either" }),
+  ...rows("", "$timeout", { class: "continuation", primitive: "timeout" }),
+  ...rows("", "$changeTimeout", { class: "continuation", primitive: "changeTimeout" }),
+  ...rows("Timeout.prototype.", "ref unref refresh close", { class: "continuation", primitive: "changeTimeout" }),
+  ...rows("", `${TIMERS} queueMicrotask $later riven#quorum`, MODEL),
+  ...rows("new ", "Promise", MODEL),
+  ...rows("Promise.", "resolve reject all allSettled race any prototype.then prototype.catch prototype.finally", MODEL),
+  ...["timers#", "node:timers#"].flatMap((module) => rows(module, TIMERS, MODEL)),
+  ...["timers/promises#", "node:timers/promises#"].flatMap((module) => rows(module, "setTimeout", MODEL)),
+];
+
+function timers(module: string): string {
+  const starting = (name: string): string => `
+  "${module}${name}"(f: Function, delay: unknown, ...args: unknown[]) {
+    const timer = $timeout(delay);
+    $later(f, timer, args);
+    return timer;
+  },`;
+  const clearing = (name: string): string => `
+  "${module}${name}"(timer: unknown) {
+    $changeTimeout.call(timer);
+  },`;
+  return `${["setTimeout", "setInterval"].map(starting).join("")}
+  "${module}setImmediate"(f: Function, ...args: unknown[]) {
+    const timer = $timeout(0);
+    $later(f, timer, args);
+    return timer;
+  },${["clearTimeout", "clearInterval", "clearImmediate"].map(clearing).join("")}`;
+}
+
+function sleeping(module: string): string {
+  return `
+  async "${module}setTimeout"(delay: unknown, value: unknown) {
+    $timeout(delay);
+    return value;
+  },`;
+}
+
+/** Each combinator first considers every member alone, because an earlier one may never settle. */
+export const CONTINUATION_MODELS: string = `
+declare function $deferred(): { promise: Promise<unknown>; resolve(value: unknown): void; reject(reason: unknown): void };
+declare function $either(): boolean;
+declare function $timeout(delay: unknown): object;
+declare function $changeTimeout(this: unknown): unknown;
+declare function $later(f: Function, thisArg: unknown, args: unknown[]): void;
+
+const continuationModels = {${["", "timers#", "node:timers#"].map(timers).join("")}${["timers/promises#", "node:timers/promises#"].map(sleeping).join("")}
+  "queueMicrotask"(f: Function) {
+    $later(f, undefined, []);
+  },
+  async "$later"(f: Function, thisArg: unknown, args: unknown[]) {
+    f.call(thisArg, ...args);
+  },
+  "new Promise"(executor: Function) {
+    const { promise, resolve, reject } = $deferred();
+    try {
+      executor(resolve, reject);
+    } catch (error) {
+      reject(error);
+    }
+    return promise;
+  },
+  "Promise.resolve"(value: unknown) {
+    const { promise, resolve } = $deferred();
+    resolve(value);
+    return promise;
+  },
+  "Promise.reject"(reason: unknown) {
+    const { promise, reject } = $deferred();
+    reject(reason);
+    return promise;
+  },
+  async "Promise.prototype.then"(this: Promise<unknown>, f: unknown, g: unknown) {
+    let value: unknown;
+    try {
+      value = await this;
+    } catch (error) {
+      if (typeof g !== "function") throw error;
+      return g(error);
+    }
+    return typeof f === "function" ? f(value) : value;
+  },
+  "Promise.prototype.catch"(this: Promise<unknown>, g: undefined) {
+    return this.then(undefined, g);
+  },
+  async "Promise.prototype.finally"(this: Promise<unknown>, f: unknown) {
+    try {
+      return await this;
+    } finally {
+      if (typeof f === "function") await f();
+    }
+  },
+  async "Promise.all"(members: Iterable<unknown>) {
+    const list = [...members];
+    for (const member of list) if ($either()) await member;
+    const out: unknown[] = [];
+    for (const member of list) out.push(await member);
+    return out;
+  },
+  async "Promise.allSettled"(members: Iterable<unknown>) {
+    const out: unknown[] = [];
+    for (const member of members) {
+      let outcome: unknown;
+      try {
+        outcome = { status: "fulfilled", value: await member };
+      } catch (reason) {
+        outcome = { status: "rejected", reason };
+      }
+      out.push(outcome);
+    }
+    return out;
+  },
+  async "Promise.race"(members: Iterable<unknown>) {
+    for (const member of members) if ($either()) return await member;
+    return await $deferred().promise;
+  },
+  async "Promise.any"(members: Iterable<unknown>) {
+    const errors: unknown[] = [];
+    for (const member of members) {
+      try {
+        return await member;
+      } catch (reason) {
+        errors.push(reason);
+      }
+    }
+    throw Object.assign(new Error("All promises were rejected"), { errors });
+  },
+  async "riven#quorum"(size: number, members: Iterable<unknown>) {
+    const out: unknown[] = [];
+    const errors: unknown[] = [];
+    for (const member of members) {
+      try {
+        out.push(await member);
+      } catch (reason) {
+        errors.push(reason);
+      }
+    }
+    if ($either()) throw Object.assign(new Error(String(size)), { errors });
+    return out.sort(() => ($either() ? -1 : 1)).slice(0, size);
+  },
+};
+`;

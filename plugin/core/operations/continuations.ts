@@ -1,0 +1,167 @@
+/**
+ * Promises and timers. A continuation is executed where it is created, so its accesses count as its creator's. That is sound
+ * for a summary once nothing depends on the order: state is read anew at each access, and {@link detach} hands the variables
+ * and objects that the continuation shares with its creator to the flow-insensitive heap.
+ */
+import { leavesOf } from "../domain/choices.ts";
+import type { Callee, HeapObject } from "../domain/heap.ts";
+import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
+import type { Slot } from "../ir/ir.ts";
+import type { ContinuationPrimitive } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { branch } from "../memory/branches.ts";
+import { dispatch } from "../memory/dispatch.ts";
+import { contentsOf } from "../memory/observe.ts";
+import { partsOf, publish } from "../memory/publish.ts";
+import { losePlaces, query, update, useEscaped } from "../memory/state.ts";
+import { allocate } from "./objects.ts";
+import { operand, unanalysed } from "./operators.ts";
+import { define, kindOf, load } from "./properties.ts";
+
+export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
+
+/** Describes a value that a promise or a shared variable holds, and whose origin is therefore unknown. */
+function held(run: Activation, type: Type): Data {
+  return run.data(run.terms.unknown("a value that arrives later"), type);
+}
+
+/** Returns a new promise. Its heap object has the values as `elements`, and the reasons of rejections as `keys`. */
+export function promise(run: Activation, values = NOTHING): Data {
+  const object = run.site("promise");
+  run.heap.add(object, undefined, values);
+  return run.data(run.terms.opaque("a promise", []), pointerTo(object));
+}
+
+/** Records that the activation leaves something behind that a later message or timer resumes. */
+export function suspend(run: Activation): void {
+  run.inexact(CONTINUATION);
+  run.record({ kind: "continues" });
+}
+
+/** Implements `await`. */
+export function awaitValue(run: Activation, value: Value): Value {
+  run.inexact(CONTINUATION);
+  return dispatch(run, value, (one) => {
+    const kind = kindOf(one);
+    const [first] = one.kind === "data" ? one.objects : [];
+    if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
+    if (one.kind === "data" && kind === "promise") return outcomeOf(run, one);
+    const mayBeThenable =
+      (kind === "record" || kind === "function") &&
+      (one.kind === "data" && one.objects.some((object) => object === run.instance.root)
+        ? true
+        : (bitsOf(run.probe(() => load(run, one, run.constant("then")))) & FUNCTION) !== 0);
+    return mayBeThenable ? unanalysed(run, "`await` on an object that may have a `then` method", [one]) : one;
+  });
+}
+
+function outcomeOf(run: Activation, one: Data): Value {
+  query(run, one, { aspect: "value", type: one, pure: (term) => term });
+  losePlaces(run, one);
+  run.mayThrow("the promise may be rejected");
+  const values = one.objects.map(({ elements }) => elements).reduce(union);
+  const reasons = one.objects.map(({ keys }) => keys).reduce(union);
+  const fulfil = (): Value => {
+    run.reachable = !isEmpty(values);
+    return held(run, values);
+  };
+  if (isEmpty(reasons)) return fulfil();
+  return branch(run, run.terms.unknown("the outcome of a promise"), fulfil, () => {
+    run.exit(undefined, held(run, reasons), run.span);
+    return run.never;
+  });
+}
+
+/** Adds a value, which is no promise, or a reason to the outcomes of a promise. */
+export function settle(run: Activation, target: HeapObject, value: Value, rejects: boolean): void {
+  const type = publish(run, value, undefined);
+  if (rejects) run.heap.addKeys(target, type);
+  else run.heap.add(target, undefined, type);
+}
+
+/** Changes a promise or a timer, which is a mutable cell at the place of `through`. */
+export function changeCell(run: Activation, through: Data, objects: readonly HeapObject[]): void {
+  run.inexact(CONTINUATION);
+  update(run, { ...through, objects }, { operation: "set", term: run.terms.unknown("a promise or a timer") });
+}
+
+export function callContinuation(run: Activation, method: ContinuationPrimitive, receiver: Value, first: Value): Value {
+  switch (method) {
+    case "deferred":
+      return deferred(run);
+    case "either":
+      return run.data(run.terms.unknown("the order of events"), primitive(BOOLEAN));
+    case "timeout":
+      operand(run, first);
+      suspend(run);
+      return run.data(run.terms.opaque("a timer", []), pointerTo(run.site("timeout")));
+    case "changeTimeout":
+      return dispatch(run, receiver, (one) => {
+        if (one.kind === "data" && kindOf(one) === "timeout") changeCell(run, one, one.objects);
+        else if (!isPrimitive(one)) return unanalysed(run, "a value that is used as a timer", [one]);
+        return one;
+      });
+  }
+}
+
+/** Implements `Promise.withResolvers`. Each resolver reaches the promise, so that both count as one object. */
+function deferred(run: Activation): Value {
+  const [result, own] = [allocate(run, "record", "deferred"), promise(run)];
+  define(run, result, run.constant("promise"), own);
+  for (const target of own.objects) {
+    for (const name of ["resolve", "reject"]) {
+      const callee: Callee = { kind: "resolver", target, rejects: name === "reject" };
+      const object = run.site("function", name, (created) =>
+        Object.assign(created, { callee, keys: pointerTo(target) }),
+      );
+      define(run, result, run.constant(name), run.data(run.terms.opaque("a resolver", []), pointerTo(object)));
+    }
+  }
+  return result;
+}
+
+/** Prepares for code that can reach these values, and may run at any later point of this activation or after it. */
+export function detach(run: Activation, values: readonly Value[]): void {
+  const seen = new Set<Local>();
+  const visit = (value: Value): void => {
+    for (const leaf of leavesOf(run.terms, run.refine(value))) {
+      if (leaf.kind === "data" || seen.has(leaf.object)) continue;
+      const { object } = leaf;
+      seen.add(object);
+      if ([...contentsOf(run, leaf).locals].every(({ kind }) => kind !== "function" && kind !== "iterator")) {
+        publish(run, leaf, undefined);
+        continue;
+      }
+      // The heap cannot hold a closure, so the object stays local as long as nothing changes it.
+      object.sealed = true;
+      run.heap.flag(object.site, "copied");
+      for (const entry of object.log) for (const part of partsOf(run, entry)) visit(part);
+      if (object.cursor !== undefined) visit(object.cursor.source);
+      if (typeof object.prototype === "object") visit(object.prototype);
+      for (const slot of object.closure?.code().mentions ?? []) visitVariable(slot, object.closure?.bindings.get(slot));
+    }
+  };
+  const visitVariable = (slot: Slot, binding: Binding | undefined): void => {
+    if (binding === undefined || binding.settled === true) return;
+    binding.isCaptured = true;
+    if (binding.value === undefined || binding.isReassigned === true) shareVariable(run, slot);
+    else visit(binding.value);
+  };
+  for (const value of values) visit(value);
+}
+
+/** Lets a variable have, at every point, each value that it is ever given. */
+export function shareVariable(run: Activation, slot: Slot): void {
+  if (run.world.sharedVariables.has(slot)) return;
+  const key = `variable ${String(run.heap.idOf(slot))}`;
+  run.world.sharedVariables.set(slot, run.heap.object(key, "record", "handler"));
+  run.heap.version += 1;
+}
+
+/** Adds a value to those of a shared variable, and returns any of them. */
+export function useSharedVariable(run: Activation, cell: HeapObject, added: Value | undefined): Data {
+  run.inexact("a variable that is assigned while a continuation may use it");
+  if (added !== undefined) run.heap.add(cell, undefined, publish(run, added, undefined));
+  return held(run, cell.elements);
+}

@@ -26,11 +26,11 @@ const entries = {
     help: "fix the error; `npx tsc --noEmit` lists all TypeScript errors.",
   },
   RVN101: {
-    name: "asynchronous",
+    name: "foreign-promise",
     severity: "error",
     group: "language",
-    label: "this defers work past the end of the handler",
-    help: "keep the handler synchronous, and continue in another handler or a timer.",
+    label: "no message or timer of the protocol settles this promise",
+    help: "keep a private store in a `@Durable()` field. Model a shared service as an external role, and list its requests in `asks`.",
   },
   RVN102: {
     name: "nondeterministic",
@@ -121,7 +121,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this result would be discarded",
-    help: "send the result in a reply, as in `from.answer({ ... })`.",
+    help: "mark the handler with `@Ask()`, or send the result in a message, as in `from.answer({ ... })`.",
   },
   RVN116: {
     name: "handler-overloads",
@@ -374,6 +374,13 @@ const entries = {
     group: "language",
     label: "the receiver does not accept this sender",
     help: "add the sending role to the type of `from`, as in `Ref<Client | Leader>`, or send to another handler.",
+  },
+  RVN171: {
+    name: "no-reply",
+    severity: "error",
+    group: "language",
+    label: "this only sends a message, and has no result",
+    help: "mark the receiving handler with `@Ask()`, or list it in the `asks` of its external role. Otherwise do not wait.",
   },
   RVN201: {
     name: "two-writers",

@@ -61,7 +61,8 @@ export interface Field {
 }
 
 export type HandlerTrigger =
-  | { readonly kind: "message"; readonly fifo: boolean }
+  /** `replies` marks `@Ask`: the sender receives the result of the handler. */
+  | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true }
   | { readonly kind: "every"; readonly milliseconds: number }
   /** A one-shot timer. `key` is the parameter that receives the key with which the timer was armed. */
   | { readonly kind: "after"; readonly timer: string; readonly key: Parameter | undefined }

@@ -48,10 +48,7 @@ export function awaitValue(run: Activation, value: Value): Value {
     if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
     if (one.kind === "data" && kind === "promise") return outcomeOf(run, one);
     const mayBeThenable =
-      (kind === "record" || kind === "function") &&
-      (one.kind === "data" && one.objects.some((object) => object === run.instance.root)
-        ? true
-        : (bitsOf(run.probe(() => load(run, one, run.constant("then")))) & FUNCTION) !== 0);
+      (kind === "record" || kind === "function") && (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
     return mayBeThenable ? unanalysed(run, "`await` on an object that may have a `then` method", [one]) : one;
   });
 }
@@ -83,7 +80,9 @@ export function settle(run: Activation, target: HeapObject, value: Value, reject
 /** Changes a promise or a timer, which is a mutable cell at the place of `through`. */
 export function changeCell(run: Activation, through: Data, objects: readonly HeapObject[]): void {
   run.inexact(CONTINUATION);
-  update(run, { ...through, objects }, { operation: "set", term: run.terms.unknown("a promise or a timer") });
+  // In a constructor, an unknown term would mean that the processes differ.
+  const term = run.phase === "handler" ? run.terms.unknown(CONTINUATION) : run.terms.opaque(CONTINUATION, []);
+  update(run, { ...through, objects }, { operation: "set", term });
 }
 
 export function callContinuation(run: Activation, method: ContinuationPrimitive, receiver: Value, first: Value): Value {

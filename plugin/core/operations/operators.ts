@@ -77,7 +77,8 @@ export function operand(run: Activation, given: Value): Data {
   const value = run.refine(given);
   if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
   const contents = contentsOf(run, value);
-  const code = codeWithin(contents);
+  // A timer converts to its number, by which any code could clear it.
+  const code = [...contents.objects].some(({ kind }) => kind === "timeout") ? "a timer" : codeWithin(contents);
   const term = code === undefined ? observe(run, value) : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.
   if ([...contents.locals, ...contents.objects].some(({ kind }) => kind !== "array" && kind !== "bytes")) {

@@ -126,11 +126,18 @@ function printComponent(
   const fields = role.fields.filter(
     ({ name: field, is, durable }) => durable && is.kind === "state" && members.has(field),
   );
+  const continues =
+    role.opaque.length > 0 ||
+    role.handlers.some(
+      ({ name: handler, body }) =>
+        component.handlers.includes(handler) && (body?.continues !== undefined || body?.opaque.length !== 0),
+    );
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
     ...(fields.length === 0 ? [] : [`durable: [${fields.map((field) => JSON.stringify(field.name)).join(", ")}]`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
+    ...(continues ? ["continues: true"] : []),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
     ...shares,

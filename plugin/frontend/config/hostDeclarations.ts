@@ -17,10 +17,12 @@ declare var process: {
   exit(code?: number): never; hrtime: { bigint(): bigint }; nextTick(f: () => void): void; stdout: { write(text: string): boolean };
 };
 declare var crypto: { randomUUID(): string; getRandomValues<T extends Uint8Array>(array: T): T };
-declare function setTimeout(f: () => void, milliseconds?: number): { unref(): void };
-declare function setInterval(f: () => void, milliseconds?: number): { unref(): void };
-declare function setImmediate(f: () => void): { unref(): void };
+declare namespace NodeJS { interface Timeout { ref(): this; unref(): this; refresh(): this } }
+declare function setTimeout<A extends unknown[]>(f: (...args: A) => void, milliseconds?: number, ...args: A): NodeJS.Timeout;
+declare function setInterval(f: () => void, milliseconds?: number): NodeJS.Timeout;
+declare function setImmediate(f: () => void): NodeJS.Timeout;
 declare function clearTimeout(timer: unknown): void;
+declare function clearInterval(timer: unknown): void;
 declare function queueMicrotask(f: () => void): void;
 declare function structuredClone<T>(value: T): T;
 declare function fetch(url: string): Promise<{ text(): Promise<string> }>;
@@ -28,6 +30,7 @@ declare module "node:fs" {
   export function readFileSync(path: string, encoding: string): string;
   export function writeFileSync(path: string, text: string): void;
 }
+declare module "node:timers/promises" { export function setTimeout(milliseconds: number): Promise<void> }
 declare module "node:net" { export function connect(port: number): { write(text: string): boolean } }
 declare module "net" { export * from "node:net" }
 declare module "node:crypto" {

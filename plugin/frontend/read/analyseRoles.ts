@@ -18,6 +18,7 @@ import type { RolePlace } from "../incremental/cachedRoles.ts";
 import type { OpenProject } from "../project/project.ts";
 import { describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
+import { isAsk, replyType } from "../syntax/riven/asks.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
@@ -106,7 +107,14 @@ export function analyseClasses(
           ? payloadOf(owner.compilerNode, name)
           : undefined;
     const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
-    return { name, span: spanOf(method.getNameNode(), root), input, senders, open };
+    return {
+      name,
+      span: spanOf(method.getNameNode(), root),
+      input,
+      senders,
+      open,
+      ...("replies" in trigger && { replies: true }),
+    };
   }
 
   function withVariants(whole: HandlerDeclaration, only: Subject["variants"]): readonly HandlerDeclaration[] {
@@ -193,6 +201,11 @@ export function analyseClasses(
       payloadOf: (role, message) => {
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner && payloadOf(owner, message);
+      },
+      replyOf: (role, message) => {
+        const owner = roles.find(({ name }) => name === role)?.node;
+        const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
+        return type && describe(replyType(type, checker));
       },
       exports: desugared.modules.flatMap(({ span }) => {
         const file = desugared.nodeOf(span);

@@ -2,6 +2,7 @@
 import type { MethodDeclaration, ParameterDeclaration } from "ts-morph";
 import type { HandlerTrigger, Parameter } from "../../model/protocol.ts";
 import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
+import { isAsk } from "../syntax/riven/asks.ts";
 import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
@@ -20,7 +21,7 @@ export function handlerMethods(
   const { classes } = lineageOf(declaration.node);
   return [...instanceMethods(declaration.node)].flatMap(([name, method]) => {
     if (declaration.external) {
-      const trigger = externalTrigger(method);
+      const trigger = externalTrigger(method, isAsk(declaration.node, name));
       return trigger === undefined ? [] : [{ method, trigger }];
     }
     // An override of a handler is a handler, even without a decorator.
@@ -30,8 +31,8 @@ export function handlerMethods(
   });
 }
 
-function externalTrigger(method: MethodDeclaration): HandlerTrigger | undefined {
-  return method.isAbstract() ? { kind: "message", fifo: false } : undefined;
+function externalTrigger(method: MethodDeclaration, replies: boolean): HandlerTrigger | undefined {
+  return method.isAbstract() ? { kind: "message", fifo: false, ...(replies && { replies }) } : undefined;
 }
 
 /** @param body The method that runs: this one, or the one that overrides it. */
@@ -55,7 +56,8 @@ function triggerOf(method: MethodDeclaration, body: MethodDeclaration, root: str
     const [milliseconds] = every.arguments;
     return { kind: "every", milliseconds: typeof milliseconds === "number" ? milliseconds : 0 };
   }
-  return marker("On") === undefined ? undefined : { kind: "message", fifo: marker("Fifo") !== undefined };
+  const trigger = { kind: "message", fifo: marker("Fifo") !== undefined } as const;
+  return marker("Ask") === undefined ? marker("On") && trigger : { ...trigger, replies: true };
 }
 
 export function parameter(node: ParameterDeclaration, root: string): Parameter {

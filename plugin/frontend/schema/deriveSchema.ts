@@ -6,6 +6,7 @@ import { findRole, type Handler, type Protocol, type Role } from "../../model/pr
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readProtocol } from "../read/readProtocol.ts";
+import { replyType } from "../syntax/riven/asks.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { permittedSenders } from "./senders.ts";
@@ -44,7 +45,13 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
       const permitted = senders(handler);
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
-      return { ...(payload && { payload }), senders: permitted, ...(unproven.length > 0 && { unproven }) };
+      const reply = "replies" in handler.trigger && describe(replyType(typeOf(handler.name), checker));
+      return {
+        ...(payload && { payload }),
+        ...(reply && { reply }),
+        senders: permitted,
+        ...(unproven.length > 0 && { unproven }),
+      };
     };
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];

@@ -29,10 +29,6 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   "process.stdin": { code: "RVN103", because: outside },
   "process.exit": { code: "RVN103", because: "stops every node in the process" },
   "process.nextTick": { code: "RVN102", because: later },
-  setTimeout: { code: "RVN102", because: later },
-  setInterval: { code: "RVN102", because: later },
-  setImmediate: { code: "RVN102", because: later },
-  queueMicrotask: { code: "RVN102", because: later },
   WeakRef: { code: "RVN102", because: "depends on garbage collection" },
   FinalizationRegistry: { code: "RVN102", because: "depends on garbage collection" },
   fetch: { code: "RVN103", because: outside },
@@ -48,7 +44,7 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   require: { code: "RVN128", because: code },
 };
 
-/** Node's modules whose functions depend on nothing but their arguments. */
+/** Node's modules whose functions depend on nothing but their arguments, or that the runtime replaces. */
 const HARMLESS_MODULES = new Set([
   "assert",
   "assert/strict",
@@ -58,6 +54,8 @@ const HARMLESS_MODULES = new Set([
   "punycode",
   "querystring",
   "string_decoder",
+  "timers",
+  "timers/promises",
   "url",
   "util",
 ]);
@@ -69,7 +67,7 @@ const HARMLESS_MODULES = new Set([
 const RANDOM_CRYPTO =
   /^(random|getRandom|generate|createDiffieHellman|createECDH|pseudoRandom|prng|rng|webcrypto|subtle)/;
 
-const CLOCK_MODULES = new Set(["perf_hooks", "timers", "timers/promises"]);
+const CLOCK_MODULES = new Set(["perf_hooks"]);
 
 /** Returns the restriction on an external name, if there is one. */
 export function restrictionOn(name: ExternalName): Restriction | undefined {

@@ -30,11 +30,16 @@ export interface RoleCode {
 /** A method that is triggered by a message, a timer, or the start or recovery of the node. */
 export interface Entry {
   readonly method: MethodDeclaration;
-  /** `On`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method. */
+  /** `On`, `Ask`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method. */
   readonly trigger: RivenDecorator;
 }
 
-export const TRIGGERS: ReadonlySet<string> = new Set(["On", "Every", "After", "OnStart", "OnRecover"]);
+export const TRIGGERS: ReadonlySet<string> = new Set(["On", "Ask", "Every", "After", "OnStart", "OnRecover"]);
+
+/** Tests whether a trigger, given by the name of its decorator, is a message. */
+export function isMessage(trigger: string | undefined): boolean {
+  return trigger === "On" || trigger === "Ask";
+}
 
 export function roleCode(role: RoleDeclaration, code: SearchedCode): RoleCode {
   const { classes, foreignBase } = lineageOf(role.node);

@@ -279,6 +279,8 @@ class Interpreter {
         return this.construct(value(step.callee), list(step.args), value(step.target ?? step.callee));
       case "throw":
         throw value(step.value);
+      case "await":
+        throw new Halt("The reference interpreter cannot suspend.");
       case "opaque":
         throw new Halt(`The program contains ${step.why}.`);
     }

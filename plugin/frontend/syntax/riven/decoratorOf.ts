@@ -18,7 +18,7 @@ export interface RivenDecorator {
 
 /** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
 export const DECORATORS: ReadonlySet<string> = new Set([
-  ...["Role", "On", "Every", "After", "OnStart", "OnRecover"],
+  ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
   ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
 ]);
 

@@ -6,6 +6,8 @@ import type { Literal } from "../literalOf.ts";
 export interface RoleDeclaration {
   readonly name: string;
   readonly external: boolean;
+  /** The handlers of an external role that reply with their result. */
+  readonly asks: readonly Literal[];
   readonly node: ClassDeclaration;
   readonly decorator: RivenDecorator;
 }
@@ -23,6 +25,7 @@ export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undef
   return {
     name: node.getName() ?? "default",
     external: isRecord(options) && options["external"] === true,
+    asks: isRecord(options) ? [options["asks"] ?? []].flat() : [],
     node,
     decorator,
   };

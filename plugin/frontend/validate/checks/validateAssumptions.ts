@@ -3,6 +3,7 @@ import { nearestName } from "../../../diagnostics/nearestName.ts";
 import { columnsOf } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import type { Check, Validator } from "../check.ts";
+import { isMessage } from "../roleCode.ts";
 
 const SENDER = "from.id";
 
@@ -12,7 +13,7 @@ export const validateAssumptions: Validator = (check) => {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
       const trigger = entries.find((entry) => entry.method.getName() === method.getName())?.trigger.name;
       for (const decorator of rivenDecorators(method)) {
-        if (decorator.name === "Determines") checkAssumption(decorator, method, trigger === "On", check);
+        if (decorator.name === "Determines") checkAssumption(decorator, method, isMessage(trigger), check);
       }
     }
   }

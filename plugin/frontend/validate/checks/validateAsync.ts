@@ -1,56 +1,55 @@
-import {
-  Node,
-  SyntaxKind,
-  type ArrowFunction,
-  type FunctionDeclaration,
-  type FunctionExpression,
-  type MethodDeclaration,
-} from "ts-morph";
+import { Node, ts, type CallExpression, type NewExpression } from "ts-morph";
 import { externalName } from "../../syntax/externalName.ts";
-import { evaluatedIn } from "../../syntax/walk.ts";
+import { isAsk } from "../../syntax/riven/asks.ts";
+import { rivenName } from "../../syntax/riven/rivenName.ts";
+import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
+import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
+import { restrictionOn } from "../outsideWorld.ts";
 
-/** Reports code that could suspend a handler or outlive it (RVN101). */
+/** Reports waiting that the runtime cannot resume (RVN101), and waiting for a message that has no reply (RVN171). */
 export const validateAsync: Validator = (check) => {
-  checkEach(check, "goes on later", (node, context) => {
-    if (isFunction(node) && node.isAsync()) reportAsync(node, context);
-    else if (Node.isNewExpression(node) || Node.isPropertyAccessExpression(node)) checkPromise(node, context);
+  checkEach(check, "waits for something foreign", (node, context) => {
+    if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkCall(node, context);
   });
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {
     const star = method.getAsteriskToken();
     if (star === undefined) continue;
-    check.report("RVN101", `\`${method.getName()}\` cannot be a generator`, star);
+    check.report("RVN101", `\`${method.getName()}\` cannot be a generator`, star, {
+      label: "nothing would resume this",
+      help: "use an `async` handler, or continue in another handler.",
+    });
   }
 };
 
-type PossiblyAsync = MethodDeclaration | FunctionDeclaration | FunctionExpression | ArrowFunction;
-
-function isFunction(node: Node): node is PossiblyAsync {
-  return (
-    Node.isMethodDeclaration(node) ||
-    Node.isFunctionDeclaration(node) ||
-    Node.isFunctionExpression(node) ||
-    Node.isArrowFunction(node)
-  );
+function checkCall(node: CallExpression | NewExpression, { report, ask }: Check): void {
+  const callee = node.getExpression();
+  if (Node.isPropertyAccessExpression(callee)) {
+    const receiver = callee.getExpression();
+    if (ask(receiver, "is a Ref", () => isRef(receiver.getType()))) {
+      const parent = node.getParent();
+      if (!Node.isAwaitExpression(parent) && !Node.isPropertyAccessExpression(parent)) return;
+      const name = callee.getName();
+      if (refTargets(receiver.getType())?.every((role) => isAsk(role, name)) !== false) return;
+      return report("RVN171", `\`${name}\` sends no reply to wait for`, node);
+    }
+  }
+  if (ask(node, "is a foreign promise", () => yieldsForeignPromise(node)))
+    report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
 }
 
-function reportAsync(node: PossiblyAsync, { report }: Check): void {
-  const name = Node.isArrowFunction(node) ? undefined : node.getName();
-  const awaits = evaluatedIn(node).find((inner) => Node.isAwaitExpression(inner));
-  const related =
-    awaits === undefined ? [] : [{ message: "other messages could be handled during this wait", at: awaits }];
-  const keyword = node.getFirstDescendantByKind(SyntaxKind.AsyncKeyword) ?? node;
-  report(
-    "RVN101",
-    name === undefined ? "a role cannot use an async function" : `\`${name}\` cannot be async`,
-    keyword,
-    { related },
-  );
-}
-
-function checkPromise(node: Node, { report }: Check): void {
-  const target = Node.isNewExpression(node) ? node.getExpression() : node;
-  const external = externalName(target);
-  if (external?.module !== undefined || external?.path[0] !== "Promise") return;
-  report("RVN101", "a role cannot use `Promise`", target);
+/** Tests for a function without source whose declared result is a promise, unless the runtime implements it. */
+function yieldsForeignPromise(node: CallExpression | NewExpression): boolean {
+  const checker = node.getProject().getTypeChecker().compilerObject;
+  const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
+  if (declaration === undefined || ts.isJSDocSignature(declaration)) return false;
+  if (!declaration.getSourceFile().isDeclarationFile) return false;
+  const result = checker.getSignatureFromDeclaration(declaration)?.getReturnType();
+  if (result?.getProperty("then") === undefined || rivenName(node.getExpression()) !== undefined) return false;
+  const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
+  if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;
+  const name = externalName(node.getExpression());
+  if (name?.module === "timers/promises" && name.path.join() === "setTimeout") return false;
+  // A forbidden API has its own diagnostic.
+  return name === undefined || restrictionOn(name) === undefined;
 }

@@ -2,7 +2,7 @@ import { Node, type MethodDeclaration } from "ts-morph";
 import type { Literal } from "../../syntax/literalOf.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import type { Check, Validator } from "../check.ts";
-import { TRIGGERS, type RoleCode } from "../roleCode.ts";
+import { isMessage, TRIGGERS, type RoleCode } from "../roleCode.ts";
 
 /** Checks the arguments and combinations of Riven's decorators (RVN119, RVN120). */
 export const validateDecorators: Validator = (check) => {
@@ -35,7 +35,7 @@ function checkMethod(method: MethodDeclaration, code: RoleCode, check: Check): v
   }
   const fifo = decorators.find(({ name }) => name === "Fifo");
   const trigger = code.entries.find((entry) => entry.method.getName() === method.getName())?.trigger;
-  if (fifo !== undefined && trigger?.name !== "On") {
+  if (fifo !== undefined && !isMessage(trigger?.name)) {
     check.report("RVN120", `\`${method.getName()}\` has \`@Fifo\` but is not a message handler`, fifo.node, {
       help: "add `@On()`, or remove `@Fifo`.",
     });

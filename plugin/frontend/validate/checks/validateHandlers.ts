@@ -1,12 +1,14 @@
-import { Node, type MethodDeclaration, type ParameterDeclaration, type Type } from "ts-morph";
+import { Node, TypeFlags, type MethodDeclaration, type ParameterDeclaration, type Type } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { symbolOf } from "../../syntax/declarationOf.ts";
 import { removeModifier } from "../../syntax/source/modifierEdits.ts";
 import { isOnlyRef, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
-import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
+import { isAsk } from "../../syntax/riven/asks.ts";
+import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
+import { isMessage } from "../roleCode.ts";
 import { isObjectLike } from "../../syntax/plainData.ts";
 
 /** Checks the signatures of handlers (RVN112 to RVN118, RVN139). */
@@ -15,10 +17,10 @@ export const validateHandlers: Validator = (check) => {
     const handlers = role.external
       ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
       : [];
-    for (const method of handlers) checkHandler(method, role.name, check);
+    for (const method of handlers) checkHandler(method, role, check);
     for (const { method, trigger } of role.external ? [] : entries) {
       checkModifiers(method, trigger.node.getFullName(), check);
-      if (trigger.name === "On") checkHandler(method, role.name, check);
+      if (isMessage(trigger.name)) checkHandler(method, role, check);
       else checkTimer(method, trigger.name, check);
     }
   }
@@ -38,10 +40,10 @@ function checkModifiers(method: MethodDeclaration, decorator: string, { report, 
   }
 }
 
-function checkHandler(method: MethodDeclaration, role: string, check: Check): void {
+function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: Check): void {
   const { report } = check;
   const name = method.getName();
-  checkHandlerName(method, role, check);
+  checkHandlerName(method, role.name, check);
   const overload = method.getOverloads().find((declaration) => declaration !== method);
   if (overload !== undefined) {
     report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
@@ -52,7 +54,7 @@ function checkHandler(method: MethodDeclaration, role: string, check: Check): vo
       help: "give the payload a concrete type.",
     });
   }
-  checkResult(method, check);
+  if (!isAsk(role.node, name)) checkResult(method, check);
   const parameters = method.getParameters();
   const [payload, from, third] = parameters;
   if (third !== undefined) {
@@ -137,13 +139,15 @@ function checkSender(parameter: ParameterDeclaration, handler: string, { report 
 }
 
 function checkResult(method: MethodDeclaration, { report, open }: Check): void {
-  if (method.isAsync() || method.isGenerator()) return;
-  const type = method.getReturnType();
-  if (type.isVoid() || type.isUndefined() || type.isNever()) return;
+  if (method.isGenerator()) return;
+  const checker = method.getProject().getTypeChecker().compilerObject;
+  const type = checker.getAwaitedType(method.getReturnType().compilerType);
+  const nothing = TypeFlags.Void | TypeFlags.Undefined | TypeFlags.Never;
+  if (type !== undefined && (type.isUnion() ? type.types : [type]).every(({ flags }) => flags & nothing)) return;
   const annotation = method.getReturnTypeNode();
   const valued = Node.isStatement(method.getBody()) ? firstValuedReturn(method) : undefined;
   const fixes: Fix[] = [];
-  if (annotation !== undefined && valued === undefined) {
+  if (annotation !== undefined && valued === undefined && !method.isAsync()) {
     const span = spanBetween(method.getSourceFile(), annotation.getStart(), annotation.getEnd(), open.root);
     fixes.push({ title: "Change the return type to `void`", edits: [{ span, newText: "void" }] });
   }

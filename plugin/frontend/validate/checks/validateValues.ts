@@ -5,7 +5,7 @@ import { isRef, latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { notPlain, type NotPlain } from "../../syntax/plainData.ts";
-import type { RoleCode } from "../roleCode.ts";
+import { isMessage, type RoleCode } from "../roleCode.ts";
 
 /** Checks the types of payloads, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
 export const validateValues: Validator = (check) => {
@@ -22,7 +22,7 @@ export const validateValues: Validator = (check) => {
 function checkPayloadTypes({ role, classes, entries }: RoleCode, { ask, report }: Check): void {
   const methods = role.external
     ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
-    : entries.filter(({ trigger }) => trigger.name === "On").map(({ method }) => method);
+    : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
   for (const method of methods) {
     const payload = method.getParameters()[0];
     if (payload === undefined || ask(payload, "is a Ref", () => isRef(payload.getType()))) continue;

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
@@ -163,16 +164,19 @@ describe("the models", () => {
 
   it("are exactly the rows of the class `model`", () => {
     const rows = [...ROWS].flatMap(([name, row]) => (row.class === "model" ? [name] : []));
-    expect(Object.keys(models).sort()).toEqual(rows.sort());
+    const summaries = [...CONTINUATION_MODELS.matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(([, name]) => name);
+    expect([...Object.keys(models), ...summaries].sort()).toEqual(rows.sort());
   });
 
   it("declare only helpers that have rows", () => {
-    const declared = [...MODELS.matchAll(/declare function ([$\w]+)/g)].map(([, name]) => name ?? "");
+    const declared = [...(MODELS + CONTINUATION_MODELS).matchAll(/declare function ([$\w]+)/g)].map(
+      ([, name]) => name ?? "",
+    );
     expect(declared.filter((name) => !ROWS.has(name))).toEqual([]);
   });
 
   it("type-check", () => {
-    const [file] = openInMemory({ "protocol.ts": MODELS }).sources;
+    const [file] = openInMemory({ "protocol.ts": MODELS + CONTINUATION_MODELS }).sources;
     expect(file?.getPreEmitDiagnostics().map((one) => one.getMessageText())).toEqual([]);
   });
 });

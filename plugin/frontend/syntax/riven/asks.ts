@@ -1,0 +1,19 @@
+import type { ClassDeclaration, ts } from "ts-morph";
+import { lineageOf } from "../lineage.ts";
+import { decoratorOf } from "./decoratorOf.ts";
+import { roleDeclaration } from "./roleDeclarations.ts";
+
+/** Tests whether a handler replies with its result: it has `@Ask`, or its external role lists it in `asks`. */
+export function isAsk(role: ClassDeclaration, handler: string): boolean {
+  if (roleDeclaration(role)?.asks.includes(handler) === true) return true;
+  return lineageOf(role).classes.some((node) => {
+    const method = node.getInstanceMethod(handler);
+    return method !== undefined && decoratorOf(method, "Ask") !== undefined;
+  });
+}
+
+/** Returns the type of the reply, given the type of the handler's method. */
+export function replyType(method: ts.Type, checker: ts.TypeChecker): ts.Type {
+  const result = method.getCallSignatures()[0]?.getReturnType();
+  return (result && checker.getAwaitedType(result)) ?? checker.getUnknownType();
+}

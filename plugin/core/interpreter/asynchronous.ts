@@ -2,7 +2,8 @@
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import type { Closure, Data, Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
-import { awaitValue, changeCell, CONTINUATION, detach, promise, settle, suspend } from "../operations/continuations.ts";
+import { detach } from "../memory/sharing.ts";
+import { awaitValue, changeCell, CONTINUATION, promise, settle, suspend } from "../operations/continuations.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 

@@ -1,17 +1,25 @@
 /** `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has assigned. */
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
-import type { Activation } from "../memory/activation.ts";
+import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { branch, withGuard } from "../memory/branches.ts";
+import { partsOf } from "../memory/publish.ts";
+import { shareVariable, visitLocals } from "../memory/sharing.ts";
 import { markUnstable } from "../memory/state.ts";
 import { Carried, Widened, type Boundary } from "../memory/widening.ts";
 
 export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
   const why = "a `try` statement, whose effects depend on where it throws";
   run.inexact(why);
-  const { terms } = run;
+  const { terms, scope } = run;
   const start = run.mark();
-  const boundary: Boundary = { born: start.born, varies: () => false, after: start.effects, scope: run.scope };
+  const boundary: Boundary = {
+    born: start.born,
+    keeps: (object) => object.scope === scope,
+    varies: () => false,
+    after: start.effects,
+    scope,
+  };
   const [carried, thrown] = [new Carried(), new Widened()];
   const completes = terms.pending(why);
   let isUnknown = false;
@@ -28,7 +36,9 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const events = run.since(start);
       isUnknown = events.some(({ kind }) => kind === "opaque");
       withGuard(run, guard, () => {
-        for (const { target, value } of exits) if (target === undefined) thrown.add(run, value, boundary);
+        const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
+        forgetUnfinished(run, start, events, values);
+        for (const value of values) thrown.add(run, value, boundary);
         carried.absorb(run, events, boundary);
       });
       if (isUnknown && run.phase !== "handler")
@@ -52,6 +62,36 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
         run.anyOf([run.data(unknown(), pointerTo(error)), thrown.value(run, unknown, run.scope), ...foreign], []),
       );
       return run.undefined;
+    },
+  );
+}
+
+/**
+ * The handler may meet an object or a variable that the block has created and not finished changing. Their descriptions give
+ * only the final state, so the heap takes over those that the handler can reach.
+ */
+function forgetUnfinished(run: Activation, { born }: Mark, events: readonly Event[], thrown: readonly Value[]): void {
+  const changed = new Set(
+    events.flatMap((event) => (event.kind === "mutate" && (event.existed || event.isOuter) ? [event.object] : [])),
+  );
+  const exposed = events.flatMap((event): readonly Value[] => {
+    if (event.kind === "assign") return event.binding.born < born ? [event.value] : [];
+    return event.kind === "mutate" && event.object.born < born ? partsOf(run, event.entry) : [];
+  });
+  visitLocals(
+    run,
+    [...thrown, ...exposed],
+    (object) => {
+      if (object.born > born && changed.has(object)) {
+        run.heap.flag(object.site, "copied");
+        run.heap.markWritten(object.site, undefined);
+      }
+      return object.born > born;
+    },
+    (slot, binding) => {
+      if (binding.born < born || binding.isReassigned !== true) return;
+      if (run.phase === "handler") shareVariable(run, slot);
+      else binding.escape ??= { why: "a variable that changes inside `try`", span: run.span, reported: false };
     },
   );
 }

@@ -23,6 +23,8 @@ const MAX_PATH = 7;
 export interface Boundary {
   /** Local objects that were created later are summarised. */
   readonly born: number;
+  /** Selects later objects that are kept nevertheless. */
+  readonly keeps?: (object: Local) => boolean;
   readonly varies: (term: Term) => boolean;
   /** The version of the memory, and the iteration, to which a kept place is referred. */
   readonly after: number;
@@ -40,7 +42,8 @@ export class Widened {
     const [untracked, size] = [this.#untracked, this.#locals.size];
     let hasGrown = false;
     for (const leaf of leavesOf(run.terms, value)) {
-      if (leaf.kind === "local" && leaf.object.born < boundary.born) this.#locals.set(leaf.object, leaf);
+      if (leaf.kind === "local" && (leaf.object.born < boundary.born || boundary.keeps?.(leaf.object) === true))
+        this.#locals.set(leaf.object, leaf);
       else if (leaf.kind === "data") hasGrown = this.#addData(run, leaf, boundary) || hasGrown;
       else {
         for (const inner of leavesOf(run.terms, resolve(run, leaf))) {

@@ -1,30 +1,23 @@
 /**
  * Promises and timers. A continuation is executed where it is created, so its accesses count as its creator's. That is sound
- * for a summary once nothing depends on the order: state is read anew at each access, and {@link detach} hands the variables
+ * for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the variables
  * and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
-import { leavesOf } from "../domain/choices.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
-import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
-import type { Slot } from "../ir/ir.ts";
+import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
 import type { ContinuationPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch } from "../memory/dispatch.ts";
-import { contentsOf } from "../memory/observe.ts";
-import { partsOf, publish } from "../memory/publish.ts";
+import { publish } from "../memory/publish.ts";
+import { held } from "../memory/sharing.ts";
 import { losePlaces, query, update, useEscaped } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { define, kindOf, load } from "./properties.ts";
 
 export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
-
-/** Describes a value that a promise or a shared variable holds, and whose origin is therefore unknown. */
-function held(run: Activation, type: Type): Data {
-  return run.data(run.terms.unknown("a value that arrives later"), type);
-}
 
 /** Returns a new promise. Its heap object has the values as `elements`, and the reasons of rejections as `keys`. */
 export function promise(run: Activation, values = NOTHING): Data {
@@ -118,49 +111,4 @@ function deferred(run: Activation): Value {
     }
   }
   return result;
-}
-
-/** Prepares for code that can reach these values, and may run at any later point of this activation or after it. */
-export function detach(run: Activation, values: readonly Value[]): void {
-  const seen = new Set<Local>();
-  const visit = (value: Value): void => {
-    for (const leaf of leavesOf(run.terms, run.refine(value))) {
-      if (leaf.kind === "data" || seen.has(leaf.object)) continue;
-      const { object } = leaf;
-      seen.add(object);
-      if ([...contentsOf(run, leaf).locals].every(({ kind }) => kind !== "function" && kind !== "iterator")) {
-        publish(run, leaf, undefined);
-        continue;
-      }
-      // The heap cannot hold a closure, so the object stays local as long as nothing changes it.
-      object.sealed = true;
-      run.heap.flag(object.site, "copied");
-      for (const entry of object.log) for (const part of partsOf(run, entry)) visit(part);
-      if (object.cursor !== undefined) visit(object.cursor.source);
-      if (typeof object.prototype === "object") visit(object.prototype);
-      for (const slot of object.closure?.code().mentions ?? []) visitVariable(slot, object.closure?.bindings.get(slot));
-    }
-  };
-  const visitVariable = (slot: Slot, binding: Binding | undefined): void => {
-    if (binding === undefined || binding.settled === true) return;
-    binding.isCaptured = true;
-    if (binding.value === undefined || binding.isReassigned === true) shareVariable(run, slot);
-    else visit(binding.value);
-  };
-  for (const value of values) visit(value);
-}
-
-/** Lets a variable have, at every point, each value that it is ever given. */
-export function shareVariable(run: Activation, slot: Slot): void {
-  if (run.world.sharedVariables.has(slot)) return;
-  const key = `variable ${String(run.heap.idOf(slot))}`;
-  run.world.sharedVariables.set(slot, run.heap.object(key, "record", "handler"));
-  run.heap.version += 1;
-}
-
-/** Adds a value to those of a shared variable, and returns any of them. */
-export function useSharedVariable(run: Activation, cell: HeapObject, added: Value | undefined): Data {
-  run.inexact("a variable that is assigned while a continuation may use it");
-  if (added !== undefined) run.heap.add(cell, undefined, publish(run, added, undefined));
-  return held(run, cell.elements);
 }

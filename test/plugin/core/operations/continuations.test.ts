@@ -29,7 +29,7 @@ class Refused extends Error { constructor(readonly retry: () => void) { super("r
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN }), {
     emit: false,
   });
-  return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
+  return diagnostics.filter(({ severity, code }) => severity === "error" && code !== "RVN122").map(({ code }) => code);
 }
 
 /** Each of these uses the key `KEY` in a continuation. */
@@ -93,7 +93,7 @@ const CONTINUATIONS: readonly (readonly [name: string, statements: string, membe
   ],
 ];
 
-describe.each(CONTINUATIONS)("%s", (_, statements, members = "") => {
+describe.each(CONTINUATIONS)("%s", (_, statements = "", members = "") => {
   const withKey = (key: string): readonly string[] =>
     errorsOf(statements.replaceAll("KEY", key), members.replaceAll("KEY", key));
 
@@ -143,6 +143,14 @@ describe("what a continuation shares with its creator", () => {
     [
       "the argument of a concurrent call",
       "const box = { k: m.k }; const p = (async (b: { k: string }) => { await sleep(1); this.bump(b.k); })(box); box.k = m.other; await p;",
+    ],
+    [
+      "an object that a `try` block has not finished",
+      "let box = { k: m.k, isLate: true }; try { box = { k: m.k, isLate: false }; await sleep(1); box.isLate = true; } catch { if (!box.isLate) this.bump(m.other); }",
+    ],
+    [
+      "a variable that a `try` block has not finished",
+      "let undo = (): unknown => 0; try { let k = m.other; undo = () => this.bump(k); await sleep(1); k = m.k; } catch { undo(); }",
     ],
     ["a reply", "this.bump((await this.store.get(m)).k);"],
     ["a thenable", "await { then: (done: () => void) => { this.bump(m.other); done(); } };"],

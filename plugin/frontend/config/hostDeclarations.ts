@@ -35,6 +35,7 @@ declare module "node:net" { export function connect(port: number): { write(text:
 declare module "net" { export * from "node:net" }
 declare module "node:crypto" {
   export function randomUUID(): string;
+  export function randomInt(max: number): number;
   export function randomBytes(size: number): Uint8Array;
   export function createHash(name: string): { update(text: string): { digest(encoding: "hex"): string } };
 }

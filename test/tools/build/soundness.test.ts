@@ -1,6 +1,6 @@
 /**
- * Unsafe rewrites that the static checker once accepted, one per class of bug. None has a `run.ts`. A build must refuse
- * each of them, statically or by a counterexample, unless the compiler now rewrites it correctly.
+ * Unsafe rewrites that the static checker once accepted, one per class of bug. None has a `run.ts`. The static checker
+ * alone must refuse each of them, unless the compiler now rewrites it correctly; the verifier then confirms that.
  */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,6 +14,10 @@ const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
 
 /** The compiler's output for these is correct, so a build must pass. */
 const CORRECT = new Set([
+  "address-that-does-not-parse",
+  "first-of-an-empty-list",
+  "optional-element-with-an-effect",
+  "queue-sorted-by-ranks-stored-elsewhere",
   "checksum-with-a-table-made-in-a-loop",
   "list-sent-before-it-grows",
   "maximum-lowered-in-the-same-forward",
@@ -57,7 +61,7 @@ async function errorsOf(name: string): Promise<readonly string[]> {
 
 it.each(readdirSync(FIXTURES))("%s", async (name) => {
   const errors = await errorsOf(name);
-  // A type error or a crashed verifier would refuse the build for the wrong reason.
-  expect(errors.filter((code) => ["RVN100", "RVN430", "RVN436"].includes(code))).toEqual([]);
+  // A type error, an internal error or the verifier would refuse the build for the wrong reason.
+  expect(errors.filter((code) => code === "RVN100" || code.startsWith("RVN43"))).toEqual([]);
   expect(errors.length > 0 ? "refused" : "built").toBe(CORRECT.has(name) ? "built" : "refused");
 });

@@ -10,6 +10,9 @@ import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
 
+/** These models only summarise their members. operations/continuations.test.ts tests them. */
+const summaries = [...CONTINUATION_MODELS.matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(([, name]) => name ?? "");
+
 /** Operands are source text. `shared` is one object, and `spy(body)` is a callback that logs its calls. */
 type Texts = fc.Arbitrary<string>;
 const anyOf = (...texts: string[]): Texts => fc.constantFrom(...texts);
@@ -158,13 +161,13 @@ describe("the models", () => {
     expect([...Object.keys(CALLS), ...INNER].sort()).toEqual(
       rowsOf("model")
         .map(([name]) => name)
+        .filter((name) => !summaries.includes(name))
         .sort(),
     );
   });
 
   it("are exactly the rows of the class `model`", () => {
     const rows = [...ROWS].flatMap(([name, row]) => (row.class === "model" ? [name] : []));
-    const summaries = [...CONTINUATION_MODELS.matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(([, name]) => name);
     expect([...Object.keys(models), ...summaries].sort()).toEqual(rows.sort());
   });
 

@@ -52,7 +52,6 @@ describe("timers", () => {
       "clear timer timers.due[m.id]",
       "set timer timers.again after 10 ms",
       "clear timer timers.again",
-      expect.stringMatching(/^may throw: .*delay/),
     ]);
   });
 

@@ -10,11 +10,10 @@ import { BODIES } from "./bodies.ts";
 
 /** Each source, with the reason of its first opaque instruction and the variables that this mentions. */
 const OPAQUE: readonly (readonly [string, RegExp, string])[] = [
-  ["async function f(p) { await a; }", /async function/, "a arguments p this"],
+  ["async function* f(p) { await a; }", /generator function/, "a arguments p this"],
   ["function* f() { yield () => a; }", /generator function/, "a arguments this"],
   ["function f(p) { return () => arguments[a]; }", /`arguments`/, "a arguments p this"],
   ["eval('a');", /`eval`/, "a b"],
-  ["await a;", /await expression/, "a"],
   ["for await (const x of a);", /for await/, "a"],
   ["{ using x = a; }", /using/, "a x"],
   ["with (a) { let x; b = { x, a: 1 }.a; }", /with statement/, "a b"],

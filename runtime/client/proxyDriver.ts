@@ -42,7 +42,7 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
   if (externals.length === 0) throw new Error("The system has no external role, so it cannot have clients.");
   const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
-    const components = external.components.map((component) => ({ ...component, componentClass, configuration: [] }));
+    const components = external.components.map((component) => ({ ...component, componentClass }));
     return [external.name, { ...external, issuesOperations: true, isRelayed: options.isRelayed, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };

@@ -27,6 +27,8 @@ export interface ClusterRole {
   readonly nodes: readonly string[];
   /** The constructor's arguments. @defaultValue those of the system */
   readonly configuration?: readonly unknown[];
+  /** The arguments of single nodes, by id, which replace `configuration`. */
+  readonly configurations?: { readonly [id: string]: readonly unknown[] };
   /** Stops a whole node while one of its processes is silent. @defaultValue true for a role with several nodes */
   readonly stopsTogether?: boolean;
 }
@@ -55,6 +57,8 @@ export function objectOf(properties: { readonly [name: string]: Schema }): Schem
   };
 }
 
+const ARGUMENTS = listOf({ kind: "unknown" });
+
 const SHAPE = objectOf({
   riven: { kind: "literal", value: 1 },
   name: STRING,
@@ -62,7 +66,12 @@ const SHAPE = objectOf({
   rewritten: BOOLEAN,
   "partitions?": NUMBER,
   roles: recordOf(
-    objectOf({ nodes: listOf(STRING), "configuration?": listOf({ kind: "unknown" }), "stopsTogether?": BOOLEAN }),
+    objectOf({
+      nodes: listOf(STRING),
+      "configuration?": ARGUMENTS,
+      "configurations?": recordOf(ARGUMENTS),
+      "stopsTogether?": BOOLEAN,
+    }),
   ),
   clients: recordOf({ kind: "union", members: [{ kind: "literal", value: "any" }, listOf(STRING)] }),
   processes: listOf(objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, instances: listOf(STRING) })),
@@ -108,6 +117,10 @@ function findProblem({ name, processes, roles, clients }: ClusterFile): string |
   ];
   const empty = members.find(([, ids]) => ids.length === 0);
   if (empty !== undefined) return `${empty[0]} has no nodes`;
+  for (const [role, { nodes, configurations = {} }] of Object.entries(roles)) {
+    const unknown = Object.keys(configurations).find((id) => !nodes.includes(id));
+    if (unknown !== undefined) return `the configurations of ${role} name ${unknown}, which is not among its nodes`;
+  }
   const lists = {
     node: members.flatMap(([role, ids]) => ids.map((id) => `${role}/${id}`)),
     process: processes.map((process) => process.name),

@@ -2,6 +2,7 @@
 import { roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import { deploy, type Deployment } from "../system/deployment.ts";
 import {
+  configurationOf,
   externalClientsOf,
   externalIds,
   passiveClients,
@@ -98,9 +99,11 @@ export function deployMembership(
     if (ids !== "any" && !ids.includes(id)) throw new Error(`There is no ${role} ${id}. There are: ${ids.join(", ")}.`);
   }
   const roles = system.roles.map((declared) => {
-    const { nodes = [], configuration = declared.configuration ?? [] } =
-      membership.roles[roleOf(declared.role).name] ?? {};
-    return { role: declared.role, ids: nodes, configuration };
+    const listed = membership.roles[roleOf(declared.role).name] ?? { nodes: [] };
+    const own = listed.nodes.map(
+      (id) => [id, configurationOf(listed, id) ?? configurationOf(declared, id) ?? []] as const,
+    );
+    return { role: declared.role, ids: listed.nodes, configurations: Object.fromEntries(own) };
   });
   const clients = externals.map(({ driver }) => {
     const ids = membership.clients[driver.name] ?? "any";

@@ -130,6 +130,8 @@ export class ComponentHost {
   /** The messages of the running activation, or undefined between activations. */
   #outbox: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
+  /** The next partition of each component to which messages rotate, by the number of its first instance. */
+  readonly #turns = new Map<number, number>();
   /** The sender of the current message, which forwards inherit. */
   #sender: DeployedNode;
 
@@ -165,6 +167,7 @@ export class ComponentHost {
     this.#ownership = ownership;
     if (!role.external) protectBuiltIns();
 
+    const construct = (): object => constructComponent(deployed, role.configurations.get(instance.id) ?? []);
     const object = withBinding(
       {
         selfId: instance.id,
@@ -182,7 +185,7 @@ export class ComponentHost {
           return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
         },
       },
-      () => (options.guard ? options.guard(() => constructComponent(deployed)) : constructComponent(deployed)),
+      () => (options.guard ? options.guard(construct) : construct()),
     );
     this.#journals.nameAfterFields(object);
     const here = triggers.filter((timer) => timer.component === instance.component);
@@ -295,6 +298,7 @@ export class ComponentHost {
       runtime: [
         this.#options.incarnation ?? 0,
         this.violation !== undefined,
+        [...this.#turns].sort(([a], [b]) => a - b),
         channels?.describe(rank),
         coordination?.describe(),
         this.#durability?.describe(fields, rank),
@@ -508,9 +512,13 @@ export class ComponentHost {
     const from = internal ? this.#sender : this.instance.node;
     const partitions = target.instances[handler.component];
     const partition =
-      partitions === undefined || partitions.length === 1 || handler.key === undefined
+      partitions === undefined || partitions.length === 1
         ? 0
-        : partitionOf(handler.key(payload as never, from), partitions.length);
+        : handler.key !== undefined
+          ? partitionOf(handler.key(payload as never, from), partitions.length)
+          : handler.rotates && sending?.fragment === undefined // The fragments of a message must meet.
+            ? this.#rotate(partitions)
+            : 0;
     const destination = partitions?.[partition];
     if (destination === undefined) {
       const reason = `there is no ${printLogical(target)}`;
@@ -522,6 +530,14 @@ export class ComponentHost {
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment };
     const stamped = this.channels === undefined ? message : this.channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#outbox.push(stamped);
+  }
+
+  /** Takes the next of a component's partitions. Senders begin at different ones. */
+  #rotate(partitions: readonly DeployedInstance[]): number {
+    const component = partitions[0]?.number ?? 0;
+    const turn = (this.#turns.get(component) ?? this.instance.number) % partitions.length;
+    this.#turns.set(component, turn + 1);
+    return turn;
   }
 
   /**

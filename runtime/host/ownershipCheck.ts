@@ -84,7 +84,8 @@ export class OwnershipCheck implements StateGuard {
     const message = lookUp(handlers, handler);
     return {
       handler,
-      key: message?.key,
+      // A drawn id shares the partition of the routing key, but differs from it.
+      key: message?.draws === undefined ? message?.key : undefined,
       isMessage: message !== undefined,
       isReplicated: (message ?? lookUp(timers, handler))?.replicated !== undefined,
       iterates: lookUp(own?.iterates, handler) ?? [],

@@ -28,6 +28,7 @@ export function findArrivalProblem(
     return "it is of another variant";
   const partitions = role?.instances.get(instance.id)?.[handler.component] ?? [];
   try {
+    if (handler.rotates && partitions.includes(instance)) return undefined;
     const { key } = handler;
     const isKeyed = partitions.length > 1 && key !== undefined;
     const partition = isKeyed ? partitionOf(key(read.payload as never, from), partitions.length) : 0;

@@ -53,8 +53,11 @@ export function jsonLog(fields: object): (line: string, level?: "info" | "error"
 /** Computes the contract of the processes of one role. Their build covers the configuration and the restart policy. */
 function contractOfCluster(deployment: Deployment, file: ClusterFile, role: string, build?: string): Contract {
   const classes = deployment.roles.get(role)?.components.map(({ componentClass }) => componentClass.toString());
-  const { configuration = null, stopsTogether = null } = file.roles[role] ?? {};
-  return contractOf(deployment, digest([build ?? classes, configuration, stopsTogether]));
+  const { configuration = null, configurations, stopsTogether = null } = file.roles[role] ?? {};
+  return contractOf(
+    deployment,
+    digest([build ?? classes, configuration, stopsTogether, ...(configurations ? [configurations] : [])]),
+  );
 }
 
 /**

@@ -26,6 +26,10 @@ export interface HandlerRoute {
    * A readable form of `key`, such as `m.id`, which contributes to the table's version. Present exactly when `key` is.
    */
   readonly by?: string;
+  /** Without a key, each sender takes the partitions in turn. */
+  readonly rotates?: boolean;
+  /** The handler draws each random id again until its routing key belongs to the handler's own partition. */
+  readonly draws?: DrawnKey;
   /** Marks a handler of forwards. Only other components of the same node can reach it. */
   readonly internal?: boolean;
   /**
@@ -45,6 +49,12 @@ export interface HandlerRoute {
   readonly replicated?: ReplicatedRoute;
   /** The entries that this forward may create, and for which messages may be parked. */
   readonly wakes?: readonly { readonly field: string; readonly key: KeyFunction }[];
+}
+
+export interface DrawnKey {
+  /** The id is `randomBytes(n).toString(encoding)` for an n of at least 15. Without an encoding, it is `randomUUID()`. */
+  readonly encoding?: "hex" | "base64" | "base64url";
+  readonly key: (id: string) => KeyValue;
 }
 
 /**

@@ -30,6 +30,7 @@ function canonicalRole(routes: RoleRoutes): unknown {
       route.internal === true,
       ...(route.channel === undefined ? [] : [route.channel]),
       ...canonicalReplication(route.replicated),
+      ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
     ]),
     sorted(routes.timers, (timer) =>

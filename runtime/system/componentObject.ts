@@ -43,7 +43,10 @@ export function findMethods(
 }
 
 /** @throws Error when an argument contains itself. */
-export function constructComponent({ componentClass, configuration }: DeployedComponent): object {
+export function constructComponent(
+  { componentClass }: Pick<DeployedComponent, "componentClass">,
+  configuration: readonly unknown[],
+): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
   return new constructor(...configuration.map((value) => copyTree(value, [], componentClass.name)));
 }

@@ -88,6 +88,7 @@ function forward(name: string, component: number, replicated: DeployedReplicatio
   const nothing = {
     message: name,
     variant: undefined,
+    rotates: false,
     key: undefined,
     above: undefined,
     parks: undefined,

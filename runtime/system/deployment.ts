@@ -23,6 +23,7 @@ import { digest, tableVersion } from "../routing/tableVersion.ts";
 import { withPartitions } from "../routing/withPartitions.ts";
 import { createInputRules, findArgumentProblem, roleSchemaOf, type InputRules } from "../schema/inputRules.ts";
 import {
+  configurationOf,
   externalClientsOf,
   externalIds,
   type NodeClass,
@@ -51,6 +52,7 @@ export interface DeployedHandler {
   /** The name of the method. It differs from `name` only for a variant. */
   readonly message: string;
   readonly variant: HandlerRoute["variant"];
+  readonly rotates: boolean;
   /**
    * The destination, as an index into {@link DeployedRole.components}. For a replicated handler it is the coordinator.
    */
@@ -75,8 +77,6 @@ export interface DeployedHandler {
 export interface DeployedComponent {
   readonly name: string;
   readonly componentClass: NodeClass;
-  /** The constructor arguments, which are those of the role. */
-  readonly configuration: readonly unknown[];
   readonly partitions: number;
   /** The fields whose values survive a crash. */
   readonly durable: readonly string[];
@@ -107,6 +107,8 @@ export interface DeployedRole {
   readonly timers: ReadonlyMap<string, { readonly component: string; readonly trigger: Trigger }>;
   /** The configured membership, in the same order everywhere. */
   readonly nodes: readonly DeployedNode[];
+  /** The constructor arguments of each node, by id. All its components take the same. Drivers have none. */
+  readonly configurations: ReadonlyMap<string, readonly unknown[]>;
   /** The instances of each node, by node id, then component index, then partition. */
   readonly instances: ReadonlyMap<string, readonly (readonly DeployedInstance[])[]>;
 }
@@ -214,23 +216,27 @@ function completeTable(system: SystemDefinition, options: DeploymentOptions): Ro
 interface Members {
   readonly roleClass: RoleClass;
   readonly ids: readonly string[];
-  readonly configuration: readonly unknown[];
+  readonly configurations: DeployedRole["configurations"];
 }
 
 function membership(system: SystemDefinition, clients: number): readonly Members[] {
   return [
-    ...system.roles.map(({ role, ids, configuration = [] }) => ({ roleClass: role, ids, configuration })),
+    ...system.roles.map((declared) => ({
+      roleClass: declared.role,
+      ids: declared.ids,
+      configurations: new Map(declared.ids.map((id) => [id, configurationOf(declared, id) ?? []])),
+    })),
     ...externalClientsOf(system).map((external) => ({
       roleClass: external.driver,
       ids: externalIds(external, clients),
-      configuration: [],
+      configurations: new Map(),
     })),
   ];
 }
 
 /** @throws Error when a constructor argument has the wrong type, or a driver lacks a method of its role. */
 function checkMembers(
-  { roleClass, configuration }: Members,
+  { roleClass, configurations }: Members,
   schema: ProtocolSchema | undefined,
   rewritten: RewrittenSystem | undefined,
 ): void {
@@ -244,16 +250,19 @@ function checkMembers(
       );
   } else if (roleClass.name === name || rewritten?.components[name] !== undefined) {
     // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
-    const problem = findArgumentProblem(schema, name, configuration);
-    if (problem !== undefined)
-      fail(
-        `${name} cannot be constructed: ${problem}. Pass the arguments after the nodes: instances(${name}, nodes, …).`,
-      );
+    const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
+    const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
+    if (id === undefined || problem === undefined) return;
+    if (problems.some(([, other]) => other !== problem))
+      fail(`${name} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
+    fail(
+      `${name} cannot be constructed: ${problem}. Pass the arguments after the nodes: instances(${name}, nodes, …).`,
+    );
   }
 }
 
 function deployRole(
-  { roleClass, ids, configuration }: Members,
+  { roleClass, ids, configurations }: Members,
   table: RoutingTable,
   rewritten: RewrittenSystem | undefined,
   schema: ProtocolSchema | undefined,
@@ -278,7 +287,6 @@ function deployRole(
   const components = Object.entries(routes.components).map(([component, route]): DeployedComponent => ({
     name: component,
     componentClass: classOf(component),
-    configuration,
     partitions: route.partitions,
     durable: route.durable ?? [],
     remembersStart: route.remembersStart ?? false,
@@ -296,6 +304,7 @@ function deployRole(
     handlers: deployHandlers(name, table, components, schema),
     timers: deployTimers(name, routes, roleClass),
     nodes,
+    configurations,
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
   };
 }
@@ -322,7 +331,7 @@ function deployHandlers(
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
   const written = Object.entries(routes.handlers).map(([name, route]): DeployedHandler => {
-    const { component, key, channel, above, parks, wakes, variant, internal = false } = route;
+    const { component, key, channel, above, parks, wakes, variant, rotates = false, internal = false } = route;
     const message = variant?.message ?? name;
     const index =
       indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is not a component.`);
@@ -337,6 +346,7 @@ function deployHandlers(
       name,
       message,
       variant,
+      rotates,
       component: to,
       key,
       internal,

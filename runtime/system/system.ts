@@ -14,8 +14,10 @@ export type NodeClass = new (...args: never[]) => object;
 export interface RoleInstances {
   readonly role: NodeClass;
   readonly ids: readonly string[];
-  /** The constructor arguments, which are the same for every node and component of the role. */
+  /** The constructor arguments of the nodes that have none of their own. All instances of a node get equal copies. */
   readonly configuration?: readonly unknown[];
+  /** The constructor arguments of single nodes, by id. */
+  readonly configurations?: { readonly [id: string]: readonly unknown[] };
 }
 
 /**
@@ -135,19 +137,43 @@ export function system(definition: SystemDefinition): SystemDefinition {
 /**
  * Declares the nodes of one role.
  *
- * @param nodes The ids, or a count. Counted nodes are named after the role: `participant-1`, `participant-2` and so on.
- * @param configuration The arguments of the role's constructor.
+ * @param nodes The ids, or a count, or an object that gives each id its own constructor arguments. Counted nodes are named
+ *   after the role: `participant-1`, `participant-2` and so on.
+ * @param configuration The arguments of the role's constructor, for all nodes.
  * @throws RangeError when the count is not a positive integer.
  * @example
  * instances(Participant, 3);
  * instances(Leader, ["east", "west"], { quorum: 2 });
+ * instances(Replica, { east: [{ priority: 2 }], west: [{ priority: 1 }] });
  */
 export function instances<Configuration extends readonly unknown[]>(
   role: NodeClass & (new (...configuration: Configuration) => object),
   nodes: number | readonly string[],
   ...configuration: Configuration
+): RoleInstances;
+export function instances<Configuration extends readonly unknown[]>(
+  role: NodeClass & (new (...configuration: Configuration) => object),
+  nodes: { readonly [id: string]: NoInfer<Configuration> },
+): RoleInstances;
+export function instances(
+  role: NodeClass,
+  nodes: number | readonly string[] | NonNullable<RoleInstances["configurations"]>,
+  ...configuration: readonly unknown[]
 ): RoleInstances {
-  return { role, ids: typeof nodes === "number" ? defaultIds(role.name, nodes) : nodes, configuration };
+  if (typeof nodes === "number") return { role, ids: defaultIds(role.name, nodes), configuration };
+  return isList(nodes) ? { role, ids: nodes, configuration } : { role, ids: Object.keys(nodes), configurations: nodes };
+}
+
+function isList(value: unknown): value is readonly unknown[] {
+  return Array.isArray(value);
+}
+
+/** Returns the constructor arguments of a node, or undefined if neither the node nor its role has any. */
+export function configurationOf(
+  { configuration, configurations = {} }: Pick<RoleInstances, "configuration" | "configurations">,
+  id: string,
+): readonly unknown[] | undefined {
+  return Object.hasOwn(configurations, id) ? configurations[id] : configuration;
 }
 
 /** Lists the entries of `clients`, in whichever form the system gives them. */
@@ -195,13 +221,16 @@ function findProblem({ name, roles, clients }: SystemDefinition): string | undef
   if (name === "") return "a system needs a name.";
   if (roles.length === 0) return "a system needs at least one role: roles: [instances(Leader, 1)].";
   const seen = new Set<string>();
-  for (const { role, ids } of roles) {
+  for (const { role, ids, configurations = {} } of roles) {
     const description = describeRole(role);
     if (description?.external === true) {
       return `${description.name} is external, so it belongs in clients, not in roles. ${howToAddClients(description.name)}`;
     }
     const problem = findProblemInRole(role, seen) ?? findProblemInIds(role.name, ids);
     if (problem !== undefined) return problem;
+    const [id] = Object.entries(configurations).find(([, own]) => !isList(own)) ?? [];
+    if (id !== undefined)
+      return `the arguments of ${role.name} ${id} must be an array, as in { ${JSON.stringify(id)}: [argument] }.`;
   }
   const externals = externalClientsOf({ clients });
   for (const external of externals) {

@@ -61,9 +61,15 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   const { target, partitions, port = PORT, hosts = ["127.0.0.1"] } = options;
   const name = options.name ?? labelOf(program.system.name);
   const declared = declaredMembership(program);
-  const roles = program.system.roles.map(({ role, ids: nodes, configuration = [] }) => {
-    const isListed = configuration.length > 0 && survivesJson(configuration);
-    return [roleOf(role).name, { nodes, ...(isListed && { configuration }) }] as const;
+  const roles = program.system.roles.map(({ role, ids: nodes, configuration = [], configurations }) => {
+    const areListed = configurations !== undefined && survivesJson(configurations);
+    // In the file, the role's arguments would replace those that the system gives to single nodes.
+    const isListed =
+      configuration.length > 0 && survivesJson(configuration) && (areListed || configurations === undefined);
+    return [
+      roleOf(role).name,
+      { nodes, ...(isListed && { configuration }), ...(areListed && { configurations }) },
+    ] as const;
   });
   const membership = {
     rewritten: declared.rewritten,

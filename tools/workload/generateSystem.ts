@@ -75,23 +75,35 @@ function defaultInstances(
   style: ClientStyle,
 ): RoleInstances {
   const parameters = spec.schema.roles[name]?.parameters ?? [];
+  const ids = defaultIds(name, spec.nodes[name] ?? 1);
+  const argumentsOf = (node: number): readonly unknown[] =>
+    parameters.map((parameter) => defaultArgument(name, parameter, spec, style, node));
+  // No rewrite may rely on equal arguments, so the boundary workload gives each node others.
+  const differs = style === "boundary" && parameters.length > 0 && ids.length > 1;
   return {
     role: findClass(name, modules) as NodeClass,
-    ids: defaultIds(name, spec.nodes[name] ?? 1),
-    configuration: parameters.map((parameter) => defaultArgument(name, parameter, spec, style)),
+    ids,
+    configuration: argumentsOf(0),
+    ...(differs && { configurations: Object.fromEntries(ids.map((id, node) => [id, argumentsOf(node)])) }),
   };
 }
 
 /** The author's own default is the most meaningful value, so only the boundary workload replaces it. */
-function defaultArgument(role: string, parameter: NamedSchema, spec: WorkloadSpec, style: ClientStyle): unknown {
+function defaultArgument(
+  role: string,
+  parameter: NamedSchema,
+  spec: WorkloadSpec,
+  style: ClientStyle,
+  node: number,
+): unknown {
   const optional = parameter.optional === true;
   if (optional && style !== "boundary") return undefined;
   // Two is a majority of the default three nodes, and a limit that a few operations reach.
   const source: ValueSource = {
     choose: () => 0,
     definitions: spec.schema.definitions,
-    string: () => "a",
-    number: () => 2,
+    string: () => (10 + node).toString(36),
+    number: () => 2 + (node % 2),
   };
   try {
     return generateValue(parameter.schema, source);

@@ -12,12 +12,15 @@
  *   segments are not recoverable, although their neighbours are.
  * - A call of a function that is declared `injective`.
  *
+ * A template may also begin or end with configuration, and configuration may choose between two forms of one key. Both are
+ * fixed for all entries of a node, provided that every access uses the same configuration. Senders need not know it.
+ *
  * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
 import { tupleOf } from "../../model/comprehension.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
-import type { Term } from "../../model/term.ts";
+import { sameTerm, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 
 export interface Compound {
@@ -57,8 +60,67 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
   }
   const [tuple] = term.name === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
   if (tuple !== undefined) return compoundOfJson(handler, tuple);
+  const [on, yes, no] = term.name === "?:" ? term.args : [];
+  if (on !== undefined && yes !== undefined && no !== undefined && isConfigured(on))
+    return compoundOfChoice(handler, on, yes, no);
   const pieces = piecesOf(handler, term);
-  return pieces === undefined ? undefined : compoundOfTemplate(handler, pieces);
+  if (pieces === undefined) return undefined;
+  const whole = compoundOfTemplate(handler, pieces);
+  return isRecoverable(whole) ? whole : (withoutConfiguredEnds(handler, pieces) ?? whole);
+}
+
+function isRecoverable({ segments }: Compound): boolean {
+  return segments.every(({ reason }) => reason === undefined);
+}
+
+/** Tests whether a term has one value in all activations of a node. */
+function isConfigured(term: Term): boolean {
+  if (term.kind === "pure") return pureForm(term.name, term.args.length) !== undefined && term.args.every(isConfigured);
+  return term.kind === "configuration" || term.kind === "self" || term.kind === "literal";
+}
+
+/** Identifies terms of configuration by their structure alone. */
+function idOfConfigured(parts: unknown): string {
+  return JSON.stringify(parts, ["kind", "name", "args", "path", "value", "bigint"]);
+}
+
+/** The result has no texts, because nobody outside the node can parse the key. */
+function withoutConfiguredEnds(handler: Handler | undefined, { texts, values }: Pieces): Compound | undefined {
+  const first = values.findIndex((value) => !isConfigured(value));
+  const end = values.findLastIndex((value) => !isConfigured(value)) + 1;
+  if (first < 0 || end - first === values.length) return undefined;
+  const { id, segments } = compoundOfTemplate(handler, {
+    texts: texts.slice(first, end + 1),
+    values: values.slice(first, end),
+  });
+  return {
+    id: `${id} within ${idOfConfigured([texts, values.slice(0, first), values.slice(end)])}`,
+    segments,
+    texts: [],
+  };
+}
+
+function compoundOfChoice(
+  handler: Handler | undefined,
+  on: Term,
+  ...sides: readonly [Term, Term]
+): Compound | undefined {
+  const [yes, no] = sides.map((term): Compound => {
+    const type = primitiveOfTerm(handler, term);
+    const bare = {
+      id: type,
+      segments: [{ term, type, reason: type === "unknown" ? "type" : undefined }],
+      texts: [],
+    } as const;
+    return compoundOf(handler, term) ?? bare;
+  });
+  if (yes === undefined || no === undefined || !isRecoverable(yes) || !isRecoverable(no)) return undefined;
+  const agrees =
+    yes.segments.length === no.segments.length &&
+    yes.segments.every(({ term }, i) => sameTerm(term, no.segments[i]?.term ?? on));
+  return agrees
+    ? { id: `(${idOfConfigured(on)} ? ${yes.id} : ${no.id})`, segments: yes.segments, texts: [] }
+    : undefined;
 }
 
 function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Compound {

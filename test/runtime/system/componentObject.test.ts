@@ -1,5 +1,4 @@
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
-import type { DeployedComponent } from "../../../runtime/system/deployment.ts";
 import { findArgumentProblem } from "../../../runtime/schema/inputRules.ts";
 
 class Holder {
@@ -11,8 +10,7 @@ class Holder {
 }
 
 function construct(...configuration: readonly unknown[]): readonly unknown[] {
-  const component = { componentClass: Holder, configuration } as unknown as DeployedComponent;
-  return (constructComponent(component) as Holder).values;
+  return (constructComponent({ componentClass: Holder }, configuration) as Holder).values;
 }
 
 /** Lists the object at the end of every path. */

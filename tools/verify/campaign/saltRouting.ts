@@ -23,8 +23,12 @@ export function saltRouting(rewritten: RewrittenSystem, salt: number): Rewritten
 }
 
 function saltRoute(route: HandlerRoute, salt: number): HandlerRoute {
-  const { key } = route;
-  return key === undefined ? route : { ...route, key: (payload, from) => [salt, key(payload, from)] };
+  const { key, draws } = route;
+  return {
+    ...route,
+    ...(key && { key: (payload, from) => [salt, key(payload, from)] }),
+    ...(draws && { draws: { ...draws, key: (id) => [salt, draws.key(id)] } }),
+  };
 }
 
 function saltComponent(route: ComponentRoute, salt: number): ComponentRoute {

@@ -9,6 +9,7 @@ import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
+import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
@@ -88,7 +89,7 @@ export interface CompileOptions {
   readonly fixes?: boolean;
   /**
    * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it. With `true`, the
-   * output has no run-time ownership check, which would stop most wrong rewrites before the verifier could judge them.
+   * output has no run-time ownership check, which would stop most wrong rewrites before the verifier could check them.
    *
    * @defaultValue false
    */
@@ -247,7 +248,7 @@ function emit(
   const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
   const viaPackage = packageImports(open, folder);
   try {
-    const files = timed("emitComponents", () =>
+    let files = timed("emitComponents", () =>
       emitComponents(open, protocol, rewrite, {
         folder,
         ending,
@@ -258,11 +259,16 @@ function emit(
       }),
     );
     const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
-    const errors = skipsCheck
-      ? []
-      : timed("checkEmitted", () =>
-          checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) }),
-        );
+    const check = (): readonly EmittedError[] =>
+      checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) });
+    let errors = skipsCheck ? [] : timed("checkEmitted", check);
+    // Each round restores one more level of a path such as `m.user.nick`.
+    for (let round = 0; round < 4 && errors.some(({ code }) => code !== undefined); round += 1) {
+      const restored = restoreNarrowing(open, files, errors);
+      if (restored === undefined) break;
+      files = restored;
+      errors = check();
+    }
     return { files: errors.length === 0 ? files : [], diagnostics: errors.map(describeEmittedError) };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;

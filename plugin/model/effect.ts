@@ -208,7 +208,7 @@ export interface ValueFacts {
   readonly node?: { readonly field?: string };
   /** A noun phrase, such as "a function". Absent if the value's objects survive the codec unchanged. */
   readonly unserializable?: string;
-  /** The state fields that own an object in it. Whoever sends or iterates the value reads them. @defaultValue none */
+  /** The state fields that own an object in it. A send or a loop over the value reads them. @defaultValue none */
   readonly state?: readonly string[];
 }
 

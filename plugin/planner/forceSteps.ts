@@ -7,7 +7,7 @@ import type { Exact } from "../model/exact.ts";
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, toKeySegment } from "../analysis/keys/keyTerms.ts";
-import { captureOf } from "../analysis/slicing/travel.ts";
+import { captureOf } from "../analysis/slicing/captures.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";

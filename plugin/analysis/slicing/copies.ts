@@ -7,7 +7,7 @@ import type { Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
-import { carriedValues } from "./travel.ts";
+import { carriedValues } from "./captures.ts";
 
 /** Tests whether serialization may duplicate an object that these values share. */
 export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Operand[]): boolean {

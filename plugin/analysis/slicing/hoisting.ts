@@ -5,7 +5,7 @@
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
-import { carriedValues } from "./travel.ts";
+import { carriedValues } from "./captures.ts";
 
 /** @param hoisted In source order. */
 export function findReordering(

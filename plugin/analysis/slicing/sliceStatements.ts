@@ -8,7 +8,7 @@ import { nameOperands } from "./freshNames.ts";
 import { findReordering } from "./hoisting.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
-import { captureOf } from "./travel.ts";
+import { captureOf } from "./captures.ts";
 
 /** Consecutive statements and their position in the handler. */
 export interface Run {

@@ -198,10 +198,18 @@ function usesOf(
   seen: Observations,
 ): readonly LocalUse[] {
   const { checker, slotOf, payload } = seen.context;
-  return variablesIn(node, checker).map(({ local: { symbol, declaration, assignments }, identifiers }) => {
+  const used = variablesIn(node, checker);
+  // A constant that holds a condition narrows the variables in it, possibly inside the region.
+  const conditions = used.flatMap(({ local: { declaration }, identifiers: [first] }) =>
+    isTyped && ts.isVariableDeclaration(declaration) && seen.types.at(first).flags & ts.TypeFlags.BooleanLike
+      ? (declaration.initializer ?? [])
+      : [],
+  );
+  return used.map(({ local: { symbol, declaration, assignments, occurrences }, identifiers }) => {
     const { term, value = UNKNOWN, isSender = false } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
-    const type = isTyped ? seen.types.ofVariable(identifiers[0], declaration) : "unknown";
+    const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
+    const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
     // A forward carries the id of a node, from which the receiver recovers the node.
     const isWhole =
       !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;

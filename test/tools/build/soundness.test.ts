@@ -1,5 +1,5 @@
 /**
- * Unsafe rewrites that the static checker once accepted, one per class of bug. None has a `run.ts`. The static checker
+ * Rewrites that were once accepted and wrong, or that reviews aimed at gaps in the analysis. None has a `run.ts`. The static checker
  * alone must refuse each of them, unless the compiler now rewrites it correctly; the verifier then confirms that.
  */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
@@ -15,18 +15,31 @@ const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
 /** The compiler's output for these is correct, so a build must pass. */
 const CORRECT = new Set([
   "address-that-does-not-parse",
-  "first-of-an-empty-list",
-  "optional-element-with-an-effect",
-  "queue-sorted-by-ranks-stored-elsewhere",
+  "bigint-shift-too-large",
   "checksum-with-a-table-made-in-a-loop",
+  "column-behind-a-flag",
+  "column-hoisted-out-of-a-fixed-branch",
+  "condition-in-a-constant",
+  "configuration-narrowed",
+  "element-narrowed",
+  "first-of-an-empty-list",
+  "has-after-a-get",
   "list-sent-before-it-grows",
+  "loop-condition-narrows",
   "maximum-lowered-in-the-same-forward",
   "maximum-of-two-kinds",
+  "name-hoisted-out-of-a-guarded-list",
+  "name-hoisted-out-of-a-while-condition",
+  "name-hoisted-out-of-an-empty-loop",
+  "nested-column-narrowed",
   "number-drawn-by-another-field",
+  "optional-element-with-an-effect",
   "price-named-like-a-parameter",
+  "queue-sorted-by-ranks-stored-elsewhere",
   "shares-that-add-up-to-one",
   "slot-that-is-no-number",
   "typed-array-in-a-forward",
+  "whole-and-narrowed",
 ]);
 
 /** These need the default libraries and options of a real project, or a second load of their modules. */

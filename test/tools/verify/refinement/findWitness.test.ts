@@ -33,7 +33,7 @@ export class Server {
 import { plan } from "riven";
 import { Server } from "./protocol.ts";
 
-export default plan(Server, { door: { moves: ["banned", "ask"] } });`,
+export default plan(Server, { entry: { moves: ["banned", "ask"] } });`,
 };
 
 it("replays a parked message after the write that woke it, although a crash lost an earlier forward", async () => {

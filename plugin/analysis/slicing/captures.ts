@@ -10,7 +10,7 @@ export type Capture =
 export function captureOf(use: LocalUse): Capture {
   const { node, unserializable } = use.value;
   if (node?.field !== undefined) return { kind: "reference", field: node.field };
-  // Of an object that the codec would change, the primitive columns can still travel.
+  // Of an object that the codec would change, the primitive columns can still be sent.
   const isData = unserializable === undefined && node === undefined;
   return isData || joinValues(carriedValues(use)).primitive ? { kind: "value" } : { kind: "none" };
 }

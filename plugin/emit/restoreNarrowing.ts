@@ -1,0 +1,118 @@
+/**
+ * A moved statement may rely on a test that stays upstream, as `m.user.nick` does after `if (m.user.nick === undefined)
+ * return`. The value is the same, but TypeScript no longer knows its type. This pass asserts the type that the expression has
+ * in the author's source. It runs only on files that do not type-check, and the result is checked again.
+ */
+import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { withTexts } from "../frontend/project/withTexts.ts";
+import { isAssigned } from "../frontend/syntax/references.ts";
+import type { EmittedError } from "./checkEmitted.ts";
+import type { EmittedFile } from "./text/emittedFile.ts";
+
+/** Text to insert. `line` and `character` count from 0. */
+interface Insertion extends ts.LineAndCharacter {
+  readonly at: number;
+  readonly text: string;
+}
+
+/** Returns the files with the assertions, or undefined if no error is due to a lost narrowing. */
+export function restoreNarrowing(
+  open: OpenProject,
+  files: readonly EmittedFile[],
+  errors: readonly EmittedError[],
+): readonly EmittedFile[] | undefined {
+  const sources = files.filter(({ path }) => !path.endsWith(".map"));
+  const texts = new Map(sources.map(({ path, text }) => [posix.join(open.root, path), text]));
+  const changed = withTexts(open, texts, ({ project }) =>
+    sources.flatMap(({ path, text }) => {
+      const program = project.getProgram().compilerObject;
+      const file = program.getSourceFile(posix.join(open.root, path));
+      const map = files.find((one) => one.path === `${path}.map`);
+      const places = errors.flatMap(({ emitted, original }) =>
+        emitted.file === path && original ? [emitted.start] : [],
+      );
+      if (file === undefined || map === undefined || places.length === 0) return [];
+      const insertions = findInsertions(program, file, new TraceMap(map.text), places).toSorted((a, b) => b.at - a.at);
+      if (insertions.length === 0) return [];
+      return [
+        { path, text: insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text) },
+        { path: map.path, text: shiftMap(map.text, insertions) },
+      ];
+    }),
+  );
+  if (changed.length === 0) return undefined;
+  return files.map((file) => ({ ...file, ...changed.find(({ path }) => path === file.path) }));
+}
+
+/** Finds the narrowed references in the members that contain the errors. */
+function findInsertions(
+  program: ts.Program,
+  file: ts.SourceFile,
+  map: TraceMap,
+  errors: readonly number[],
+): readonly Insertion[] {
+  const checker = program.getTypeChecker();
+  const insert = (at: number, text: string): Insertion => ({ at, text, ...file.getLineAndCharacterOfPosition(at) });
+  const visit = (node: ts.Node): readonly Insertion[] => {
+    if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
+      return [];
+    const inner: Insertion[] = [];
+    node.forEachChild((child) => void inner.push(...visit(child)));
+    const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
+    if (original === undefined) return inner;
+    const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
+    const isWide = now.isUnion() || (now.flags & ts.TypeFlags.Unknown) !== 0;
+    if (!isWide || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
+    const isPresent = checker.isTypeAssignableTo(now.getNonNullableType(), before);
+    const type = checker.typeToString(
+      before,
+      node,
+      ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType,
+    );
+    const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];
+    if (ts.isShorthandPropertyAssignment(node.parent))
+      return [insert(node.end, `: ${opening}${node.getText()}${closing}`)];
+    return [insert(node.getStart(), opening), insert(node.end, closing)];
+  };
+  return visit(file);
+}
+
+/** Tests for an expression that control flow can narrow, and that is read. */
+function isReference(node: ts.Node): boolean {
+  if (ts.isIdentifier(node) && "name" in node.parent && node.parent.name === node)
+    return ts.isShorthandPropertyAssignment(node.parent);
+  const isPath = ts.isIdentifier(node) || ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
+  return isPath && !isAssigned(node);
+}
+
+/** Finds the expression of the author's source that an expression is a copy of. */
+function originalOf(node: ts.Node, map: TraceMap, program: ts.Program): ts.Node | undefined {
+  const file = node.getSourceFile();
+  const { line, character } = file.getLineAndCharacterOfPosition(node.getStart());
+  const found = originalPositionFor(map, { line: line + 1, column: character });
+  if (found.source === null) return undefined;
+  const origin = program.getSourceFile(posix.join(posix.dirname(file.fileName), found.source));
+  const start = origin?.getPositionOfLineAndCharacter(found.line - 1, found.column) ?? 0;
+  const text = node.getText().replaceAll("!", "");
+  const search = (one: ts.Node): ts.Node | undefined => {
+    if (one.pos > start || one.end <= start) return undefined;
+    const isCopy = one.kind === node.kind && one.getStart() === start && one.getText().replaceAll("!", "") === text;
+    return isCopy ? one : one.forEachChild(search);
+  };
+  return origin && search(origin);
+}
+
+function shiftMap(text: string, insertions: readonly Insertion[]): string {
+  const map = JSON.parse(text) as { readonly version: 3; readonly sources: string[]; readonly names: string[] };
+  const mappings = decodedMappings(new TraceMap(text)).map((segments, line) =>
+    segments.map((segment) => {
+      const before = insertions.filter((one) => one.line === line && one.character <= segment[0]);
+      const column = before.reduce((sum, one) => sum + one.text.length, segment[0]);
+      return segment.with(0, column) as typeof segment;
+    }),
+  );
+  return `${JSON.stringify({ ...map, mappings: encodedMappings(new TraceMap({ ...map, mappings })) })}\n`;
+}

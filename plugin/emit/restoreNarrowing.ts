@@ -8,6 +8,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
+import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned } from "../frontend/syntax/references.ts";
 import type { EmittedError } from "./checkEmitted.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
@@ -67,11 +68,7 @@ function findInsertions(
     const isWide = now.isUnion() || (now.flags & ts.TypeFlags.Unknown) !== 0;
     if (!isWide || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
     const isPresent = checker.isTypeAssignableTo(now.getNonNullableType(), before);
-    const type = checker.typeToString(
-      before,
-      node,
-      ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType,
-    );
+    const type = checker.typeToString(before, node, FORMAT);
     const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];
     if (ts.isShorthandPropertyAssignment(node.parent))
       return [insert(node.end, `: ${opening}${node.getText()}${closing}`)];

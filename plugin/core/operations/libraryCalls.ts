@@ -63,6 +63,7 @@ function callPrimitive(
   const on = (
     kinds: readonly ObjectKind[],
     writes: boolean,
+    // oxlint-disable-next-line typescript/no-invalid-void-type -- accepts callbacks without a `return`
     apply: (one: Case) => Value | void,
     target = receiver,
   ): Value =>

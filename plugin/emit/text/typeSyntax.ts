@@ -16,7 +16,7 @@ export function rewriteType(text: string, replace: (node: ts.Node) => string | u
   let [result, at] = ["", 0];
   const visit = (node: ts.Node): void => {
     const replacement = replace(node);
-    if (replacement === undefined) return void ts.forEachChild(node, visit);
+    if (replacement === undefined) return ts.forEachChild(node, visit);
     result += text.slice(at, node.getStart() - PREFIX.length) + replacement;
     at = node.end - PREFIX.length;
   };

@@ -141,7 +141,6 @@ export class Builder {
   }
 
   branch(node: ts.Node, test: Temp, then: () => Built, otherwise: () => Built = () => undefined): Temp {
-    // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
     return this.compute(node, { op: "if", test, then: this.region(then), otherwise: this.region(otherwise) });
   }
 

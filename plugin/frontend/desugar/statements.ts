@@ -131,10 +131,11 @@ function loop(b: Builder, node: ts.ForStatement | ts.WhileStatement | ts.DoState
       if (condition === undefined) return;
       const test = b.value(condition);
       const otherwise = b.region(() => b.jump(condition, exit));
-      // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
       b.compute(condition, { op: "if", test, then: { body: [] }, otherwise, ofLoop: true });
     };
-    const increment = (): void => void (incrementor && b.value(incrementor));
+    const increment = (): void => {
+      if (incrementor !== undefined) b.value(incrementor);
+    };
     const label = b.label();
     const region = b.region(() => {
       for (const { slot, carrier } of captured) {
@@ -142,7 +143,6 @@ function loop(b: Builder, node: ts.ForStatement | ts.WhileStatement | ts.DoState
         b.initialize(node, slot, b.get(node, carrier));
       }
       if (started !== undefined) {
-        // oxlint-disable-next-line unicorn/no-thenable -- a region is not callable
         b.compute(node, { op: "if", test: b.get(node, started), then: b.region(increment), otherwise: { body: [] } });
         b.emit(node, { op: "set", slot: started, value: b.constant(node, true) });
       }

@@ -18,15 +18,7 @@ import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Forward } from "../../model/component.ts";
-import {
-  findHandler,
-  findStateField,
-  findTimer,
-  type Handler,
-  type Protocol,
-  type Role,
-  startsEmpty,
-} from "../../model/protocol.ts";
+import { findHandler, findTimer, type Handler, type Protocol, type Role, startsEmpty } from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";

@@ -118,7 +118,9 @@ function generateSketch(random: fc.Random): Sketch {
       return size > (sort === "S" ? 3 : 0) ? weights[group] : 0;
     };
     for (let attempt = 0; groups !== undefined && attempt < 20; attempt++) {
-      let rest = random.nextDouble() * [...groups.keys()].reduce((sum, group) => sum + weightOf(group), 0);
+      let rest =
+        (random.nextInt(0, 2 ** 30 - 1) / 2 ** 30) *
+        [...groups.keys()].reduce((sum, group) => sum + weightOf(group), 0);
       const production = pick([...groups].find(([group]) => (rest -= weightOf(group)) < 0)?.[1] ?? []);
       if (production.template === ";" || !fits(production, scope)) continue;
       if (!production.containers.every((container) => chosen.includes(container))) continue;

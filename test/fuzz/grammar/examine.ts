@@ -112,6 +112,6 @@ export function shrink(
     else passed.add(text);
     return fault?.kind !== kind;
   });
-  fc.check(hasNoFault, { seed, numRuns: 1, interruptAfterTimeLimit: milliseconds });
+  fc.check(hasNoFault, { seed, numRuns: 1, plugins: [fc.interruptAfterTimeLimit(milliseconds)] });
   return smallest;
 }

@@ -70,10 +70,13 @@ describe("the grammar", () => {
 
   it("has a production for each supported kind of expression and statement", () => {
     const Kind = ts.SyntaxKind;
+    const KINDS = [...new Set(Object.values(Kind))].filter(
+      (kind): kind is ts.SyntaxKind =>
+        typeof kind !== "string" && kind >= Kind.ArrayLiteralExpression && kind <= Kind.ModuleDeclaration,
+    );
     const seen = new Set(nodes.map(({ kind }) => kind));
     const missing: string[] = [];
-    for (let kind = Kind.ArrayLiteralExpression; kind <= Kind.ModuleDeclaration; kind++)
-      if (!seen.has(kind)) missing.push(Kind[kind]);
+    for (const kind of KINDS) if (!seen.has(kind)) missing.push(Kind[kind]);
     expect(missing.filter((kind) => kind !== "SemicolonClassElement").sort()).toEqual(UNSUPPORTED_SYNTAX.sort());
   });
 

@@ -183,8 +183,10 @@ export class Recorder {
           return result === object ? proxy : result;
         }
         this.#touch("scan", object, []);
-        if (name === "forEach")
-          return map.forEach((one, its) => (key as Method).call(value, inner(one, its), its, proxy));
+        if (name === "forEach") {
+          map.forEach((one, its) => (key as Method).call(value, inner(one, its), its, proxy));
+          return undefined;
+        }
         if (name === "keys" || types.isSet(object)) return (member as Method).call(object);
         return (function* () {
           for (const [its, one] of map) yield name === "values" ? inner(one, its) : [its, inner(one, its)];

@@ -256,7 +256,8 @@ class Interpreter {
       case "store":
         return (object(step.object)[key(step.key)] = value(step.value));
       case "define":
-        return defineOwn(object(step.object), key(step.key), value(step.value), step.hidden !== true);
+        defineOwn(object(step.object), key(step.key), value(step.value), step.hidden !== true);
+        return undefined;
       case "accessor": {
         const halves = { get: value(step.getter) as Callable, set: value(step.setter) as Callable };
         const attributes = { ...halves, enumerable: step.hidden !== true, configurable: true };
@@ -265,14 +266,16 @@ class Interpreter {
       case "append":
         return (value(step.array) as unknown[]).push(value(step.value));
       case "spread":
-        return spread(object(step.object), Object(value(step.source)) as Indexed, step.except.map(value));
+        spread(object(step.object), Object(value(step.source)) as Indexed, step.except.map(value));
+        return undefined;
       case "delete":
         // oxlint-disable-next-line typescript/no-dynamic-delete -- implements the operator
         return delete object(step.object)[key(step.key)];
       case "has":
         return key(step.key) in object(step.object);
       case "class":
-        return link(object(step.constructs), object(step.prototype), step.base === undefined ? [] : [value(step.base)]);
+        link(object(step.constructs), object(step.prototype), step.base === undefined ? [] : [value(step.base)]);
+        return undefined;
       case "call":
         return this.call(value(step.callee), value(step.receiver), list(step.args));
       case "construct":

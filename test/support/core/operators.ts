@@ -4,6 +4,7 @@ import type { BinaryOperator, UnaryOperator } from "../../../plugin/core/ir/ir.t
 export const UNARY: Readonly<Record<UnaryOperator, (a: number) => unknown>> = {
   "!": (a) => !a,
   "-": (a) => -a,
+  // oxlint-disable-next-line typescript/no-unnecessary-type-conversion -- the operand may have any type
   "+": (a) => +a,
   "~": (a) => ~a,
   typeof: (a) => typeof a,
@@ -28,9 +29,7 @@ export const BINARY: Readonly<Record<BinaryOperator, (a: number, b: number) => u
   ">>>": (a, b) => a >>> b,
   "===": (a, b) => a === b,
   "!==": (a, b) => a !== b,
-  // oxlint-disable-next-line eqeqeq -- implements the operator
   "==": (a, b) => a == b,
-  // oxlint-disable-next-line eqeqeq -- implements the operator
   "!=": (a, b) => a != b,
   "<": (a, b) => a < b,
   ">": (a, b) => a > b,

@@ -58,7 +58,7 @@ export function traceOfIr(program: Program, options: RunOptions = {}): Trace {
 export function traceOfV8(body: string, options: ts.CompilerOptions = {}): Trace {
   const compilerOptions = { target: ts.ScriptTarget.ES2022, ...options };
   const { outputText } = ts.transpileModule(wrap(body), { compilerOptions });
-  // oxlint-disable-next-line no-new-func, no-implied-eval -- V8 is the oracle
+  // oxlint-disable-next-line no-implied-eval -- V8 is the oracle
   const main = new Function("log", `"use strict";\n${outputText}\nreturn main();`) as (log: unknown) => unknown;
   return trace(main);
 }

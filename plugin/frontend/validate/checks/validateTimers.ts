@@ -1,4 +1,4 @@
-import { Node, SyntaxKind, ts, type CallExpression, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
+import { Node, ts, type CallExpression, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
 import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";

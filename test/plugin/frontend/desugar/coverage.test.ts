@@ -61,6 +61,10 @@ test("a construct without a translation is opaque, and mentions its variables", 
 
 test("every kind of expression and statement is compared with V8 or known to be opaque", () => {
   const Kind = ts.SyntaxKind;
+  const KINDS = [...new Set(Object.values(Kind))].filter(
+    (kind): kind is ts.SyntaxKind =>
+      typeof kind !== "string" && kind >= Kind.ArrayLiteralExpression && kind <= Kind.ModuleDeclaration,
+  );
   const seen = new Set<ts.SyntaxKind>();
   const visit = (node: ts.Node): void => {
     seen.add(node.kind);
@@ -72,7 +76,7 @@ test("every kind of expression and statement is compared with V8 or known to be 
   // The parser never produces the synthetic kind.
   seen.add(Kind.SyntheticExpression);
   const missing: string[] = [];
-  for (let kind = Kind.ArrayLiteralExpression; kind <= Kind.ModuleDeclaration; kind++) {
+  for (const kind of KINDS) {
     if (!seen.has(kind)) missing.push(Kind[kind]);
   }
   expect(missing).toEqual([]);

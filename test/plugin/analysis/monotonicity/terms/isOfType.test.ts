@@ -4,7 +4,6 @@ import type { Primitive, Term } from "../../../../../plugin/model/term.ts";
 const TYPES: readonly Primitive[] = ["string", "number", "bigint", "boolean"];
 
 const one: Term = { kind: "literal", value: 1 };
-const text: Term = { kind: "literal", value: "a" };
 const elementOf = (name: string): Term => ({
   kind: "element",
   loop: 0,

@@ -382,6 +382,13 @@ const entries = {
     label: "this only sends a message, and has no result",
     help: "mark the receiving handler with `@Ask()`, or list it in the `asks` of its external role. Otherwise do not wait.",
   },
+  RVN172: {
+    name: "stale-check",
+    severity: "warning",
+    group: "language",
+    label: "this test may be outdated after the wait",
+    help: "claim the entry before the `await`, or repeat the test after it.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

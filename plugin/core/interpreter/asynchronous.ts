@@ -47,6 +47,7 @@ export function callResolver(
 }
 
 function resolveWith(run: Activation, target: HeapObject, compute: () => Value): void {
+  const mark = run.mark();
   attempt(
     run,
     () => {
@@ -56,4 +57,5 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
     },
     (caught) => settle(run, target, caught, true),
   );
+  for (const event of run.since(mark)) if (event.kind === "wait") event.until ??= run.effects;
 }

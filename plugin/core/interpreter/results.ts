@@ -12,14 +12,18 @@ import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
+import { findStaleCheck, type StaleCheck } from "./staleChecks.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
 export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
   /** Undefined if the handler could not be entered. */
   readonly trace: Trace | undefined;
+  readonly staleCheck?: StaleCheck;
 }
 
-export function resultsOf({ events }: Activation): Analysed {
+export function resultsOf(run: Activation): Analysed {
+  const { events } = run;
+  const staleCheck = findStaleCheck(run);
   const conditions = new Map<Conjunct, readonly Condition[]>();
   const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
     conjuncts.flatMap((conjunct) => {
@@ -74,6 +78,7 @@ export function resultsOf({ events }: Activation): Analysed {
   const continues = events.find(({ kind }) => kind === "continues")?.span;
   return {
     ...(continues && { continues }),
+    ...(staleCheck && { staleCheck }),
     effects,
     ...(inputs.length > 0 && { inputs }),
     reads: [...accesses.values()],

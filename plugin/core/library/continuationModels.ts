@@ -45,7 +45,7 @@ function sleeping(module: string): string {
   return `
   async "${module}setTimeout"(delay: unknown, value: unknown) {
     $timeout(delay);
-    return value;
+    return await Promise.resolve(value);
   },`;
 }
 

@@ -49,6 +49,7 @@ export function awaitValue(run: Activation, value: Value): Value {
 function outcomeOf(run: Activation, one: Data): Value {
   query(run, one, { aspect: "value", type: one, pure: (term) => term });
   losePlaces(run, one);
+  run.record({ kind: "wait", guard: run.guard });
   run.mayThrow("the promise may be rejected");
   const values = one.objects.map(({ elements }) => elements).reduce(union);
   const reasons = one.objects.map(({ keys }) => keys).reduce(union);

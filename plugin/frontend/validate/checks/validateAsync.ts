@@ -4,14 +4,24 @@ import { isAsk } from "../../syntax/riven/asks.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 
-/** Reports waiting that the runtime cannot resume (RVN101), and waiting for a message that has no reply (RVN171). */
+/** Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172). */
 export const validateAsync: Validator = (check) => {
   checkEach(check, "waits for something foreign", (node, context) => {
     if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkCall(node, context);
   });
+  for (const { staleCheck } of handlersOf(check, check.roles)) {
+    if (staleCheck === undefined) continue;
+    const { field, read, wait, write } = staleCheck;
+    check.report("RVN172", `\`${field}\` may change between this test and the write that depends on it`, read, {
+      related: [
+        { message: "other messages are handled during this wait", at: wait },
+        { message: "this write relies on the earlier test", at: write },
+      ],
+    });
+  }
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {
     const star = method.getAsteriskToken();
     if (star === undefined) continue;

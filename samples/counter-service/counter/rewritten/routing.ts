@@ -16,6 +16,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["counts"],
           owners: { counts: (keys: readonly [string]) => keys[0] },
+          state: { counts: { at: [0] } },
         },
       },
       handlers: {

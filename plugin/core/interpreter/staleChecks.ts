@@ -1,0 +1,39 @@
+/** Finds a test of the state that other messages can invalidate before the handler acts on it. */
+import type { Span } from "../../model/span.ts";
+import { cellsRead } from "../../model/term.ts";
+import { holds } from "../domain/guard.ts";
+import type { Activation, Event } from "../memory/activation.ts";
+
+/** A read of a field, a later `await`, and a write to the same field whose guard depends on that read. */
+export interface StaleCheck {
+  readonly field: string;
+  readonly read: Span;
+  readonly wait: Span;
+  readonly write: Span;
+}
+
+/** A handler that writes the field before it waits has claimed it, and one that tests it again has noticed. Neither counts. */
+export function findStaleCheck({ events, terms }: Activation): StaleCheck | undefined {
+  if (!events.some(({ kind }) => kind === "continues")) return undefined;
+  const writes = (event: Event, field: string): boolean =>
+    event.kind === "effect" && event.action.kind === "write" && event.action.cell.field === field;
+  for (const [end, write] of events.entries()) {
+    if (write.kind !== "effect" || write.action.kind !== "write") continue;
+    const { field } = write.action.cell;
+    const tested = new Set(write.guard.conjuncts.flatMap(({ term }) => cellsRead(term)));
+    const start = events.findLastIndex(
+      (event) => event.kind === "read" && event.access.cell.field === field && tested.has(event.access.cell),
+    );
+    const between = start < 0 ? [] : events.slice(start, end);
+    const wait = between.find(
+      (event) =>
+        event.kind === "wait" &&
+        write.id < (event.until ?? Infinity) &&
+        event.guard.conjuncts.every((one) => holds(terms, write.guard, one) !== false),
+    );
+    const [read] = between;
+    if (read === undefined || wait === undefined || between.some((event) => writes(event, field))) continue;
+    return { field, read: read.span, wait: wait.span, write: write.span };
+  }
+  return undefined;
+}

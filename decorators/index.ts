@@ -19,6 +19,7 @@ export {
   Forget,
   Determines,
   type AskOptions,
+  type DurableOptions,
   type RoleOptions,
 } from "./markers.ts";
 export { Invariant } from "./invariant.ts";

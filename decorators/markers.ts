@@ -242,8 +242,24 @@ export function OnRecover(): MethodMarker {
  * @Durable() private readonly accepted = new Map<number, string>();
  * ```
  */
-export function Durable(): FieldMarker {
-  return markField("@Durable", ({ durable }, name) => durable.add(name));
+export function Durable({ classes = () => [] }: DurableOptions = {}): FieldMarker {
+  return markField("@Durable", ({ durable }, name) => durable.set(name, classes));
+}
+
+/**
+ * The options of {@link Durable}.
+ *
+ * @example
+ * ```ts
+ * @Durable({ classes: () => [Account] }) private readonly accounts = new Map<string, Account>();
+ * ```
+ */
+export interface DurableOptions {
+  /**
+   * The classes of the instances that handlers store in the field. Recovery finds a class by its name, among these and
+   * the classes of the initial values.
+   */
+  readonly classes?: () => readonly RoleClass[];
 }
 
 /**
@@ -331,8 +347,13 @@ export function describeDurable(target: RoleClass): readonly string[] {
   const fields = ancestorsOf(target)
     .slice()
     .reverse()
-    .flatMap(({ marks }) => [...marks.durable]);
+    .flatMap(({ marks }) => [...marks.durable.keys()]);
   return [...new Set(fields)];
+}
+
+/** Lists the classes that the `@Durable` decorators of a class name. */
+export function describeDurableClasses(target: RoleClass): readonly RoleClass[] {
+  return ancestorsOf(target).flatMap(({ marks }) => [...marks.durable.values()].flatMap((classes) => classes()));
 }
 
 /** Maps the `@Forget` fields of a class, including inherited ones, to their conditions. */

@@ -23,7 +23,8 @@ export interface Marks {
   readonly triggers: Map<string, Trigger>;
   readonly fifo: Set<string>;
   readonly dependencies: Map<string, readonly Dependency[]>;
-  readonly durable: Set<string>;
+  /** The durable fields, each with the classes that it lists. */
+  readonly durable: Map<string, () => readonly RoleClass[]>;
   readonly forget: Map<string, ForgetCondition>;
   readonly invariants: Set<string>;
 }
@@ -132,7 +133,7 @@ function noMarks(): Marks {
     triggers: new Map(),
     fifo: new Set(),
     dependencies: new Map(),
-    durable: new Set(),
+    durable: new Map(),
     forget: new Map(),
     invariants: new Set(),
   };

@@ -7,14 +7,14 @@
 export type Schema =
   /** `unknown` or `any`: every serializable value. */
   | { readonly kind: "unknown" }
-  | { readonly kind: "string" | "number" | "bigint" | "boolean" | "null" | "undefined" }
+  | { readonly kind: "string" | "number" | "bigint" | "boolean" | "null" | "undefined" | "date" }
   /** `member` names the enum member that has this value. */
   | { readonly kind: "literal"; readonly value: string | number | boolean; readonly member?: string }
   /** A bigint literal, in decimal digits. */
   | { readonly kind: "bigintLiteral"; readonly digits: string }
   /** A template literal type. `texts` has one more element than `spans`, and the two alternate. */
   | { readonly kind: "template"; readonly texts: readonly string[]; readonly spans: readonly Schema[] }
-  /** `name` is that of the global constructor, such as `Uint8Array`. */
+  /** `name` is that of the global constructor, such as `Uint8Array` or `Buffer`. */
   | { readonly kind: "typedArray"; readonly name: string }
   | { readonly kind: "array" | "set"; readonly element: Schema }
   | TupleSchema
@@ -26,7 +26,7 @@ export type Schema =
   | { readonly kind: "lattice"; readonly name: string; readonly content: Schema }
   /** A recursive type, by its key in {@link ProtocolSchema.definitions}. */
   | { readonly kind: "reference"; readonly name: string }
-  /** A type that is not plain data, such as a function or a class. Nothing is known about its values. */
+  /** A type that is not plain data, such as a function or a class of a library. Nothing is known about its values. */
   | { readonly kind: "opaque"; readonly type: string };
 
 export interface TupleSchema {
@@ -40,6 +40,8 @@ export interface TupleSchema {
 
 export interface ObjectSchema {
   readonly kind: "object";
+  /** The name of the object's class, if that is a class of the protocol with methods or accessors. */
+  readonly class?: string;
   readonly properties: readonly NamedSchema[];
   /** The index signature, which covers the keys that `properties` does not list. */
   readonly index?: { readonly key: Schema; readonly value: Schema };

@@ -140,10 +140,12 @@ export {
 export { decodePayload } from "./wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./wire/codec/payloadEncoder.ts";
 export { findNaN } from "./wire/codec/payloadError.ts";
-export { kindOf } from "./wire/codec/plainData.ts";
+export { classOf, isInstance, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
 export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing } from "./wire/message.ts";
 export { coordinationKind } from "./wire/reservedHandlers.ts";
 export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
 export { messageOf } from "./routing/variants.ts";
+
+export { isDate } from "./wire/codec/dates.ts";

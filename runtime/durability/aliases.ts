@@ -5,9 +5,9 @@
  * that: writes through it would be lost, and reads would be stale. An alias that a handler creates is safe, because the log
  * identifies containers by number, and a volatile field is initialised again at every start.
  */
-import { contentOf, isLattice } from "../../decorators/lattice.ts";
-import { isBound } from "../state/membraneTracker.ts";
 import type { DurableState } from "./durableState.ts";
+import { walkReferences } from "../state/walkReferences.ts";
+import { isDate } from "../wire/codec/dates.ts";
 
 /**
  * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if a
@@ -29,7 +29,7 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
     );
   };
   for (const field of state.names) {
-    walk(fields.get(field), (value) => {
+    walkReferences(fields.get(field), (value) => {
       refuseIfOwned(value, field);
       if (isMutable(value)) owners.set(value, field);
     });
@@ -39,7 +39,7 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   const closures: string[] = [];
   for (const [field, root] of fields) {
     if (state.names.includes(field)) continue;
-    walk(root, (value) => {
+    walkReferences(root, (value) => {
       if (typeof value === "function") closures.push(field);
       else refuseIfOwned(value, field);
     });
@@ -49,31 +49,8 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   for (const [container, field] of owners) revoke(container, className, field);
 }
 
-/** Calls `visit` for every reference to an object or a function, and descends into each object once. */
-function walk(root: unknown, visit: (value: object) => void): void {
-  const seen = new Set<object>();
-  const pending = [root];
-  while (pending.length > 0) {
-    const value = pending.pop();
-    if (typeof value === "function") visit(value);
-    if (typeof value !== "object" || value === null || isBound(value)) continue;
-    visit(value);
-    if (seen.has(value)) continue;
-    seen.add(value);
-    for (const child of childrenOf(value)) pending.push(child);
-  }
-}
-
-function childrenOf(value: object): Iterable<unknown> {
-  if (ArrayBuffer.isView(value)) return [];
-  if (isLattice(value)) return [contentOf(value)];
-  if (value instanceof Map) return [...(value as Map<unknown, unknown>)].flat();
-  if (value instanceof Set) return value;
-  return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
-}
-
 function isMutable(value: object): boolean {
-  if (typeof value === "function") return false;
+  if (typeof value === "function" || isDate(value)) return false;
   return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
 }
 

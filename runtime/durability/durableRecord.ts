@@ -25,6 +25,8 @@ export const CONTAINER = {
   buffer: 8,
   /** An array with holes: its length, then alternating indexes and elements. */
   sparse: 9,
+  /** An instance of a class: alternating names and values, then the name of the class. */
+  instance: 10,
 } as const;
 
 export const OPERATION = { set: 0, remove: 1, add: 2, elements: 3, bytes: 4, fill: 5 } as const;

@@ -9,10 +9,11 @@ import {
   type WrittenValue,
 } from "./durableRecord.ts";
 import { define } from "../state/trackedRecord.ts";
+import { ANY_CLASS, type StoredClasses } from "./storedClasses.ts";
 
 /** Returns the values of the durable fields after these records. */
-export function replayFields(records: readonly Uint8Array[]): Map<string, unknown> {
-  const replay = new DurableReplay();
+export function replayFields(records: readonly Uint8Array[], classes = ANY_CLASS): Map<string, unknown> {
+  const replay = new DurableReplay(classes);
   for (const record of records) replay.apply(decodeRecord(record));
   return new Map([...replay.fields].map(([name, value]) => [String(name), value]));
 }
@@ -23,6 +24,11 @@ export class DurableReplay {
   /** Indexed by container number. */
   readonly #containers: object[] = [this.fields];
   #begun = false;
+  readonly #classes: StoredClasses;
+
+  constructor(classes = ANY_CLASS) {
+    this.#classes = classes;
+  }
 
   /** @throws Error when the record is inconsistent with the earlier ones. */
   apply(record: DurableRecord): void {
@@ -91,6 +97,12 @@ export class DurableReplay {
         return this.#fill(this.#number({}), kind, content);
       case CONTAINER.dictionary:
         return this.#fill(this.#number(Object.create(null) as object), kind, content);
+      case CONTAINER.instance:
+        return this.#fill(
+          this.#number(Object.create(this.#classes.prototypeOf(String(written[2]))) as object),
+          kind,
+          content,
+        );
       case CONTAINER.buffer:
         return this.#number(Buffer.from(new Uint8Array(content).buffer));
       case CONTAINER.bytes:

@@ -1,7 +1,7 @@
 /** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { contentOf, isLattice, reviveLattice } from "../../decorators/lattice.ts";
 import { EncodingSite } from "../wire/codec/payloadEncoder.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { CONTAINER, encodeRecord, FIELDS, OPERATION, type WrittenChange, type WrittenValue } from "./durableRecord.ts";
 import { replayFields } from "./durableReplay.ts";
 import { SmallSet } from "../state/smallSet.ts";
@@ -14,6 +14,9 @@ import { rawOf, viewOf } from "../state/membraneViews.ts";
 import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
+import { ANY_CLASS, KnownClasses, type StoredClasses } from "./storedClasses.ts";
+import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { walkReferences } from "../state/walkReferences.ts";
 
 /**
  * The limits of a log, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes
@@ -41,6 +44,7 @@ export class DurableState {
   readonly #limits: SizeLimits;
   /** An upper bound on the size of a snapshot: the last measured size, plus all changes since. */
   #sizeBound = 0;
+  #classes = ANY_CLASS;
 
   /**
    * @param names The durable fields of the class.
@@ -61,6 +65,19 @@ export class DurableState {
   /** Registers the slot of a field, if the field is durable. */
   adopt(slot: FieldSlot): void {
     if (this.names.includes(slot.name)) this.#slots.set(slot.name, slot);
+  }
+
+  /** Restricts instances to the listed classes and those of the fields' current values, which recovery can find again. */
+  learnClasses(listed: readonly { readonly prototype: unknown }[]): void {
+    const classes = new KnownClasses();
+    for (const { prototype } of listed) classes.add(prototype as object);
+    for (const slot of this.#slots.values()) {
+      walkReferences(slot.value, (value) => {
+        const prototype = typeof value === "object" && isStorableRecord(value) ? classOf(value) : undefined;
+        if (prototype !== undefined) classes.add(prototype);
+      });
+    }
+    this.#classes = classes;
   }
 
   watch(activity: StateActivity): void {
@@ -90,7 +107,7 @@ export class DurableState {
 
   #encode({ changes, overlaid, bytes }: StateActivity, journals: readonly JournalEntry[]): Uint8Array | undefined {
     if (changes.length + overlaid.length + bytes.size + journals.length + this.#own.length === 0) return undefined;
-    const writer = new ChangeWriter(this.#slots, this.#numbers, this.#next, changes.length > 1);
+    const writer = new ChangeWriter(this.#slots, this.#classes, this.#numbers, this.#next, changes.length > 1);
     try {
       for (const change of changes) change.report(writer);
       for (const collection of overlaid) writer.overlay(collection);
@@ -149,7 +166,7 @@ export class DurableState {
   }
 
   #snapshot(numbers: WeakMap<object, number>): { readonly record: Uint8Array; readonly next: number } {
-    const writer = new ChangeWriter(this.#slots, numbers, FIELDS + 1, false);
+    const writer = new ChangeWriter(this.#slots, this.#classes, numbers, FIELDS + 1, false);
     const fields = [...this.#slots].map(([name, slot]) => [name, writer.value(slot.value)] as const);
     const fills = writer.finish();
     return { record: encode(() => encodeRecord({ kind: "snapshot", fields, fills }, this.#place)), next: writer.next };
@@ -163,9 +180,9 @@ export class DurableState {
    * @throws Error when the records do not fit the class.
    */
   restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
-    const stored = replayFields(records);
+    const stored = replayFields(records, this.#classes);
     if (trim !== undefined && this.names.some((name) => !stored.has(name))) {
-      const initial = replayFields([this.#snapshot(new WeakMap()).record]);
+      const initial = replayFields([this.#snapshot(new WeakMap()).record], this.#classes);
       for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);
     }
     for (const [name, value] of stored) {
@@ -186,6 +203,7 @@ const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
 class ChangeWriter implements ChangeListener {
   next: number;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
+  readonly #classes: StoredClasses;
   readonly #numbers: WeakMap<object, number>;
   readonly #written: WrittenChange[] = [];
   /** Containers from this number on are written whole in this record, so their changes are redundant. */
@@ -202,10 +220,12 @@ class ChangeWriter implements ChangeListener {
 
   constructor(
     slots: ReadonlyMap<string, FieldSlot>,
+    classes: StoredClasses,
     numbers: WeakMap<object, number>,
     next: number,
     mayRepeat: boolean,
   ) {
+    this.#classes = classes;
     this.#slots = slots;
     this.#numbers = numbers;
     this.next = next;
@@ -298,12 +318,13 @@ class ChangeWriter implements ChangeListener {
     if (typeof value !== "object" || value === null) return value;
     const raw = rawOf(value) ?? value;
     if (isImmutable(raw)) return [CONTAINER.unchanging, raw];
+    if (isDate(raw)) return [CONTAINER.unchanging, freezeDate(raw)];
     if (isLattice(raw)) return this.value(contentOf(raw)); // the field's initial value supplies the class on recovery
     const number = this.#numbers.get(raw);
     if (number !== undefined) return [CONTAINER.known, number];
     this.#numbers.set(raw, this.next++);
     this.#numbered.push(raw);
-    const empty = this.#depth < DEEPEST ? undefined : emptyFormOf(raw);
+    const empty = this.#depth < DEEPEST ? undefined : this.#emptyFormOf(raw);
     if (empty !== undefined) {
       (this.#unfilled ??= []).push(raw);
       return empty;
@@ -314,8 +335,28 @@ class ChangeWriter implements ChangeListener {
     return content;
   }
 
-  #content(raw: object): readonly [kind: number, content: unknown] {
+  /** Returns undefined for a value that cannot contain other containers. */
+  #emptyFormOf(raw: object): WrittenValue {
+    if (isStorableRecord(raw)) return this.#record(raw, []);
     const kind = kindOf(raw);
+    return kind === "map" || kind === "array" ? [CONTAINER[kind], []] : undefined;
+  }
+
+  #record(raw: object, properties: readonly unknown[]): WrittenContainer {
+    const prototype = classOf(raw);
+    const name = prototype && this.#classes.nameOf(prototype);
+    if (name !== undefined) return [CONTAINER.instance, properties, name];
+    if (prototype === undefined || kindOf(raw) === "record")
+      return [Object.getPrototypeOf(raw) === null ? CONTAINER.dictionary : CONTAINER.record, properties];
+    const unknown = classNameOf(prototype);
+    throw new TypeError(
+      `A durable field would hold an instance of ${unknown}, which recovery could not restore. ` +
+        `List the class: @Durable({ classes: () => [${unknown}] }).`,
+    );
+  }
+
+  #content(raw: object): WrittenContainer {
+    const kind = isStorableRecord(raw) ? "record" : kindOf(raw);
     switch (kind) {
       case "map":
         return [CONTAINER.map, this.#entries(raw as Map<unknown, unknown>)];
@@ -324,7 +365,7 @@ class ChangeWriter implements ChangeListener {
       case "array":
         return this.#array(raw as readonly unknown[]);
       case "record":
-        return [recordKindOf(raw), this.#properties(raw as Record<string, unknown>)];
+        return this.#record(raw, this.#properties(raw as Record<string, unknown>));
       case "bytes":
         return [Buffer.isBuffer(raw) ? CONTAINER.buffer : CONTAINER.bytes, raw];
       case "other":
@@ -372,15 +413,11 @@ class ChangeWriter implements ChangeListener {
   }
 }
 
-/** Returns undefined for a value that cannot contain other containers. */
-function emptyFormOf(raw: object): WrittenValue {
-  const kind = kindOf(raw);
-  if (kind === "record") return [recordKindOf(raw), []];
-  return kind === "map" || kind === "array" ? [CONTAINER[kind], []] : undefined;
-}
+type WrittenContainer = readonly [kind: number, content: unknown, className?: string];
 
-function recordKindOf(record: object): number {
-  return Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
+/** Tests for an object whose enumerable properties are all of its content. */
+function isStorableRecord(value: object): boolean {
+  return kindOf(value) === "record" || (isInstance(value) && !(value instanceof Error));
 }
 
 function tooLarge(subject: string, bytes: number, limit: number): RangeError {

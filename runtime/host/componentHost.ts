@@ -167,7 +167,7 @@ export class ComponentHost {
     this.#ownership = ownership;
     if (!role.external) protectBuiltIns();
 
-    const construct = (): object => constructComponent(deployed, role.configurations.get(instance.id) ?? []);
+    const construct = (): object => constructComponent(deployed, role.configurations.get(instance.id) ?? [], role.external);
     const object = withBinding(
       {
         selfId: instance.id,

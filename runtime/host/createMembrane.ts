@@ -9,8 +9,8 @@
  *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
-import type { RoleClass } from "../../decorators/binding.ts";
-import { describeForget } from "../../decorators/markers.ts";
+import { BOUND, type RoleClass } from "../../decorators/binding.ts";
+import { describeDurableClasses, describeForget } from "../../decorators/markers.ts";
 import { guardAliases } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
@@ -19,7 +19,10 @@ import { inspectState } from "../state/inspectState.ts";
 import { installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { StateGuard, StateMembrane } from "../state/membrane.ts";
+import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
+import { anchorInitial, restrictAnchored } from "../state/anchoredInstance.ts";
+import { viewOf } from "../state/membraneViews.ts";
+import { walkReferences } from "../state/walkReferences.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
@@ -32,7 +35,7 @@ export interface MembraneOptions {
  * Wraps the state of a constructed role or component. State is every own property except functions and topology
  * bindings. Afterwards the instance must be accessed only through the membrane.
  *
- * Reading a field that holds something other than plain data, such as a Date, throws a TypeError, because changes to it
+ * Reading a field that holds an object with hidden content, such as a WeakMap, throws a TypeError, because changes to it
  * could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
@@ -52,7 +55,15 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       throw new Error(`${instance.constructor.name}.${name} is marked durable, but is not a state field.`);
     durable?.state.adopt(installField(instance, name, undefined, tracker));
   }
+  // A helper object may refer back to its role, which needs no view.
+  Object.defineProperty(instance, BOUND, { value: true });
+  if (durable !== undefined) durable.state.learnClasses(describeDurableClasses(instance.constructor as RoleClass));
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
+  if ([...initial.values()].some(holdsFunction)) {
+    const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
+    anchorInitial(slots, tracker);
+    for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
+  }
   installLateFields(instance, tracker);
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);
@@ -75,4 +86,17 @@ export function stateOf(instance: object): readonly (readonly [name: string, val
     const value: unknown = property.value;
     return "value" in property && typeof value !== "function" && !isBound(value) ? [[name, value] as const] : [];
   });
+}
+
+function holdsFunction(root: unknown): boolean {
+  let found = false;
+  walkReferences(root, (value) => (found ||= typeof value === "function"));
+  return found;
+}
+
+/** A closure reaches a helper object without passing its field, so the helper must know its place from the start. */
+function restrictHelpers(value: unknown, place: Place | undefined): void {
+  if (typeof value !== "object" || value === null || place?.parts === undefined) return;
+  restrictAnchored(viewOf(value) ?? value, place);
+  for (const [name, part] of place.parts) restrictHelpers(Reflect.get(value, String(name)), part);
 }

@@ -95,7 +95,10 @@ export class OwnershipCheck implements StateGuard {
 
   /** Registers the containers that the constant fields hold. It must be called before the first activation. */
   protect(fields: Iterable<FieldSlot>): void {
-    for (const { name, value } of fields) this.#protect(this.field(name), value);
+    const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
+    // A constant may refer to a helper object with state, whose own rules apply.
+    const helpers = new Set(roots.flatMap(([place, value]) => (place instanceof RecordPlace ? [value] : [])));
+    for (const [place, value] of roots) if (place instanceof ConstantPlace) this.#protect(place, value, helpers);
   }
 
   begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
@@ -204,19 +207,26 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
-  #protect(place: Place | undefined, root: unknown): void {
-    if (place instanceof RecordPlace && isContainer(root))
-      for (const [name, value] of entriesOf(root)) this.#protect(place.entry(name, true, true), value);
-    if (!(place instanceof ConstantPlace)) return;
+  #protect(place: Place, root: unknown, helpers: ReadonlySet<unknown>): void {
     const pending = [root];
     while (pending.length > 0) {
       const value = containerOf(pending.pop());
       if (typeof value !== "object" || value === null || isBound(value) || this.#readOnly.has(value)) continue;
+      if (helpers.has(value)) continue;
       this.#readOnly.set(value, place);
       this.#hasReadOnly = true;
       if (isContainer(value)) for (const [, inner] of entriesOf(value)) pending.push(inner);
     }
   }
+}
+
+/** Lists a value with its place, and likewise the properties of a record whose properties have rules of their own. */
+function withParts(place: Place | undefined, value: unknown): readonly (readonly [Place | undefined, unknown])[] {
+  if (!(place instanceof RecordPlace) || !isContainer(value)) return [[place, value]];
+  return [
+    [place, value],
+    ...[...entriesOf(value)].flatMap(([name, part]) => withParts(place.entry(name, true, true), part)),
+  ];
 }
 
 /** A place whose rule is the same for everything below it, so that its containers need no place. */
@@ -294,12 +304,12 @@ class ForeignPlace extends UniformPlace {
 class RecordPlace implements Place {
   /** @param rest The place of the other properties. */
   constructor(
-    private readonly properties: ReadonlyMap<unknown, Place | undefined>,
+    readonly parts: ReadonlyMap<unknown, Place | undefined>,
     private readonly rest: Place | undefined,
   ) {}
 
   write(): void {
-    for (const place of [this.rest, ...this.properties.values()]) place?.write();
+    for (const place of [this.rest, ...this.parts.values()]) place?.write();
   }
 
   /** Listing the names is harmless. Reading a value is an access to an entry. */
@@ -313,7 +323,7 @@ class RecordPlace implements Place {
 
   /** @param isQuiet Does not count as an access. */
   entry(name: unknown, isName: boolean, isQuiet = false): Place | undefined {
-    if (this.properties.has(name)) return this.properties.get(name);
+    if (this.parts.has(name)) return this.parts.get(name);
     return isQuiet ? this.rest : this.rest?.entry(name, isName);
   }
 }

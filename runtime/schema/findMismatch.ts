@@ -3,8 +3,10 @@
  * in the size of the value, even a hostile one.
  */
 import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
-import { kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
+import { classNameOf, classOf, kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
+import { isDate } from "../wire/codec/dates.ts";
+import { isCopyable } from "./isCopyable.ts";
 
 /** The first place where a value departs from its schema. */
 export interface Mismatch {
@@ -135,7 +137,10 @@ function compile(schema: Schema, context: Context): Validator {
       return where((value) => value === BigInt(schema.digits));
     case "template":
       return where((value) => typeof value === "string" && matchesText(schema, value));
+    case "date":
+      return where(isDate);
     case "typedArray":
+      if (schema.name === "Buffer") return where((value) => Buffer.isBuffer(value));
       return where((value) => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === schema.name);
     case "array":
     case "set": {
@@ -150,6 +155,13 @@ function compile(schema: Schema, context: Context): Validator {
     }
     case "object": {
       const validate = compileObject(schema, context);
+      if (schema.class !== undefined) {
+        const fits = (value: object): boolean =>
+          classNameOf(classOf(value) ?? Object.prototype) === schema.class &&
+          (context.strictness !== "argument" || isCopyable(value));
+        return (value) =>
+          typeof value === "object" && value !== null && fits(value) ? validate(value as Properties) : fail(value);
+      }
       if (context.strictness !== "argument" || !isCollaborator(schema)) return container("record", validate);
       return (value) => (value === null || value === undefined ? fail(value) : validate(Object(value) as Properties));
     }

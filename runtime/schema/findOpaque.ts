@@ -39,6 +39,7 @@ function innerSchemas(schema: Schema, definitions: Definitions): readonly (Schem
     case "undefined":
     case "literal":
     case "bigintLiteral":
+    case "date":
     case "typedArray":
     case "opaque":
       return [];

@@ -45,6 +45,7 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "boolean":
     case "null":
     case "undefined":
+    case "date":
       return a.kind === b.kind;
     case "literal":
       return b.kind !== "opaque" && findMismatch(b, a.value) === undefined;
@@ -53,7 +54,7 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "template":
       return b.kind === "string" || JSON.stringify(a) === JSON.stringify(b);
     case "typedArray":
-      return b.kind === a.kind && a.name === b.name;
+      return b.kind === a.kind && (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"));
     case "opaque":
       return b.kind === a.kind && a.type === b.type;
     case "array":
@@ -66,7 +67,7 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "tuple":
       return b.kind === a.kind && widensTuple(a, b, widens);
     case "object":
-      return b.kind === a.kind && widensObject(a, b, widens);
+      return b.kind === a.kind && a.class === b.class && widensObject(a, b, widens);
   }
 }
 

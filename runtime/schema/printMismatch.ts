@@ -2,6 +2,7 @@
 import type { Schema } from "../../decorators/schema.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";
+import { isDate } from "../wire/codec/dates.ts";
 
 const LONGEST_STRING = 40;
 const MOST_MEMBERS = 8;
@@ -15,9 +16,15 @@ const IDENTIFIER = /^[A-Za-z_$][\w$]{0,39}$/;
 export function printMismatch(root: string, { path, expected, found }: Mismatch): string {
   const place = root + path.map(printStep).join("");
   if (expected.kind === "union" && expected.members.length === 0) return `${place} is not declared by the type`;
-  const isInstance =
+  const isOther =
     typeof found === "object" && found !== null && !ArrayBuffer.isView(found) && kindOf(found) === "other";
-  if (isInstance) return `${place} is an instance of ${found.constructor.name}, but must be plain data`;
+  if (isOther && !isDate(found)) {
+    const { name } = found.constructor;
+    const members = expected.kind === "union" ? expected.members : [expected];
+    const classes = members.flatMap((member) => (member.kind === "object" ? (member.class ?? []) : []));
+    if (classes.includes(name)) return `${place} cannot be copied, because it holds a function or a cycle`;
+    return `${place} is an instance of ${name}, but must be ${classes.length > 0 ? printSchema(expected) : "plain data"}`;
+  }
   return `${place} is ${printValue(found)}, but must be ${printSchema(expected)}`;
 }
 
@@ -36,6 +43,7 @@ function printValue(value: unknown): string {
   if (value === null || typeof value === "number" || typeof value === "boolean") return String(value);
   if (typeof value !== "object") return `a ${typeof value}`;
   if (Array.isArray(value)) return `an array of length ${String(value.length)}`;
+  if (isDate(value)) return "a Date";
   const kind = kindOf(value);
   return kind === "map" ? "a Map" : kind === "set" ? "a Set" : kind === "bytes" ? "a Uint8Array" : "an object";
 }
@@ -72,8 +80,10 @@ function printSchema(schema: Schema): string {
       return "a Set";
     case "map":
       return "a Map";
+    case "date":
+      return "a Date";
     case "object":
-      return "an object";
+      return schema.class === undefined ? "an object" : `an instance of ${schema.class}`;
     case "tuple": {
       const least = schema.required + (schema.rest?.trailing.length ?? 0);
       const most = schema.elements.length;

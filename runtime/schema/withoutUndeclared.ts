@@ -12,6 +12,8 @@ export function withoutUndeclared(schema: Schema, value: unknown, definitions: D
   const within = (inner: Schema | undefined, child: unknown): unknown =>
     inner === undefined ? child : withoutUndeclared(inner, child, definitions);
   if (schema.kind === "reference") return within(definitions[schema.name], value);
+  if (schema.kind === "typedArray" && schema.name === "Buffer" && value instanceof Uint8Array)
+    return Buffer.from(value);
   if (schema.kind === "union") {
     const [member, another] = schema.members.filter((one) => findMismatch(one, value, definitions) === undefined);
     return another === undefined ? within(member, value) : value;

@@ -8,8 +8,12 @@
  */
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import type { FieldSlot } from "./membraneFields.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { rawOf } from "./membraneViews.ts";
+import { define, type RawRecord } from "./trackedRecord.ts";
 
 /** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
@@ -47,21 +51,33 @@ function onFirstUse<T>(make: () => T): () => T {
   return () => (made ??= { value: make() }).value;
 }
 
-function copy(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (isLattice(value)) return Object.freeze(latticeOver(value, copy(contentOf(value)) as LatticeContent));
-  switch (kindOf(value)) {
+/** @param copies The instances and records that have been copied, which may refer to each other in cycles. */
+function copy(value: unknown, copies = new Map<object, object>()): unknown {
+  if (typeof value !== "object" || value === null || isBound(value)) return value;
+  const inner = (part: unknown): unknown => copy(part, copies);
+  if (isLattice(value)) return Object.freeze(latticeOver(value, inner(contentOf(value)) as LatticeContent));
+  switch (isInstance(value) ? "record" : kindOf(value)) {
     case "map":
-      return frozenMap([...(value as ReadonlyMap<unknown, unknown>)].map(([key, entry]) => [key, copy(entry)]));
+      return frozenMap([...(value as ReadonlyMap<unknown, unknown>)].map(([key, entry]) => [key, inner(entry)]));
     case "set":
-      return frozenSet([...(value as ReadonlySet<unknown>)].map(copy));
+      return frozenSet([...(value as ReadonlySet<unknown>)].map(inner));
     case "array":
-      return Object.freeze((value as readonly unknown[]).map(copy));
+      return Object.freeze((value as readonly unknown[]).map(inner));
     case "record":
-      return Object.freeze(Object.fromEntries(Object.entries(value).map(([name, entry]) => [name, copy(entry)])));
+      return copies.get(value) ?? copyRecord(rawOf(value) ?? value, copies);
     case "bytes":
-      return (value as Uint8Array).slice();
+      return Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice();
     case "other":
-      return value; // handlers can read it only if it is immutable
+      return isDate(value) ? freezeDate(value) : value; // handlers can read it only if it is immutable
   }
+}
+
+function copyRecord(record: object, copies: Map<object, object>): object {
+  const result = Object.create(classOf(record) ?? Object.prototype) as RawRecord;
+  copies.set(record, result);
+  for (const [name, value] of Object.entries(record)) {
+    const call = (): never => refuse(`${name} is a function in a property. Invariants can call only methods.`);
+    define(result, name, typeof value === "function" ? call : copy(value, copies));
+  }
+  return Object.freeze(result);
 }

@@ -37,6 +37,8 @@ export interface StateGuard {
 
 /** A restricted location in the state. The membrane calls it before each access. */
 export interface Place {
+  /** The places of the properties that have rules of their own. */
+  readonly parts?: ReadonlyMap<unknown, Place | undefined>;
   /** Absent if any handler may read the place. */
   read?(): void;
   /** Checks an assignment or, without `next`, a deletion. */

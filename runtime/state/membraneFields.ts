@@ -90,18 +90,33 @@ function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
   tracker.observer?.onWrite({ field: slot.name, keys: [] }, "value", next, false);
 }
 
-const trackers = new WeakMap<object, StateTracker>();
+/** Handles the properties that an object does not have yet. */
+interface LateProperties {
+  read(name: string): unknown;
+  /** Defines the accessor of a property. */
+  add(name: string): void;
+}
+
+const late = new WeakMap<object, LateProperties>();
 const prototypes = new WeakMap<object, object>();
 
 /**
  * Intercepts the first assignment to a field that does not exist yet. Without `useDefineForClassFields`, that is true
  * of every field without an initialiser.
- *
- * The prototype chain ends in a Proxy that installs such fields. Methods are copied in front of the Proxy, so calls do
- * not pay for it.
  */
 export function installLateFields(instance: object, tracker: StateTracker): void {
-  trackers.set(instance, tracker);
+  interceptLateProperties(instance, {
+    read: (name) => {
+      tracker.guard?.field(name)?.read?.();
+      tracker.observer?.onRead({ field: name, keys: [] }, "value", undefined);
+    },
+    add: (name) => installField(instance, name, undefined, tracker),
+  });
+}
+
+/** Ends the prototype chain of an instance in a Proxy. Methods are copied in front of it, so calls do not pay for it. */
+export function interceptLateProperties(instance: object, properties: LateProperties): void {
+  late.set(instance, properties);
   toFastProperties(instance); // Redefining fields put V8 in dictionary mode, which is five times slower.
   const prototype: unknown = Object.getPrototypeOf(instance);
   if (typeof prototype !== "object" || prototype === null) return;
@@ -113,18 +128,15 @@ export function installLateFields(instance: object, tracker: StateTracker): void
 function lateFieldPrototype(prototype: object): object {
   const fallback = new Proxy(Object.create(prototype) as object, {
     get(target, name, receiver: object): unknown {
-      if (typeof name === "string" && !(name in target)) {
-        const tracker = trackers.get(receiver);
-        tracker?.guard?.field(name)?.read?.();
-        tracker?.observer?.onRead({ field: name, keys: [] }, "value", undefined);
-      }
-      return Reflect.get(target, name, receiver);
+      return typeof name === "string" && !(name in target)
+        ? late.get(receiver)?.read(name)
+        : Reflect.get(target, name, receiver);
     },
     set(target, name, value, receiver: object): boolean {
-      const tracker = trackers.get(receiver);
-      if (typeof name !== "string" || name in target || tracker === undefined)
+      const properties = late.get(receiver);
+      if (typeof name !== "string" || name in target || properties === undefined)
         return Reflect.set(target, name, value, receiver);
-      installField(receiver, name, undefined, tracker);
+      properties.add(name);
       return Reflect.set(receiver, name, value);
     },
   });

@@ -11,8 +11,12 @@ export interface Holder {
   readonly key: CellStep;
 }
 
-/** Returns all current paths to a container. A container that was removed from the state has none. */
-export function pathsTo(container: object, holders: WeakMap<object, Holder[]>): CellPath[] {
+/** Returns all current paths without cycles to a container. A container that was removed from the state has none. */
+export function pathsTo(
+  container: object,
+  holders: WeakMap<object, Holder[]>,
+  inner: readonly object[] = [],
+): CellPath[] {
   const paths: CellPath[] = [];
   for (const { holder, key } of holders.get(container) ?? []) {
     if (holder instanceof FieldSlot) {
@@ -25,8 +29,9 @@ export function pathsTo(container: object, holders: WeakMap<object, Holder[]>): 
       continue;
     }
     const step = currentKey(holder, key, container);
-    if (step === undefined) continue;
-    for (const { field, keys } of pathsTo(holder, holders)) paths.push({ field, keys: [...keys, step.key] });
+    if (step === undefined || holder === container || inner.includes(holder)) continue;
+    for (const { field, keys } of pathsTo(holder, holders, [...inner, container]))
+      paths.push({ field, keys: [...keys, step.key] });
   }
   return paths;
 }
@@ -46,4 +51,15 @@ function contentOf(holder: object, key: CellStep): unknown {
     return view instanceof TrackedMap ? view.peek(key) : holder.get(key);
   }
   return (holder as { readonly [name: string]: unknown })[String(key)];
+}
+
+/** Replaces a container in its holder, if it is still there. */
+export function replaceIn(holder: object, key: CellStep, container: object, next: object): void {
+  if (holder instanceof FieldSlot) {
+    if (holder.value === container) holder.value = next;
+    return;
+  }
+  const step = currentKey(holder, key, container);
+  if (step !== undefined && holder instanceof Map) holder.set(step.key, next);
+  else if (step !== undefined) Reflect.set(holder, String(step.key), next);
 }

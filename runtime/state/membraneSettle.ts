@@ -1,11 +1,14 @@
 /** Incorporates the containers that an activation created into the state. */
 import { lastRead } from "../wire/codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { VIEWED } from "../wire/codec/plainData.ts";
 
 /** The subset of `StateTracker` that {@link settle} needs. */
 export interface Settler {
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
   reclaim(value: object, holder: object, key: CellStep): object | undefined;
+  anchorNew(value: object, holder: object, key: CellStep): object | undefined;
 }
 
 /**
@@ -32,6 +35,8 @@ const FEW_CONTAINERS = 64;
 
 function settleOne(container: object, state: Settler, pending: object[]): void {
   if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return;
+  // A cycle may have led to the instance, and anchored it, since it was stored.
+  if (VIEWED in container || isBound(container)) return;
   if (container instanceof Map) {
     for (const [key, value] of container as Map<CellStep, unknown>) {
       const raw = settleValue(value, container, key, state, pending);
@@ -57,8 +62,10 @@ function settleValue(
 ): object | undefined {
   if (!isObject(value)) return undefined;
   const raw = state.reclaim(value, holder, key);
-  if (raw === undefined) pending.push(value);
-  return raw;
+  if (raw !== undefined || isBound(value)) return raw;
+  const anchored = Object.getPrototypeOf(value) === Object.prototype ? undefined : state.anchorNew(value, holder, key);
+  pending.push(anchored ?? value);
+  return anchored;
 }
 
 function isObject(value: unknown): value is object {

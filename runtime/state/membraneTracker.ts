@@ -1,14 +1,14 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { BOUND } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
 import { isImmutable } from "./immutable.ts";
-import { pathsTo, type Holder } from "./membranePaths.ts";
+import { pathsTo, replaceIn, type Holder } from "./membranePaths.ts";
 import { settle } from "./membraneSettle.ts";
 import {
   isPlainRecord,
@@ -26,6 +26,8 @@ import type { TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
+import { anchor, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
+import { freezeDate, isDate } from "../wire/codec/dates.ts";
 
 /** An entry of the undo log. Changes are undone in reverse order. */
 export interface Change {
@@ -67,6 +69,8 @@ export class StateTracker implements WatchedState {
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
   private readonly fresh = new SmallSet<object>();
+  /** Those of them that may have to be anchored, with their places. */
+  private readonly storedInstances: (Holder & { readonly value: object })[] = [];
   /** This activation's views of records and arrays. An open record is its own view. */
   private readonly lent = new LentViews();
   private readonly opened = new OpenRecords();
@@ -133,6 +137,7 @@ export class StateTracker implements WatchedState {
     const view = viewOf(value) ?? this.lent.get(value) ?? this.wrap(value, holder, place);
     const inner = isLattice(value) ? viewOf(contentOf(value)) : view;
     if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.place = place;
+    else restrictAnchored(view, place);
     return view;
   }
 
@@ -155,6 +160,8 @@ export class StateTracker implements WatchedState {
     if (isLattice(value)) this.checkPlacement(value, holder);
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     this.fresh.add(value);
+    if (Object.getPrototypeOf(value) !== Object.prototype && isInstance(value))
+      this.storedInstances.push({ holder, key, value });
     return value;
   }
 
@@ -200,8 +207,24 @@ export class StateTracker implements WatchedState {
     if (this.opened.size !== 0) this.opened.close(this);
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0) for (const container of this.fresh) settle(container, this);
+    if (this.storedInstances.length !== 0) this.anchorStored();
     if (this.observer !== undefined) this.noteChangedBytes();
     this.finish();
+  }
+
+  /** Anchors a new instance if it has arrow members, and returns what must replace it. */
+  anchorNew(value: object, holder: object, key: CellStep): object | undefined {
+    if (!needsAnchor(value)) return undefined;
+    const raw = anchor(value, this);
+    if (this.tracksPaths) this.noteHolder(raw, holder, key);
+    return raw;
+  }
+
+  private anchorStored(): void {
+    for (const { holder, key, value } of this.storedInstances) {
+      const raw = this.reclaim(value, holder, key) ?? this.anchorNew(value, holder, key);
+      if (raw !== undefined) replaceIn(holder, key, value, raw);
+    }
   }
 
   private rollback(): void {
@@ -219,6 +242,7 @@ export class StateTracker implements WatchedState {
     else while (this.changes.length !== 0) this.changes.pop();
     while (this.overlaid.length !== 0) this.overlaid.pop();
     if (this.fresh.size !== 0) this.fresh.clear();
+    if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
     this.lent.clear();
     if (this.bytes.size !== 0) this.bytes.clear();
   }
@@ -227,7 +251,8 @@ export class StateTracker implements WatchedState {
     if (value instanceof Uint8Array) return this.lendBytes(value);
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || rawOf(value) !== undefined || isUnchanging(value)) return value;
-    const kind = kindOf(value);
+    if (isDate(value)) return freezeDate(value);
+    const kind = isInstance(value) ? "record" : kindOf(value);
     switch (kind) {
       case "map":
         return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));
@@ -240,7 +265,7 @@ export class StateTracker implements WatchedState {
       case "bytes":
       case "other":
         throw new TypeError(
-          `The state holds an instance of ${value.constructor.name}. State is plain data: Map, Set, arrays, records, Uint8Array and primitives.`,
+          `The state holds an instance of ${value.constructor.name}, whose changes cannot be undone. Store its data instead.`,
         );
     }
   }
@@ -273,7 +298,8 @@ export class StateTracker implements WatchedState {
     }
   }
 
-  private noteHolder(value: object, holder: object, step: CellStep): void {
+  /** Records that `holder` stores a container under a key. */
+  noteHolder(value: object, holder: object, step: CellStep): void {
     const key = Array.isArray(holder) ? undefined : step; // array indices can shift
     const known = this.holders.get(value);
     if (known === undefined) this.holders.set(value, [{ holder, key }]);

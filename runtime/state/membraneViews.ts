@@ -1,7 +1,6 @@
 /** Associates containers with their views. */
 import { BOUND } from "../../decorators/binding.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
-import type { TrackedCollection } from "./trackedCollection.ts";
 
 /**
  * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and nothing enumerates a
@@ -38,7 +37,12 @@ export function isPlainRecord(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(value) === Object.prototype && !isView(value) && !(BOUND in value);
 }
 
-export function rememberView(raw: object, view: TrackedCollection): object {
+/** Makes the views of an instance temporary again. */
+export function forgetView(raw: object): void {
+  Reflect.deleteProperty(raw, VIEW);
+}
+
+export function rememberView(raw: object, view: object): object {
   if (Object.isExtensible(raw)) (raw as Viewed)[VIEW] = view;
   else views.set(raw, view);
   return view;

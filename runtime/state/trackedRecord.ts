@@ -1,5 +1,5 @@
-/** The view of a plain record in the state. */
-import { VIEWED } from "../wire/codec/plainData.ts";
+/** The view of a record or of an instance of a class in the state. */
+import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
@@ -89,6 +89,14 @@ export function define(record: RawRecord, name: string, value: unknown): boolean
   return Reflect.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
 }
 
+function isAccessor(object: object | null, name: string): boolean {
+  if (object === null) return false;
+  const property = Object.getOwnPropertyDescriptor(object, name);
+  return property === undefined
+    ? isAccessor(Object.getPrototypeOf(object) as object | null, name)
+    : !("value" in property);
+}
+
 /** All proxies can share one target, because no trap modifies it. */
 const STAND_IN: RawRecord = {};
 
@@ -97,11 +105,16 @@ const STAND_IN: RawRecord = {};
  * properties.
  */
 export class TrackedRecord implements ProxyHandler<RawRecord> {
-  private constructor(
+  /** The prototype of an instance. Its accessors must run on the view. */
+  private readonly members: object | undefined;
+
+  constructor(
     private readonly raw: RawRecord,
     private readonly tracker: StateTracker,
-    private readonly place: Place | undefined,
-  ) {}
+    public place: Place | undefined,
+  ) {
+    this.members = classOf(raw);
+  }
 
   static proxyFor(raw: RawRecord, tracker: StateTracker, place?: Place): RawRecord {
     const prototype = Object.getPrototypeOf(raw) as object | null;
@@ -109,9 +122,10 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     return new Proxy(standIn, new TrackedRecord(raw, tracker, place));
   }
 
-  get(_target: RawRecord, name: string | symbol): unknown {
+  get(_target: RawRecord, name: string | symbol, view?: object): unknown {
     const { raw, tracker } = this;
-    if (typeof name === "symbol") return name === VIEWED ? raw : Reflect.get(raw, name);
+    if (name === VIEWED) return raw;
+    if (typeof name === "symbol" || this.isMember(name)) return Reflect.get(raw, name, view);
     const place = this.placeToRead(name);
     if (tracker.observer === undefined) {
       const held = raw[name];
@@ -146,12 +160,14 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (typeof name === "symbol") return undefined;
     this.placeToRead(name);
     if (!Object.hasOwn(this.raw, name)) return undefined;
-    return { value: this.get(target, name), writable: true, enumerable: true, configurable: true };
+    const enumerable = Object.prototype.propertyIsEnumerable.call(this.raw, name);
+    return { value: this.get(target, name), writable: true, enumerable, configurable: true };
   }
 
-  set(_target: RawRecord, name: string | symbol, value: unknown): boolean {
+  set(_target: RawRecord, name: string | symbol, value: unknown, view?: object): boolean {
     if (typeof name === "symbol") throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
     const { raw, tracker } = this;
+    if (this.isMember(name) && isAccessor(raw, name)) return Reflect.set(raw, name, value, view);
     this.place?.entry(name, true)?.write(Object.hasOwn(raw, name) ? raw[name] : undefined, value);
     const next = tracker.adopt(value, raw, name);
     return Object.hasOwn(raw, name) ? this.overwrite(name, next) : this.insert(name, next);
@@ -181,6 +197,10 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   preventExtensions(): boolean {
     return false;
+  }
+
+  private isMember(name: string): boolean {
+    return this.members !== undefined && !Object.hasOwn(this.raw, name) && name in this.members;
   }
 
   /** Checks a read. An inherited member, such as `hasOwnProperty`, is not an entry. */

@@ -1,12 +1,14 @@
 /** Constructs the object of a component, and finds its handler methods. */
 import type { Trigger } from "../../decorators/markers.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { classOf, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import type { NodeReference } from "./references.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
 import { messageOf } from "../routing/variants.ts";
+import { isDate } from "../wire/codec/dates.ts";
+import { isCopyable } from "../schema/isCopyable.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
@@ -42,35 +44,56 @@ export function findMethods(
   );
 }
 
-/** @throws Error when an argument contains itself. */
+interface Copying {
+  readonly className: string;
+  /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
+  readonly instances: Set<object> | undefined;
+}
+
+/** @throws Error when an argument contains itself, or the arguments contain one instance twice. */
 export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
+  isExternal = false,
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
-  return new constructor(...configuration.map((value) => copyTree(value, [], componentClass.name)));
+  const copying = { className: componentClass.name, instances: isExternal ? undefined : new Set<object>() };
+  return new constructor(...configuration.map((value) => copyTree(value, [], copying)));
 }
 
 /**
  * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
- * compiler assumes that no two paths, arguments or instances share a mutable object. Functions and class instances are
- * the caller's collaborators, and are passed by reference.
+ * compiler assumes that no two paths, arguments or instances share a mutable object. An injected instance of a class
+ * is copied too. Functions, and instances that cannot be copied, are passed by reference.
  */
-function copyTree(value: unknown, ancestors: readonly object[], className: string): unknown {
+function copyTree(value: unknown, ancestors: readonly object[], copying: Copying): unknown {
+  const { className, instances } = copying;
   if (typeof value !== "object" || value === null) return value;
   if (ancestors.includes(value))
     throw new Error(`${className} cannot be constructed: an argument contains itself. Remove the cycle.`);
   const path = [...ancestors, value];
-  const inner = (child: unknown): unknown => copyTree(child, path, className);
+  const inner = (child: unknown): unknown => copyTree(child, path, copying);
   const kind = kindOf(value);
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
   if (kind === "map")
     return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key), inner(one)]));
   if (kind === "set") return new Set([...(value as Set<unknown>)].map(inner));
-  if (kind === "other") return value;
-  const copy: object =
-    kind === "array" ? [] : Object.getPrototypeOf(value) === null ? (Object.create(null) as object) : {};
+  if (isDate(value)) return new Date(value);
+  const prototype = kind === "array" ? undefined : classOf(value);
+  if (prototype !== undefined && instances === undefined) return value;
+  if (kind === "other") {
+    if (!isCopyable(value)) return value;
+    if (instances?.has(value) === true) {
+      throw new Error(
+        `${className} cannot be constructed: its arguments contain one ${value.constructor.name} twice, and each would get a copy. ` +
+          "Pass it once, and hand it on in the constructor.",
+      );
+    }
+    instances?.add(value);
+  }
+  const inherited = prototype ?? (Object.getPrototypeOf(value) === null ? null : Object.prototype);
+  const copy = kind === "array" ? [] : (Object.create(inherited) as object);
   for (const name of Reflect.ownKeys(value)) {
     // An accessor becomes its current value, because its closure would be shared.
     const {

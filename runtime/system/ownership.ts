@@ -3,6 +3,7 @@ import { kindOf } from "../wire/codec/plainData.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
+import { isDate } from "../wire/codec/dates.ts";
 
 export type Owner = NonNullable<ComponentRoute["owners"]>[string];
 
@@ -92,7 +93,7 @@ export function initialTrimmer(
 }
 
 export function isContainer(value: unknown): value is object {
-  return typeof value === "object" && value !== null && kindOf(value) !== "bytes";
+  return typeof value === "object" && value !== null && kindOf(value) !== "bytes" && !isDate(value);
 }
 
 /** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */

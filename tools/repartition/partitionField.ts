@@ -1,5 +1,14 @@
 /** Splits one partitioned field among partitions, and merges it again. */
-import { entriesOf, isContainer, kindOf, listEntries, type OwnedEntry, type Owner } from "../../runtime/index.ts";
+import {
+  classOf,
+  entriesOf,
+  isContainer,
+  isDate,
+  kindOf,
+  listEntries,
+  type OwnedEntry,
+  type Owner,
+} from "../../runtime/index.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 
 /**
@@ -76,7 +85,14 @@ export function isSameValue(left: unknown, right: unknown): boolean {
   for (let pair = pending.pop(); pair !== undefined; pair = pending.pop()) {
     const [a, b] = pair;
     if (Object.is(a, b) || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0)) continue;
-    if (!isContainer(a) || !isContainer(b) || kindOf(a) !== kindOf(b)) return false;
+    if (isDate(a) && isDate(b) && Object.is(a.getTime(), b.getTime())) continue;
+    if (
+      !isContainer(a) ||
+      !isContainer(b) ||
+      kindOf(a) !== kindOf(b) ||
+      classOf(a)?.constructor.name !== classOf(b)?.constructor.name
+    )
+      return false;
     const partners = compared.get(a) ?? new Set<object>();
     if (partners.has(b)) continue;
     compared.set(a, partners.add(b));
@@ -94,7 +110,7 @@ function emptyLike(container: object): object {
   if (container instanceof Map) return new Map();
   if (container instanceof Set) return new Set();
   if (Array.isArray(container)) return new Array<unknown>(container.length);
-  return Object.getPrototypeOf(container) === null ? (Object.create(null) as object) : {};
+  return Object.create(Object.getPrototypeOf(container) as object | null) as object;
 }
 
 function put(container: object, key: unknown, value: unknown): void {

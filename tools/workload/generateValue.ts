@@ -58,7 +58,10 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
       );
       return schema.texts.map((text, i) => `${text}${String(spans[i] ?? "")}`).join("");
     }
+    case "date":
+      return new Date(1000 * choose(4));
     case "typedArray": {
+      if (schema.name === "Buffer") return Buffer.from(source.string());
       const TypedArray = Reflect.get(globalThis, schema.name) as new (values: readonly unknown[]) => object;
       return new TypedArray(several(() => (schema.name.startsWith("Big") ? BigInt(choose(3)) : choose(3))));
     }
@@ -75,6 +78,7 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
       return [...leading, ...elements(rest.element), ...rest.trailing.map(inner)];
     }
     case "object": {
+      if (schema.class !== undefined) throw new UninhabitedError(`An instance of ${schema.class} cannot be generated.`);
       const { index } = schema;
       const indexed =
         index === undefined || isNever(index.value)

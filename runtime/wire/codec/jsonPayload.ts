@@ -37,7 +37,7 @@ export function fromWire(bytes: Uint8Array): Uint8Array {
  */
 export function toJson(payload: Uint8Array): Uint8Array {
   const text = JSON.stringify(toTaggedJson(decodePayload(payload)));
-  if (text.includes('{"$number":"NaN"}')) return payload;
+  if (text.includes('{"$number":"NaN"}') || text.includes('{"$date":null}')) return payload;
   if (Buffer.compare(encodePayload(fromTaggedJson(JSON.parse(text))), payload) !== 0) return payload;
   const json = Buffer.from(text);
   const marked = Buffer.alloc(HEAD_BYTES + json.length);

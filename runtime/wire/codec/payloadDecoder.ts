@@ -5,12 +5,13 @@
 import { asciiText } from "./asciiText.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
-import { TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
+import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { MAX_NESTING } from "./plainData.ts";
 import { typedArrayClass } from "./typedArrays.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
+import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 
 /** Up to this length, a loop is faster than the native decoder. */
 const SHORT_TEXT = 64;
@@ -232,9 +233,22 @@ function readTagged(tag: number, depth: number, site: DecodingSite | undefined):
       return frozenMap(readEntries(readHeadOf(5), depth, site));
     case TAG_WTF8:
       return readWtf8();
+    case TAG_BUFFER:
+      return Buffer.from(new Uint8Array(take(readHeadOf(2))).buffer);
+    case TAG_DATE:
+      return readDate();
     default:
       return readTypedArray(tag);
   }
+}
+
+function readDate(): Date {
+  const major = (from.source[from.position] ?? 0) >> 5;
+  const seconds = major < 2 || major === 7 ? read(0, undefined) : undefined;
+  if (typeof seconds !== "number") throw malformed("a date is not a number");
+  const date = dateOfSeconds(seconds);
+  if (Number.isNaN(date.getTime())) notANumberCount++;
+  return date;
 }
 
 function* readMembers(length: number, depth: number): Iterable<unknown> {

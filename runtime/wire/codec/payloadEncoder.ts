@@ -10,9 +10,12 @@ import { explainRefusal } from "./payloadError.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
+import { isDate, TAG_DATE } from "./dates.ts";
 
 export const TAG_SET = 258;
 export const TAG_MAP = 259;
+/** The tag of an array of bytes in RFC 8746. A `Uint8Array` needs none, so it marks a `Buffer`. */
+export const TAG_BUFFER = 64;
 
 const SLAB_BYTES = 64 * 1024;
 /** Up to this length, a loop is faster than the native encoder. */
@@ -133,6 +136,7 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
     case "record":
       return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
     case "bytes":
+      if (Buffer.isBuffer(value)) writeHead(0xc0, TAG_BUFFER);
       return writeBytes(value as Uint8Array);
     case "array":
       return writeArray(value as readonly unknown[], depth, site);
@@ -141,8 +145,13 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
     case "set":
       return writeSet(value as ReadonlySet<unknown>);
     case "other":
-      return writeTypedArray(value);
+      return isDate(value) ? writeDate(value) : writeTypedArray(value);
   }
+}
+
+function writeDate(value: Date): void {
+  writeHead(0xc0, TAG_DATE);
+  writeNumber(value.getTime() / 1000);
 }
 
 function writeTypedArray(value: object): void {

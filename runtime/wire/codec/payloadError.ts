@@ -3,6 +3,7 @@ import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
+import { isDate } from "./dates.ts";
 
 /** A value that is not plain data, or bytes that are not a valid payload. */
 export class PayloadError extends Error {
@@ -23,7 +24,7 @@ export function notANumber(payload: unknown): PayloadError {
 
 /** Returns the path of the first NaN in a value that is itself at `path`. */
 export function findNaN(value: unknown, path: string): string | undefined {
-  if (typeof value === "number") return Number.isNaN(value) ? path : undefined;
+  if (typeof value === "number" || isDate(value)) return Number.isNaN(Number(value)) ? path : undefined;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
   if (value instanceof Map || value instanceof Set)
     return firstFault([...value].flat(), (element) => findNaN(element, path));
@@ -71,7 +72,7 @@ function findFaultInObject(value: object, path: string, ancestors: readonly obje
     case "record":
       return firstFault(Reflect.ownKeys(value), (key) => findFaultInProperty(value, key, path, within));
     case "other":
-      return typedArrayTag(value) === undefined ? describeInstance(value, path) : undefined;
+      return typedArrayTag(value) === undefined && !isDate(value) ? describeInstance(value, path) : undefined;
   }
 }
 
@@ -110,11 +111,11 @@ function describeInstance(value: object, path: string): string {
     return `${path} is a reference to a node or a membership. Send its id: ${path}: ref.id.`;
   }
   if (isLattice(value)) return describeLattice(value, path);
-  if (value instanceof Date) return `${path} is a Date. Send the number: date.getTime().`;
+
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
   const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
   const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
-  return `${path} is an instance of ${name}, and messages carry plain data only. Send its fields: { ...${lastName(path)} }.`;
+  return `${path} is an instance of ${name}, whose methods a message cannot carry. Send its fields: { ...${lastName(path)} }.`;
 }
 
 function describeLattice(lattice: object, path: string): string {

@@ -1,5 +1,7 @@
 /** Defines which objects are plain data, for both the encoder and its error messages. */
 import { isFrozenCollection } from "./frozenCollections.ts";
+import { isBound } from "../../../decorators/binding.ts";
+import { isLattice } from "../../../decorators/lattice.ts";
 
 export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
 
@@ -9,7 +11,7 @@ export const MAX_NESTING = 200;
 /** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");
 
-/** Classifies an object. Returns `other` if it is not plain data. */
+/** Classifies an object. An instance of a class without methods and accessors is a record. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "record";
@@ -19,7 +21,36 @@ export function kindOf(value: object): ObjectKind {
     return prototype === Map.prototype || isFrozenCollection(value) || VIEWED in value ? "map" : "other";
   if (value instanceof Set)
     return prototype === Set.prototype || isFrozenCollection(value) || VIEWED in value ? "set" : "other";
-  return rootDistance(prototype) === 0 ? "record" : "other";
+  return rootDistance(prototype) === 0 || isDataClass(prototype as object) ? "record" : "other";
+}
+
+const dataClasses = new WeakMap<object, boolean>();
+
+function isDataClass(prototype: object): boolean {
+  const known = dataClasses.get(prototype);
+  if (known !== undefined) return known;
+  const base = Object.getPrototypeOf(prototype) as object | null;
+  const isData =
+    base === null || (Reflect.ownKeys(prototype).every((name) => name === "constructor") && isDataClass(base));
+  dataClasses.set(prototype, isData);
+  return isData;
+}
+
+/** Tests for an instance of a class with methods or accessors whose content is its properties. That includes errors. */
+export function isInstance(value: object): boolean {
+  if (kindOf(value) !== "other" || isBound(value) || isLattice(value)) return false;
+  const tag = Object.prototype.toString.call(value);
+  return tag === "[object Object]" || tag === "[object Error]";
+}
+
+/** Returns the prototype of an instance of a class, and undefined for a literal or a record without a prototype. */
+export function classOf(record: object): object | undefined {
+  const prototype = Object.getPrototypeOf(record) as object | null;
+  return prototype === Object.prototype || prototype === null || rootDistance(prototype) === 0 ? undefined : prototype;
+}
+
+export function classNameOf(prototype: object): string {
+  return prototype.constructor.name;
 }
 
 /**

@@ -2,6 +2,7 @@
  * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
  * Property order and undefined properties are ignored, but the order of a Map or Set is not.
  */
+import { isDate } from "./dates.ts";
 export function printPayload(value: unknown): string {
   return print(value, (properties) => properties.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -13,12 +14,19 @@ export function printInOrder(value: unknown): string {
 
 type Properties = readonly (readonly [string, unknown])[];
 
-function print(value: unknown, arrange: (properties: Properties) => Properties): string {
+function print(
+  value: unknown,
+  arrange: (properties: Properties) => Properties,
+  enclosing: readonly object[] = [],
+): string {
   if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "function") return "(function)";
   if (typeof value === "bigint") return `${String(value)}n`;
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
   if (value instanceof Uint8Array) return `bytes(${Buffer.from(value).toString("hex")})`;
-  const inner = (element: unknown): string => print(element, arrange);
+  if (isDate(value)) return `Date(${value.toJSON()})`;
+  if (enclosing.includes(value)) return "(cycle)";
+  const inner = (element: unknown): string => print(element, arrange, [...enclosing, value]);
   if (value instanceof Map)
     return `Map { ${printList([...value], ([key, entry]) => `${inner(key)} => ${inner(entry)}`)} }`;
   if (value instanceof Set) return `Set { ${printList([...value], inner)} }`;

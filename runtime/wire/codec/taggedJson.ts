@@ -3,6 +3,7 @@
  * docs/reference/relay.md lists these tags.
  */
 import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { isDate } from "./dates.ts";
 
 /** JSON that represents no payload. The message completes the phrase "the payload has ...". */
 export class TaggedJsonError extends Error {
@@ -11,6 +12,8 @@ export class TaggedJsonError extends Error {
 
 /** A pattern with a repeated group would exhaust the stack on a long string, so the length is checked separately. */
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+/** A time zone is required, so that the date does not depend on the machine. */
+const DATE = /^[+-]?\d{4,6}-\d\d-\d\dT[\d:.]{5,20}(?:Z|[+-]\d\d:\d\d)$/;
 const INTEGER = /^(?:0|-?[1-9]\d*)$/;
 const NUMBERS: ReadonlyMap<string, number> = new Map([
   ["Infinity", Infinity],
@@ -40,9 +43,10 @@ export function toTaggedJson(payload: unknown): unknown {
 }
 
 function objectToJson(value: object): unknown {
+  if (isDate(value)) return { $date: value.toJSON() };
   switch (kindOf(value)) {
     case "bytes":
-      return { $bytes: Buffer.from(value as Uint8Array).toString("base64") };
+      return { [Buffer.isBuffer(value) ? "$buffer" : "$bytes"]: Buffer.from(value as Uint8Array).toString("base64") };
     case "map":
       return { $map: [...(value as ReadonlyMap<unknown, unknown>)].map((entry) => entry.map(toTaggedJson)) };
     case "set":
@@ -74,8 +78,12 @@ export function fromTaggedJson(json: unknown, depth = 0): unknown {
   const content: unknown = Object.values(json)[0];
   switch (tag) {
     case "$bytes":
-      if (typeof content === "string" && content.length % 4 === 0 && BASE64.test(content))
-        return new Uint8Array(Buffer.from(content, "base64"));
+    case "$buffer":
+      if (typeof content !== "string" || content.length % 4 !== 0 || !BASE64.test(content)) break;
+      return tag === "$buffer" ? Buffer.from(content, "base64") : new Uint8Array(Buffer.from(content, "base64"));
+    case "$date":
+      if (typeof content === "string" && DATE.test(content) && !Number.isNaN(Date.parse(content)))
+        return new Date(content);
       break;
     case "$bigint":
       if (typeof content === "string" && INTEGER.test(content)) return BigInt(content);

@@ -4,7 +4,8 @@
  * containers.
  */
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
-import { kindOf } from "../../../runtime/index.ts";
+import { classOf, isDate, isInstance, kindOf } from "../../../runtime/index.ts";
+import { isBound } from "../../../decorators/binding.ts";
 
 /** @throws TypeError if the value is not plain data, because its behaviour is then unknown. */
 export function canonicalText(value: unknown): string {
@@ -12,7 +13,7 @@ export function canonicalText(value: unknown): string {
 }
 
 /** @param seen Numbers the containers printed so far. */
-function print(value: unknown, seen: Map<object, number>): string {
+function print(value: unknown, seen: Map<object, number>, isMember = false): string {
   switch (typeof value) {
     case "string":
       return JSON.stringify(value);
@@ -27,6 +28,9 @@ function print(value: unknown, seen: Map<object, number>): string {
     case "object":
       return value === null ? "0n0" : printContainer(value, seen);
     case "function":
+      // An arrow member is known by its code and its instance. The variables that it may have captured are not state.
+      if (isMember) return `f${JSON.stringify(String(value))}`;
+      throw new TypeError("A function is not plain data.");
     case "symbol":
       throw new TypeError(`A ${typeof value} is not plain data.`);
   }
@@ -37,7 +41,10 @@ function printContainer(container: object, seen: Map<object, number>): string {
   if (number !== undefined) return `#${String(number)}`;
   seen.set(container, seen.size);
   if (isLattice(container)) return `${container.constructor.name}${print(contentOf(container), seen)}`;
-  switch (kindOf(container)) {
+  if (isBound(container))
+    return `@${container.constructor.name}${String(Object.getOwnPropertyDescriptor(container, "id")?.value)}`;
+  if (isDate(container)) return `D${String(container.getTime())}`;
+  switch (isInstance(container) ? "record" : kindOf(container)) {
     case "map": {
       let text = "M(";
       for (const [key, entry] of container as ReadonlyMap<unknown, unknown>)
@@ -56,13 +63,14 @@ function printContainer(container: object, seen: Map<object, number>): string {
       return `${text}]`;
     }
     case "record": {
-      let text = "{";
+      const prototype = classOf(container);
+      let text = `${prototype?.constructor.name ?? ""}${container instanceof Error ? JSON.stringify(container.message) : ""}{`;
       for (const [name, property] of Object.entries(container))
-        text += `${JSON.stringify(name)}:${print(property, seen)},`;
+        text += `${JSON.stringify(name)}:${print(property, seen, prototype !== undefined)},`;
       return `${text}}`;
     }
     case "bytes":
-      return `B${Buffer.from(container as Uint8Array).toString("base64")}`;
+      return `${Buffer.isBuffer(container) ? "N" : "B"}${Buffer.from(container as Uint8Array).toString("base64")}`;
     case "other":
       // The membrane allows only stateless expressions in components, but a driver's may depend on `lastIndex`.
       if (container instanceof RegExp) return `${String(container)}${String(container.lastIndex)}`;

@@ -1,5 +1,5 @@
 /** Prints the values that handlers observe, for comparison and for reports. */
-import type { CellAspect } from "../../../runtime/index.ts";
+import { isDate, type CellAspect } from "../../../runtime/index.ts";
 
 /**
  * Prints an observed value so that different observations have different texts. Obtaining a container observes only its
@@ -9,6 +9,7 @@ export function printObserved(value: unknown, aspect: CellAspect): string {
   if (aspect === "order" && Array.isArray(value)) return `[${value.map(printStep).join(", ")}]`;
   if (typeof value !== "object" || value === null) return printStep(value);
   if (value instanceof Uint8Array) return `bytes ${Buffer.from(value).toString("hex")}`;
+  if (isDate(value)) return `the date ${String(value.getTime())}`;
   if (value instanceof Map) return "a Map";
   if (value instanceof Set) return "a Set";
   return Array.isArray(value) ? "an array" : "a record";
@@ -21,6 +22,8 @@ export function printStep(value: unknown): string {
       return JSON.stringify(value);
     case "bigint":
       return `${String(value)}n`;
+    case "function":
+      return "a function";
     default:
       return String(value);
   }

@@ -4,7 +4,7 @@
  *
  * The iteration order of Maps and Sets is ignored here; it matters only when it is read (conflictOrder.ts).
  */
-import { type DeployedNode, type Deployment, printPayload } from "../../../runtime/index.ts";
+import { isDate, printPayload, type DeployedNode, type Deployment } from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
 import { isReplicatedField } from "../replication.ts";
@@ -72,7 +72,13 @@ function treeOf(value: unknown): Tree {
       "Set",
       [...value].map((element) => [printPayload(element), true]),
     );
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array || Array.isArray(value))
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    isDate(value) ||
+    value instanceof Uint8Array ||
+    Array.isArray(value)
+  )
     return { text: printPayload(value) };
   return branch("", Object.entries(value));
 }

@@ -1,0 +1,26 @@
+import { isDate } from "../wire/codec/dates.ts";
+import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
+
+/**
+ * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would keep
+ * the original, and `#` members, accessors of its own and cycles.
+ */
+export function isCopyable(value: unknown, ancestors: readonly object[] = []): boolean {
+  if (typeof value !== "object" || value === null) return typeof value !== "function";
+  if (isDate(value) || ArrayBuffer.isView(value)) return true;
+  const kind = kindOf(value);
+  if (ancestors.includes(value) || (kind === "other" && (!isInstance(value) || value instanceof Error))) return false;
+  const isPart = (part: unknown): boolean => isCopyable(part, [...ancestors, value]);
+  if (kind === "map" || kind === "set") return [...(value as Map<unknown, unknown>).entries()].flat().every(isPart);
+  return (
+    !hasHashMembers(classOf(value)) &&
+    Object.getOwnPropertySymbols(value).length === 0 &&
+    Object.values(Object.getOwnPropertyDescriptors(value)).every((one) => "value" in one && isPart(one.value))
+  );
+}
+
+/** Only the source text of a class reveals such members. */
+function hasHashMembers(prototype: object | undefined): boolean {
+  if (prototype === undefined) return false;
+  return /\.#[\p{ID_Start}$_]/u.test(String(prototype.constructor)) || hasHashMembers(classOf(prototype));
+}

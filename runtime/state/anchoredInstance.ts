@@ -1,0 +1,97 @@
+/**
+ * An arrow function captures the raw `this` of its instance, and would bypass a proxy. Such an instance is therefore
+ * *anchored*: its properties move to a copy that the state holds, and the instance itself becomes the permanent view of
+ * that copy, with an accessor for each property.
+ */
+import { isBound } from "../../decorators/binding.ts";
+import { isInstance, VIEWED } from "../wire/codec/plainData.ts";
+import type { Place } from "./membrane.ts";
+import { interceptLateProperties } from "./membraneFields.ts";
+import type { StateTracker } from "./membraneTracker.ts";
+import { forgetView, rawOf, rememberView } from "./membraneViews.ts";
+import type { CellStep } from "./stateObserver.ts";
+import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
+
+interface Anchor {
+  readonly raw: RawRecord;
+  readonly tracker: StateTracker;
+  /** Undefined once a second node has the instance, which is then a constant of a module. */
+  traps: TrackedRecord | undefined;
+}
+
+const anchors = new WeakMap<object, Anchor>();
+
+/** Tests for an instance with a function in a property of its own, such as an arrow member. */
+export function needsAnchor(value: object): boolean {
+  return isInstance(value) && canAnchor(value) && Object.values(value).some((one) => typeof one === "function");
+}
+
+function canAnchor(value: object): boolean {
+  return Object.isExtensible(value) && rawOf(value) === undefined && !anchors.has(value);
+}
+
+/** Anchors an instance, and returns the copy that must replace it in the state. */
+export function anchor(instance: object, tracker: StateTracker): RawRecord {
+  const properties = Object.getOwnPropertyDescriptors(instance);
+  const raw = Object.create(Object.getPrototypeOf(instance) as object, properties) as RawRecord;
+  const state: Anchor = { raw, tracker, traps: new TrackedRecord(raw, tracker, undefined) };
+  const read = (name: string): unknown =>
+    state.traps === undefined ? raw[name] : state.traps.get(raw, name, instance);
+  const add = (name: string): void => {
+    const set = (value: unknown): void => {
+      if (!(state.traps?.set(raw, name, value, instance) ?? Reflect.set(raw, name, value)))
+        throw new TypeError(`Cannot assign to the read-only property ${name}.`);
+    };
+    // Nothing could observe a deletion, so it throws.
+    const { enumerable = true } = properties[name] ?? {};
+    Object.defineProperty(instance, name, { get: () => read(name), set, enumerable, configurable: false });
+  };
+  for (const [name, property] of Object.entries(properties))
+    if ("value" in property && property.configurable) add(name);
+  Object.defineProperty(instance, VIEWED, { value: raw });
+  interceptLateProperties(instance, { read, add });
+  anchors.set(instance, state);
+  rememberView(raw, instance);
+  return raw;
+}
+
+/** Makes the view of an anchored instance report to a place. Any other view is left alone. */
+export function restrictAnchored(view: object, place: Place): void {
+  const traps = anchors.get(view)?.traps;
+  if (traps !== undefined) traps.place = place;
+}
+
+/**
+ * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may have
+ * captured any of them.
+ */
+export function anchorInitial(
+  slots: readonly { readonly name: string; value: unknown }[],
+  tracker: StateTracker,
+): void {
+  const seen = new Set<object>();
+  const take = (value: unknown, holder: object, key: CellStep): unknown => {
+    if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
+    const known = anchors.get(value);
+    if (known !== undefined && known.tracker !== tracker) {
+      known.traps = undefined;
+      forgetView(known.raw);
+    }
+    const raw = known?.raw ?? (isInstance(value) && canAnchor(value) ? anchor(value, tracker) : value);
+    // A closure reaches the instance without a path, so the observer must know the path beforehand.
+    if (tracker.tracksPaths) tracker.noteHolder(raw, holder, key);
+    seen.add(raw);
+    return raw;
+  };
+  for (const slot of slots) slot.value = take(slot.value, slot, undefined);
+  for (const holder of seen) {
+    const entries: Iterable<readonly [CellStep, unknown]> =
+      holder instanceof Map ? (holder as Map<CellStep, unknown>) : Object.entries(holder);
+    for (const [key, value] of entries) {
+      const raw = take(value, holder, key);
+      if (raw === value || Object.isFrozen(holder)) continue;
+      if (holder instanceof Map) holder.set(key, raw);
+      else Reflect.set(holder, String(key), raw);
+    }
+  }
+}

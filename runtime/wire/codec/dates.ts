@@ -1,0 +1,29 @@
+/** Dates are values: a received or stored one cannot change, because nothing would observe or undo that. */
+import { types } from "node:util";
+
+/** Tag 1 of RFC 8949: the seconds since the epoch. */
+export const TAG_DATE = 1;
+
+export const isDate: (value: unknown) => value is Date = types.isDate;
+
+function refuse(): never {
+  throw new TypeError("A Date in a message or in the state cannot be changed. Change a copy: new Date(date).");
+}
+
+const setters = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"));
+const FROZEN = Object.create(
+  Date.prototype,
+  Object.fromEntries(setters.map((name) => [name, { value: refuse }])),
+) as object;
+
+/** Disables the setters of a date, in place. */
+export function freezeDate(date: Date): Date {
+  if (Object.getPrototypeOf(date) !== FROZEN) Reflect.setPrototypeOf(date, FROZEN);
+  return date;
+}
+
+/** Rounds the fraction separately, which recovers every millisecond in the range of a date. */
+export function dateOfSeconds(seconds: number): Date {
+  const whole = Math.trunc(seconds);
+  return freezeDate(new Date(whole * 1000 + Math.round((seconds - whole) * 1000)));
+}

@@ -98,7 +98,7 @@ export {
   deploy,
   issuingInstances,
 } from "./system/deployment.ts";
-export { type OwnedEntry, type Owner, entriesOf, isContainer, listEntries } from "./system/ownership.ts";
+export { type OwnedEntry, type Owner, entriesOf, isContainer, listEntries, ownersWithin } from "./system/ownership.ts";
 export {
   type NodeSnapshot,
   type Snapshot,
@@ -149,3 +149,4 @@ export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
 export { messageOf } from "./routing/variants.ts";
 
 export { isDate } from "./wire/codec/dates.ts";
+export { memberOf, partOf } from "./routing/fieldPaths.ts";

@@ -29,6 +29,15 @@ import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
 import { encoded } from "./operations/rivenCalls.ts";
+import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
+import { classNamesOf } from "./domain/classes.ts";
+import {
+  closuresWithState,
+  heldClasses,
+  identitiesLostByRecovery,
+  objectsByField,
+  type HeldClass,
+} from "./interpreter/instances.ts";
 
 export type { Analysed, Forget, FrozenWrite };
 
@@ -42,6 +51,8 @@ export interface Declarations {
   readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
+  /** Returns the variable of one of the author's classes. */
+  readonly classNamed: (name: string) => Slot | undefined;
   /** The variables that the modules export. */
   readonly exports: readonly Slot[];
   /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
@@ -71,8 +82,7 @@ export interface FieldDeclaration {
   readonly schema: () => Schema;
   /** The names of the timers, if the field holds timers. */
   readonly timers: () => readonly string[];
-  /** The field counts as state even if no handler of this class writes it. */
-  readonly isState?: true;
+  readonly isDurable: boolean;
 }
 
 export interface HandlerDeclaration extends Message {
@@ -97,7 +107,13 @@ export interface Message {
 }
 
 export interface AnalysedRole {
+  /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial">>;
+  /** The class of each helper object. */
+  readonly helpers: ReadonlyMap<string, string>;
+  readonly classes: readonly HeldClass[];
+  /** The functions that keep state where the runtime cannot observe it. */
+  readonly closuresWithState: readonly Span[];
   readonly handlers: ReadonlyMap<string, Analysed>;
   /** The reasons why the role as a whole cannot be rewritten. */
   readonly opaque: readonly OpaqueConstruct[];
@@ -240,6 +256,13 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
     violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
     called: new Set(),
     executed: new Set(),
+    prototypeOf: (name) => {
+      const slot = declarations.classNamed(name);
+      const value = slot && world.globals.get(slot)?.value;
+      return value?.kind === "data" && value.objects.length === 1
+        ? value.objects[0]?.properties.get("prototype")
+        : undefined;
+    },
     trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
@@ -281,12 +304,14 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     kind === "continues" ? [{ why: "a timer or an async function that the constructor starts", span }] : [],
   );
   const { root } = instance;
-  for (const { name, schema, isState } of root === undefined ? [] : role.fields) {
+  const initialObjects = objectsByField(instance);
+  for (const name of role.state ?? []) instance.state.add(name);
+  for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
     const type = root?.properties.get(name) ?? primitive(UNDEFINED);
     const isLattice = type.objects.some((object) => latticeOf(object) !== undefined);
-    if (isState === true || isLattice) instance.state.add(name);
+    if (isLattice) instance.state.add(name);
     const declared = type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
-    if (root === undefined || declared === undefined || !isPlainSchema(declared, known())) continue;
+    if (root === undefined || declared === undefined || !isPlainSchema(declared, known(), isDurable)) continue;
     const declaration = {
       heap,
       definitions: known(),
@@ -294,6 +319,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       origin: "restored",
       open: false,
       span: role.span,
+      prototypeOf: world.prototypeOf,
     } as const;
     root.properties.set(name, withDeclared(type, declared, declaration));
   }
@@ -326,7 +352,21 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       return converge();
     }
     const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
-    const fields = new Map(role.fields.map((field) => [field.name, describeField(field, isOpaque)]));
+    const helpers = [...(instance.helpers ?? [])];
+    if (isOpaque && helpers.length > 0) {
+      for (const [name] of helpers) demote({ heap, instance }, name);
+      return converge();
+    }
+    const fields = new Map([
+      ...role.fields.map(
+        ({ name, timers }) =>
+          [name, describeField(name, root?.properties.get(name) ?? NOTHING, timers, isOpaque)] as const,
+      ),
+      ...helpers
+        .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
+        .map(([name, type]) => [name, describeField(name, type, () => [], false)] as const),
+    ]);
+    const durable = role.fields.filter(({ isDurable }) => isDurable).map(({ name }) => name);
     // Opaque code may write any field, so the other handlers must list their reads of all fields.
     const unlisted = [...fields].filter(
       ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),
@@ -341,23 +381,35 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     return {
       fields,
       handlers,
-      opaque: [...started, ...written, ...used].slice(0, 1).map(({ why, span }) => ({ why, span })),
+      helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
+      classes: heldClasses(instance, initialObjects),
+      closuresWithState: closuresWithState(instance, instance.initial ?? []),
+      opaque: [...started, ...written, ...used, ...identitiesLostByRecovery(instance, durable)]
+        .slice(0, 1)
+        .map(({ why, span }) => ({ why, span })),
     };
   }
 
-  function describeField({ name, timers }: FieldDeclaration, isOpaque: boolean): Pick<Field, "is" | "initial"> {
-    const type = root?.properties.get(name) ?? NOTHING;
+  function describeField(
+    name: string,
+    type: Type,
+    timers: () => readonly string[],
+    isOpaque: boolean,
+  ): Pick<Field, "is" | "initial"> {
     const isHandle =
       type.objects.length > 0 &&
       type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
     // Opaque code may write any field.
     const mayChange = isOpaque
       ? !isHandle
-      : [...reachable(type.objects)].some(
-          (object) => object !== root && object.origin === "constructor" && object.written.size > 0,
-        );
+      : ownedBy(instance, type.objects).some((object) => object.origin === "constructor" && object.written.size > 0);
     const is = fieldRole(type, instance.state.has(name) || mayChange, timers);
-    const value = initial.get(name) ?? world.terms.unknown("an initial value that is not written out");
+    const [member = "", ...parts] = initial.has(name) ? [name] : name.split(".");
+    const value =
+      parts.reduce(
+        (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
+        initial.get(member),
+      ) ?? world.terms.unknown("an initial value that is not written out");
     return {
       is,
       initial: withInherited(

@@ -46,6 +46,7 @@ export type FieldRole =
   | { readonly kind: "timers"; readonly names: readonly string[] };
 
 export interface Field {
+  /** A property of a helper object is a field too, with a name such as `rack.coats`. */
   readonly name: string;
   readonly is: FieldRole;
   /** The value survives a crash. */
@@ -185,6 +186,11 @@ export interface Protocol {
 
 export function findRole(protocol: Protocol, name: string): Role | undefined {
   return protocol.roles.find((role) => role.name === name);
+}
+
+/** Returns the member of the role's class that a field is or lies in: `rack` for `rack.coats`. */
+export function memberOfField(name: string): string {
+  return name.replace(/\..*/s, "");
 }
 
 /** Resolves a cell name of the form `field.timer`. Returns undefined if the cell is not a timer. */

@@ -67,7 +67,10 @@ function resolveMove(
   if (handlers.length > 0) return { targets: handlers.map(({ name }) => ({ kind: "handler", handler: name, move })) };
   const field = role.fields.find(({ name }) => name === text);
   if (field === undefined) return { diagnostic: unknownMove(role, move, text) };
-  if (field.is.kind !== "state") {
+  const parts = role.fields.filter(
+    ({ name, is }) => is.kind === "state" && (name === text || name.startsWith(`${text}.`)),
+  );
+  if (parts.length === 0) {
     const { kind, note, help } = describeImmovable(role, field);
     return {
       diagnostic: createDiagnostic("RVN452", `cannot move \`${text}\`: it is ${kind}`, move.span, {
@@ -79,8 +82,15 @@ function resolveMove(
   }
   const targets = role.handlers.flatMap((handler): readonly Target[] => {
     const footprint = inferFootprint(role, handler);
-    if (!stateFields(footprint).includes(text)) return [];
-    return [{ kind: "field", handler: handler.name, field: text, effects: effectsOn(handler, text), move }];
+    return parts
+      .filter(({ name }) => stateFields(footprint).includes(name))
+      .map(({ name }) => ({
+        kind: "field",
+        handler: handler.name,
+        field: name,
+        effects: effectsOn(handler, name),
+        move,
+      }));
   });
   return { targets };
 }

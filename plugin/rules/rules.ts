@@ -11,6 +11,7 @@ import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
+import { durableHelpers } from "./composition/durableHelpers.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
@@ -25,4 +26,9 @@ export const decouplingRules: readonly DecouplingRule[] = [
 export const partitioningRules: readonly PartitioningRule[] = [coHashing, dependencies, partialPartitioning];
 
 /** Every one of these rules must hold for the components of a plan. They are checked in this order. */
-export const compositionRules: readonly CompositionRule[] = [partitionedSequence, startupDurability, sequenceChains];
+export const compositionRules: readonly CompositionRule[] = [
+  partitionedSequence,
+  startupDurability,
+  durableHelpers,
+  sequenceChains,
+];

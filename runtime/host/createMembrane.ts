@@ -23,6 +23,7 @@ import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
 import { anchorInitial, restrictAnchored } from "../state/anchoredInstance.ts";
 import { viewOf } from "../state/membraneViews.ts";
 import { walkReferences } from "../state/walkReferences.ts";
+import { memberOf, partOf } from "../routing/fieldPaths.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
@@ -74,7 +75,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       if (forgets.size > 0) forgetEntries(forgets, instance, tracker);
       guard?.conclude(tracker);
     },
-    peek: (field) => containerOf(tracker.slots.get(field)?.value),
+    peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
     inspect: (id) => inspectState(instance, tracker.slots, id),
     fields: () => tracker.slots.values(),
   };

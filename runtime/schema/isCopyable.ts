@@ -1,5 +1,6 @@
 import { isDate } from "../wire/codec/dates.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { isBound } from "../../decorators/binding.ts";
 
 /**
  * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would keep
@@ -7,7 +8,7 @@ import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
  */
 export function isCopyable(value: unknown, ancestors: readonly object[] = []): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function";
-  if (isDate(value) || ArrayBuffer.isView(value)) return true;
+  if (isDate(value) || isBound(value) || ArrayBuffer.isView(value)) return true;
   const kind = kindOf(value);
   if (ancestors.includes(value) || (kind === "other" && (!isInstance(value) || value instanceof Error))) return false;
   const isPart = (part: unknown): boolean => isCopyable(part, [...ancestors, value]);

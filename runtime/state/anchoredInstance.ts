@@ -4,7 +4,7 @@
  * that copy, with an accessor for each property.
  */
 import { isBound } from "../../decorators/binding.ts";
-import { isInstance, VIEWED } from "../wire/codec/plainData.ts";
+import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import { interceptLateProperties } from "./membraneFields.ts";
 import type { StateTracker } from "./membraneTracker.ts";
@@ -23,7 +23,11 @@ const anchors = new WeakMap<object, Anchor>();
 
 /** Tests for an instance with a function in a property of its own, such as an arrow member. */
 export function needsAnchor(value: object): boolean {
-  return isInstance(value) && canAnchor(value) && Object.values(value).some((one) => typeof one === "function");
+  return isOfClass(value) && canAnchor(value) && Object.values(value).some((one) => typeof one === "function");
+}
+
+export function isOfClass(value: object): boolean {
+  return isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined);
 }
 
 function canAnchor(value: object): boolean {
@@ -77,7 +81,8 @@ export function anchorInitial(
       known.traps = undefined;
       forgetView(known.raw);
     }
-    const raw = known?.raw ?? (isInstance(value) && canAnchor(value) ? anchor(value, tracker) : value);
+    const raw =
+      known?.raw ?? ((isInstance(value) && canAnchor(value)) || needsAnchor(value) ? anchor(value, tracker) : value);
     // A closure reaches the instance without a path, so the observer must know the path beforehand.
     if (tracker.tracksPaths) tracker.noteHolder(raw, holder, key);
     seen.add(raw);

@@ -26,7 +26,7 @@ import type { TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
-import { anchor, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
+import { anchor, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 
 /** An entry of the undo log. Changes are undone in reverse order. */
@@ -160,7 +160,7 @@ export class StateTracker implements WatchedState {
     if (isLattice(value)) this.checkPlacement(value, holder);
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     this.fresh.add(value);
-    if (Object.getPrototypeOf(value) !== Object.prototype && isInstance(value))
+    if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
     return value;
   }

@@ -1,6 +1,6 @@
 /** Constructs the object of a component, and finds its handler methods. */
 import type { Trigger } from "../../decorators/markers.ts";
-import { classOf, kindOf } from "../wire/codec/plainData.ts";
+import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
@@ -83,7 +83,7 @@ function copyTree(value: unknown, ancestors: readonly object[], copying: Copying
   const prototype = kind === "array" ? undefined : classOf(value);
   if (prototype !== undefined && instances === undefined) return value;
   if (kind === "other") {
-    if (!isCopyable(value)) return value;
+    if (!isInstance(value) || !isCopyable(value)) return value;
     if (instances?.has(value) === true) {
       throw new Error(
         `${className} cannot be constructed: its arguments contain one ${value.constructor.name} twice, and each would get a copy. ` +

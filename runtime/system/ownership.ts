@@ -4,6 +4,7 @@ import type { InstanceAddress } from "../wire/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
 import { isDate } from "../wire/codec/dates.ts";
+import { memberOf, partOf } from "../routing/fieldPaths.ts";
 
 export type Owner = NonNullable<ComponentRoute["owners"]>[string];
 
@@ -65,11 +66,15 @@ export function listStrayEntries(
   held: unknown,
 ): readonly OwnedEntry[] {
   const route = table.roles[role]?.components[component];
-  const owner = route?.owners?.[field];
-  if (route === undefined || owner === undefined || route.partitions === 1) return [];
-  return listEntries(owner, held, route.partitions).filter(
-    ({ partitions }) => partitions.length > 0 && !partitions.includes(partition),
-  );
+  if (route === undefined || route.partitions === 1) return [];
+  return ownersWithin(route, field)
+    .flatMap(([path, owner]) => listEntries(owner, partOf(held, path), route.partitions))
+    .filter(({ partitions }) => partitions.length > 0 && !partitions.includes(partition));
+}
+
+/** Lists the partitioned fields that a durable member is or contains, with their owners. */
+export function ownersWithin({ owners = {} }: ComponentRoute, member: string): readonly (readonly [string, Owner])[] {
+  return Object.entries(owners).filter(([field]) => memberOf(field) === member);
 }
 
 /**

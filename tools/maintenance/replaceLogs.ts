@@ -1,22 +1,24 @@
 /** Discards logs that are missing, damaged or not the recorded ones, so that their processes can start again. */
 import {
   addressOfLog,
-  type ComponentLayout,
   componentName,
   DamagedLogError,
   exchangeLogs,
-  type ExchangeOptions,
-  type ExchangeResult,
-  type InstanceAddress,
   instanceDirectory,
-  type Layout,
   logPath,
+  memberOf,
   printInstance,
   readRecords,
   replayFields,
+  type ComponentLayout,
+  type ExchangeOptions,
+  type ExchangeResult,
+  type InstanceAddress,
+  type Layout,
 } from "../../runtime/index.ts";
 import { ROUND, roundOf } from "../repartition/readPartitions.ts";
 import { encodePartitionState, readPartitionState } from "../repartition/partitionState.ts";
+import { MaintenanceRefusal } from "../repartition/refusal.ts";
 
 export interface ReplaceOptions extends ExchangeOptions {
   /** Names of the form `Role/id#component.partition`. */
@@ -96,6 +98,12 @@ function replacementsInGroup(
   });
   const [source] = survivors.toSorted((a, b) => roundOf(b) - roundOf(a));
   if (source === undefined) return [coordinator, ...members.filter(isReplaced)].map(emptyLog);
+  const part = replicates.find((field) => memberOf(field) !== field && source.fields.has(memberOf(field)));
+  if (part !== undefined) {
+    throw new MaintenanceRefusal(
+      `${part} is replicated inside a durable object, which cannot be copied in part. Restore the directory from a backup, or replace every partition.`,
+    );
+  }
   const shared = [...source.fields].filter(([name]) => name === ROUND || replicates.includes(name));
   const seeded = (instance: InstanceAddress, fields: readonly (readonly [string, unknown])[]): Replacement => {
     const own = isReplaced(instance) ? undefined : readPartitionState(instanceDirectory(data, instance));

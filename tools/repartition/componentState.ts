@@ -1,8 +1,16 @@
 /** Merges the state of a component's partitions, and splits it again. */
-import { type ComponentRoute, type InstanceAddress, listEntries, type LogExchange } from "../../runtime/index.ts";
+import {
+  listEntries,
+  memberOf,
+  ownersWithin,
+  partOf,
+  type ComponentRoute,
+  type InstanceAddress,
+  type LogExchange,
+} from "../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
-import { isSameValue, splitField, mergeField } from "./partitionField.ts";
+import { isSameValue, mergeField, splitField, withPart } from "./partitionField.ts";
 
 /**
  * Merges the state of all partitions. Journals are concatenated, because entries of different partitions are unordered.
@@ -24,7 +32,9 @@ export function mergeComponent(replicates: readonly string[], shares: readonly P
 export function refuseDuplicates({ owners }: ComponentRoute, shares: readonly PartitionState[]): void {
   for (const [name, owner] of Object.entries(owners ?? {})) {
     const seen = new Set<string>();
-    for (const { keys } of shares.flatMap(({ fields }) => listEntries(owner, fields.get(name), 1))) {
+    for (const { keys } of shares.flatMap(({ fields }) =>
+      listEntries(owner, partOf(fields.get(memberOf(name)), name), 1),
+    )) {
       const identity = JSON.stringify(keys.map((key) => [typeof key, String(key)]));
       if (seen.has(identity)) {
         throw new MaintenanceRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
@@ -49,10 +59,13 @@ export function stageComponent(
 ): readonly number[] {
   const entries = Array.from({ length: route.partitions }, () => 0);
   const split = [...state.fields].map(([name, whole]) => {
-    if (route.partitions === 1 && route.owners?.[name] === undefined) return { name, shares: [whole] };
-    if (route.replicates?.includes(name) === true) return { name, shares: entries.map(() => whole) };
-    const { shares, owners } = splitField(name, requireOwner(route, name), whole, route.partitions);
-    for (const owner of owners) entries[owner] = (entries[owner] ?? 0) + 1;
+    // The other properties of a helper object are constants or replicas, which every partition has.
+    let shares = entries.map(() => whole);
+    for (const [field, owner] of requireOwners(route, name)) {
+      const split = splitField(field, owner, partOf(whole, field), route.partitions);
+      for (const partition of split.owners) entries[partition] = (entries[partition] ?? 0) + 1;
+      shares = shares.map((share, i) => withPart(share, field.split(".").slice(1), split.shares[i]));
+    }
     return { name, shares };
   });
   const written = entries.map((_, partition) => {
@@ -73,9 +86,15 @@ export function stageComponent(
   return entries;
 }
 
-function requireOwner({ owners }: ComponentRoute, field: string): NonNullable<ComponentRoute["owners"]>[string] {
-  const owner = owners?.[field];
-  if (owner !== undefined) return owner;
+function requireOwners(route: ComponentRoute, member: string): ReturnType<typeof ownersWithin> {
+  const owners = ownersWithin(route, member);
+  const isReplica = (field: string): boolean => route.replicates?.includes(field) === true;
+  const parts = Object.keys(route.state ?? {}).filter((field) => memberOf(field) === member);
+  const hasParts = owners.length + parts.length > 0 || route.replicates?.map(memberOf).includes(member) === true;
+  const field = (hasParts ? parts : [member]).find(
+    (one) => !isReplica(one) && !owners.some(([other]) => other === one),
+  );
+  if (field === undefined || route.partitions === 1) return owners;
   throw new MaintenanceRefusal(
     `The routing table does not say to which partition the entries of ${field} belong. Build the protocol again: riven build.`,
   );

@@ -43,6 +43,14 @@ export function splitField(
   return { shares: Array.from({ length: partitions }, (_, partition) => shareOf(whole, partition)), owners };
 }
 
+/** Copies a helper object with another value at a path of property names. */
+export function withPart(object: unknown, [name, ...rest]: readonly string[], part: unknown): unknown {
+  if (name === undefined || !isContainer(object)) return part;
+  const copy = emptyLike(object);
+  for (const [key, inner] of entriesOf(object)) put(copy, key, key === name ? withPart(inner, rest, part) : inner);
+  return copy;
+}
+
 function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEntry): number {
   if (first !== undefined && second === undefined) return first;
   const entry = keys.map(String).join(", ");

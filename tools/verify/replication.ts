@@ -32,7 +32,19 @@ export function sealedColumns(
 /** Tests whether an access is to state of a coordinated component that is partitioned rather than replicated. */
 export function isPartitionedState(deployment: Deployment, { cell, instance }: Access): boolean {
   const route = routeOf(deployment, instance);
-  return route?.coordinator !== undefined && route.replicates?.includes(cell.field) !== true;
+  return route?.coordinator !== undefined && !isReplicatedCell(deployment, instance, cell);
+}
+
+/** Tests whether a cell lies in a replicated field, which may be a property of a helper object. */
+export function isReplicatedCell(
+  deployment: Deployment,
+  instance: DeployedInstance,
+  { field, name }: Access["cell"],
+): boolean {
+  const { replicates = [] } = routeOf(deployment, instance) ?? {};
+  return replicates.some(
+    (path) => path === field || (path.includes(".") && name.startsWith(path.replace(/\.([^.]+)/g, '["$1"]'))),
+  );
 }
 
 /** Tests whether every partition of the component holds a replica of the field. */

@@ -7,6 +7,7 @@ import type { Span } from "../../model/span.ts";
 import type { Heap, HeapObject, ObjectKind, Origin } from "./heap.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
+import { classNamesOf } from "./classes.ts";
 
 export interface Declaration {
   readonly heap: Heap;
@@ -17,6 +18,10 @@ export interface Declaration {
   /** Records may have undeclared properties, as in a message from a server. */
   readonly open: boolean;
   readonly span: Span;
+  /** Finds the prototype of a class that the type names. Without it, instances are unknown values. */
+  readonly prototypeOf?: (name: string) => Type | undefined;
+  /** The declaration describes one value, and not any number of them. */
+  readonly isSingle?: boolean;
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -38,6 +43,10 @@ export function bitsOfSchema(schema: Schema): number {
 /** Returns the values of a declared type. */
 export function declaredType(schema: Schema, declaration: Declaration): Type {
   const { heap, key, origin, definitions, span } = declaration;
+  const name = schema.kind === "object" ? schema.class : undefined;
+  const prototype = name === undefined ? undefined : declaration.prototypeOf?.(name);
+  if (name !== undefined && prototype === undefined) return declaredType({ kind: "opaque", type: name }, declaration);
+  if (schema.kind === "object" && name !== undefined && schema.properties.some(isImpossible)) return NOTHING;
   switch (schema.kind) {
     case "unknown":
       return heap.anyData(key, origin);
@@ -49,11 +58,14 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       const definition = definitions[schema.name] ?? { kind: "unknown" };
       return declaredType(definition, {
         ...declaration,
+        isSingle: false,
         key: `${key.split(SEPARATOR)[0] ?? ""}${SEPARATOR}@${schema.name}`,
       });
     }
     case "lattice":
       return NOTHING;
+    case "date":
+      return pointerTo(heap.object(key, "instance", origin, (object) => (object.prototype = "Date")));
     case "opaque":
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
@@ -69,14 +81,22 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
-          if (declaration.open && schema.kind === "object" && schema.index?.key.kind !== "string")
+          if (prototype !== undefined) object.prototype = prototype;
+          if (schema.kind === "typedArray" && schema.name === "Buffer") object.prototype = "Buffer";
+          if (declaration.isSingle === true) object.flags.add("single");
+          if (
+            declaration.open &&
+            prototype === undefined &&
+            schema.kind === "object" &&
+            schema.index?.key.kind !== "string"
+          )
             object.flags.add("open");
           if (schema.kind === "object") object.tags = tagsOf(schema.properties);
           // A recursive type reaches this object again, so its members are added after it exists.
-          for (const { name, type } of membersOf(schema, declaration, (one, inner) => declaredType(one, inner))) {
-            if (name === KEYS) object.keys = type;
-            else if (name === undefined) object.elements = union(object.elements, type);
-            else object.properties.set(name, type);
+          for (const member of membersOf(schema, declaration, (one, inner) => declaredType(one, inner))) {
+            if (member.name === KEYS) object.keys = member.type;
+            else if (member.name === undefined) object.elements = union(object.elements, member.type);
+            else object.properties.set(member.name, member.type);
           }
         }),
       );
@@ -95,7 +115,24 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
     return type;
   }
   const [only, ...others] = type.objects;
-  const isOwn = only?.origin === "constructor" && others.length === 0 && only.kind === kindOf(schema);
+  const isAlone = only?.origin === "constructor" && others.length === 0;
+  const classes = only === undefined ? [] : classNamesOf(only);
+  const alternatives = alternativesOf(schema, declaration.definitions);
+  const ofClass = alternatives.find(
+    (one) => one.kind === "object" && one.class !== undefined && classes.includes(one.class),
+  );
+  if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {
+    // Recovery restores no other class than those that the program itself has stored.
+    const rest = alternatives.filter((one) => one.kind !== "object" || one.class === undefined);
+    return union(
+      withDeclared(type, ofClass, declaration, seen),
+      declaredType({ kind: "union", members: rest }, declaration),
+    );
+  }
+  const isOwn =
+    isAlone &&
+    only.kind === kindOf(schema) &&
+    (schema.kind !== "object" || schema.class === undefined || ofClass !== undefined);
   if (!isOwn || seen.has(only)) return union(type, declaredType(schema, declaration));
   seen.add(only);
   const members = membersOf(schema, declaration, (one, inner, name) =>
@@ -116,10 +153,24 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
   return type;
 }
 
-/** Tests whether a type describes only plain data and lattices. */
-export function isPlainSchema(schema: Schema, definitions: Definitions): boolean {
-  const hasOpaque = (value: unknown): boolean => JSON.stringify(value).includes('"kind":"opaque"');
-  return !hasOpaque(schema) && !(JSON.stringify(schema).includes('"kind":"reference"') && hasOpaque(definitions));
+function alternativesOf(schema: Schema, definitions: Definitions): readonly Schema[] {
+  if (schema.kind === "reference") return alternativesOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
+  return schema.kind === "union" ? schema.members.flatMap((member) => alternativesOf(member, definitions)) : [schema];
+}
+
+function isImpossible({ schema, optional }: NamedSchema): boolean {
+  return optional !== true && schema.kind === "union" && schema.members.length === 0;
+}
+
+/** Tests whether a type describes only plain data and lattices, and instances of classes if they are permitted. */
+export function isPlainSchema(schema: Schema, definitions: Definitions, permitsClasses: boolean): boolean {
+  const texts = new Set([JSON.stringify(schema)]);
+  for (const text of texts) {
+    if (text.includes('"kind":"opaque"') || (!permitsClasses && text.includes('"class":'))) return false;
+    for (const [name, definition] of Object.entries(definitions))
+      if (text.includes(JSON.stringify({ kind: "reference", name }))) texts.add(JSON.stringify(definition));
+  }
+  return true;
 }
 
 const SEPARATOR = "\0";
@@ -148,7 +199,8 @@ function membersOf(
   typeOf: (schema: Schema, declaration: Declaration, name: Member) => Type,
 ): readonly { readonly name: Member; readonly type: Type }[] {
   const member = (name: Member, inner: Schema, optional = false): { name: Member; type: Type } => {
-    const type = typeOf(inner, within(declaration, String(name)), name);
+    const isSingle = declaration.isSingle === true && typeof name === "string";
+    const type = typeOf(inner, { ...within(declaration, String(name)), isSingle }, name);
     // The codec drops a property whose value is undefined.
     const mayLack =
       optional || (schema.kind === "object" && typeof name === "string" && (type.bits & types.UNDEFINED) !== 0);

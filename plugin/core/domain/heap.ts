@@ -7,6 +7,8 @@ import type { Row } from "../library/row.ts";
 import { ABSENT, BIGINT, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
 import type { Closure, Value } from "./values.ts";
 import type { Term } from "../../model/term.ts";
+import type { Span } from "../../model/span.ts";
+import type { Slot } from "../ir/ir.ts";
 
 export type ObjectKind =
   | ("record" | "array" | "map" | "set" | "bytes")
@@ -55,7 +57,11 @@ export type Flag =
   /** It is a prototype or a class, whose properties are not enumerable. */
   | "hidden"
   /** The codec would not reproduce it, although its kind is one of plain data. */
-  | "exotic";
+  | "exotic"
+  /** It is a prototype, and some code asks whether an object inherits from it. */
+  | "tested"
+  /** It stands for at most one object of each node. */
+  | "single";
 
 /** Stands for all objects of one allocation site and call string, or of one position in a declared type. */
 export interface HeapObject {
@@ -81,6 +87,14 @@ export interface HeapObject {
   tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
   /** The properties of a module's object that are literals, such as the members of an enum. Any change to the object drops them. */
   constants?: ReadonlyMap<string, Term> | undefined;
+  /** The field that the object is, if it is a helper; see `helpers.ts`. */
+  helper?: string | undefined;
+  /** The properties whose initial value comes from the clock or from a draw. */
+  drawn?: Set<string | typeof EVERY_KEY>;
+  /** A place where the object may be compared with itself by identity. */
+  comparedAt?: Span;
+  /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
+  self?: Slot;
   callee?: Callee;
   /** The module-level name of a function, as in terms. */
   name?: string;
@@ -160,7 +174,8 @@ export class Heap {
     const objects = (["record", "array", "map", "set", "bytes"] as const).map((kind) =>
       this.object(`${key} any ${kind}`, kind, origin, (object) => created.push(object)),
     );
-    const type = { bits: PRIMITIVE, objects };
+    const date = this.object(`${key} any date`, "instance", origin, (object) => (object.prototype = "Date"));
+    const type = { bits: PRIMITIVE, objects: [...objects, date] };
     for (const object of created) {
       if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
       if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);
@@ -223,9 +238,14 @@ export function isWritten({ written }: HeapObject, name?: string): boolean {
 }
 
 /** Lists the objects that are reachable through properties, elements and keys, beginning with `start`. */
-export function reachable(start: readonly HeapObject[]): ReadonlySet<HeapObject> {
+export function reachable(
+  start: readonly HeapObject[],
+  enters: (object: HeapObject) => boolean = () => true,
+): ReadonlySet<HeapObject> {
   const found = new Set(start);
-  for (const { properties, elements, keys } of found) {
+  for (const one of found) {
+    if (!enters(one)) continue;
+    const { properties, elements, keys } = one;
     for (const { objects } of [elements, keys, ...properties.values()]) for (const object of objects) found.add(object);
   }
   return found;

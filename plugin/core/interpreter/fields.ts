@@ -50,7 +50,7 @@ function shapeOfPresent(type: Type, depth: number): Shape {
   const { objects } = type;
   const [first] = objects;
   const gives = primitiveOf(type);
-  if (first === undefined || objects.every(({ kind }) => kind === "bytes"))
+  if (first === undefined || objects.every(({ kind, prototype }) => kind === "bytes" || prototype === "Date"))
     return { kind: "scalar", ...(gives && { gives }) };
   const lattice = latticeOf(first);
   const isUniform =

@@ -6,7 +6,7 @@ import { declaredType } from "../domain/declaredTypes.ts";
 import { isWritten, type HeapObject, type Origin } from "../domain/heap.ts";
 import { isUnstable } from "../domain/terms.ts";
 import { primitive, UNDEFINED, union } from "../domain/types.ts";
-import { isPrimitive, type Binding, type Value } from "../domain/values.ts";
+import { isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
@@ -17,6 +17,7 @@ import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
+import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation as long as it relies on heap objects whose description has changed. */
 function untilStable<T>(
@@ -88,7 +89,7 @@ function finish(run: Activation): void {
 
 const finished = new WeakSet<HeapObject>();
 
-function capturedBy({ callee }: HeapObject): readonly Binding[] {
+export function capturedBy({ callee }: HeapObject): readonly Binding[] {
   if (callee?.kind !== "closure" || callee.closure.bindings.size === 0) return [];
   const { code, bindings } = callee.closure;
   return code().mentions.flatMap((slot) => bindings.get(slot) ?? []);
@@ -99,6 +100,8 @@ export interface Construction {
   readonly parameters: readonly NamedSchema[];
   readonly hasRest: boolean;
   readonly fields: readonly string[];
+  /** The fields and the properties of helpers that count as state even if no handler of this class writes them. */
+  readonly state?: readonly string[];
   readonly span: Span;
 }
 
@@ -129,6 +132,8 @@ export function constructRole(
         origin: "constructor",
         open: true,
         span,
+        prototypeOf: world.prototypeOf,
+        isSingle: true,
       });
       return own.data(terms.pure(`argument ${name}`, []), optional === true ? union(type, primitive(UNDEFINED)) : type);
     });
@@ -149,23 +154,33 @@ export function constructRole(
     role.fields.map((name) => {
       const value =
         self.kind === "local" ? lookup(run, self.object, run.constant(name), () => run.undefined).value : undefined;
-      return [name, initialTerm(run, value, 0)];
+      return [name, initialTerm(run, value, self.kind === "local" ? [self.object] : [])];
     }),
   );
   const [root, other] = publish(run, result, undefined).objects;
+  for (const { site, scope, sealed } of run.created) {
+    const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
+    if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");
+  }
   finish(run);
   if (root?.kind === "record" && root.origin === "constructor" && other === undefined) {
     instance.root = root;
+    findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
   }
   return { run, initial };
 }
 
-function initialTerm(run: Activation, given: Value | undefined, depth: number): Term {
+function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly Local[]): Term {
   const unknown = (): Term => run.terms.unknown("an initial value that is not written out");
   const value = given && resolve(run, given);
   if (value?.kind === "data" && value.term.kind === "literal") return value.term;
-  if (value?.kind !== "local" || depth > 8 || !["record", "array", "map", "set"].includes(value.object.kind))
+  if (
+    value?.kind !== "local" ||
+    enclosing.length > 9 ||
+    enclosing.includes(value.object) ||
+    !["record", "array", "map", "set"].includes(value.object.kind)
+  )
     return unknown();
   const { object } = value;
   const fields = liveEntries(run, object).map((entry, i) => {
@@ -174,7 +189,7 @@ function initialTerm(run: Activation, given: Value | undefined, depth: number): 
     const held = entry.kind === "put" && object.kind === "set" ? entry.key : entry.value;
     return name === undefined || (entry.kind === "put" && isUnstable(entry.key.term))
       ? undefined
-      : ([name, initialTerm(run, held, depth + 1)] as const);
+      : ([name, initialTerm(run, held, [...enclosing, object])] as const);
   });
   return fields.includes(undefined)
     ? unknown()
@@ -185,7 +200,8 @@ function initialTerm(run: Activation, given: Value | undefined, depth: number): 
 }
 
 /** Finds the fields from which each initial object is reachable. An object with several paths is shared. */
-function findHomes({ heap }: Activation, root: HeapObject): void {
+function findHomes(run: Activation, root: HeapObject): void {
+  const { heap, instance } = run;
   const seen = new Set<HeapObject>();
   const visit = (object: HeapObject, field: string, isShared: boolean): void => {
     if (object === root || object.origin !== "constructor") return;
@@ -195,6 +211,7 @@ function findHomes({ heap }: Activation, root: HeapObject): void {
     seen.add(object);
     if (shares) heap.flag(object, "shared");
     if (!isKnown) object.homes.push(field);
+    if (object.helper !== undefined) return;
     for (const type of [object.elements, object.keys, ...object.properties.values()])
       for (const inner of type.objects) visit(inner, field, shares);
     // A closure reaches its objects without a path.
@@ -208,5 +225,22 @@ function findHomes({ heap }: Activation, root: HeapObject): void {
     ])
       visit(one, field, true);
   };
-  for (const [field, { objects }] of root.properties) for (const object of objects) visit(object, field, false);
+  const helpers = [...(instance.helpers ?? [])];
+  for (const parts of [
+    partsOfHelper(undefined, [root]),
+    ...helpers.map(([name, objects]) => partsOfHelper(name, objects)),
+  ])
+    for (const [field, { objects }] of parts) for (const object of objects) visit(object, field, false);
+  instance.initial = seen;
+  // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
+  const fields = new Map([
+    ...root.properties,
+    ...helpers.flatMap(([name, objects]) => [...partsOfHelper(name, objects)]),
+  ]);
+  for (const { kind, homes, id } of seen) {
+    const own = homes.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
+    if (kind === "handle" && (own === undefined || own !== homes[0])) homes.unshift(own ?? `#${String(id)}`);
+  }
+  for (const [name, objects] of helpers)
+    if (objects.length > 1 && objects.some(({ flags }) => flags.has("shared"))) demote(run, name);
 }

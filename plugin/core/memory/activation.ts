@@ -53,6 +53,8 @@ export interface World {
   readonly trustedResult: (call: Span) => Type;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
+  /** Returns the prototype of one of the author's classes, if a module has defined it. */
+  readonly prototypeOf: (name: string) => Type | undefined;
   /** Tests whether the receivers of a message declare a type that its payload certainly has. */
   readonly conforms: (run: Activation, roles: readonly string[], message: string, payload: Value) => boolean;
   /** Calls a function. It is injected, because memory operations run accessors and the interpreter uses memory. */
@@ -64,6 +66,10 @@ export interface Instance {
   readonly key: string;
   /** `this`, once the constructor has returned. */
   root: HeapObject | undefined;
+  /** The objects that are helpers, by the names of their fields. */
+  helpers?: Map<string, readonly HeapObject[]>;
+  /** The objects that the constructor has left behind. */
+  initial?: ReadonlySet<HeapObject>;
   /** The fields that a handler may change. All others are configuration. */
   readonly state: Set<string>;
   /** The objects of modules that the constructor has used, with the first use. */
@@ -206,6 +212,8 @@ export class Activation {
   #probes = false;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
+  /** The objects that a constructor has created. */
+  readonly created: Local[] = [];
   readonly undefined: Data;
   /** The value of an expression that cannot complete. */
   readonly never: Data;
@@ -365,6 +373,7 @@ export class Activation {
     };
     const reference: Reference = { kind: "local", object };
     stored.value = reference;
+    if (this.phase === "constructor") this.created.push(object);
     return reference;
   }
 

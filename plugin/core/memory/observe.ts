@@ -10,6 +10,7 @@ import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type 
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { fieldOf, isState, query } from "./state.ts";
+import { hasConversion, isClassObserved, isDataInstance } from "../domain/classes.ts";
 
 /** Returns the term of a value's content, and records a read of each part of the state in it. */
 export function observe(run: Activation, value: Value): Term {
@@ -273,8 +274,10 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
 function unencodable(object: Local | HeapObject): string | undefined {
   const heapObject = "site" in object ? object.site : object;
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
-  if (object.kind === "instance" && heapObject.elements !== NOTHING) return undefined;
-  const isPlain = object.prototype === defaultPrototype(object.kind) || object.prototype === undefined;
+  if (object.kind === "instance" && (heapObject.elements !== NOTHING || object.prototype === "Date")) return undefined;
+  const isPlain =
+    [defaultPrototype(object.kind), "Buffer", undefined].some((one) => one === object.prototype) ||
+    isDataInstance(object);
   const keys =
     "site" in object ? object.log.flatMap((entry) => (entry.kind === "put" ? [entry.key] : [])) : [object.keys];
   if (keys.some(({ objects }) => objects.length > 0)) return "a collection whose keys are objects";
@@ -288,8 +291,8 @@ export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): str
 
 /** Names an object whose conversion to a primitive could run code of the program. */
 export function codeWithin({ locals, objects }: Contents): string | undefined {
-  const runsCode = ({ kind, prototype }: Local | HeapObject): boolean =>
-    kind === "function" || kind === "accessor" || kind === "iterator" || typeof prototype === "object";
+  const runsCode = (object: Local | HeapObject): boolean =>
+    object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
   return found && (DESCRIPTIONS[found.kind] ?? "an instance of a class");
 }
@@ -322,6 +325,8 @@ function findFacts(run: Activation, value: Value): ValueFacts {
   const [field] = fields.size === 1 ? fields : [];
   const isAltered =
     contents.hasHoles ||
+    [...locals, ...objects].some(isClassObserved) ||
+    [...objects].some(({ helper }) => helper !== undefined) ||
     [...locals].some(
       ({ kind, prototype, site }) => (kind === "record" && prototype === undefined) || site.flags.has("exotic"),
     ) ||
@@ -329,10 +334,17 @@ function findFacts(run: Activation, value: Value): ValueFacts {
       ({ kind, prototype, flags }) => (kind === "record" && prototype === undefined) || flags.has("exotic"),
     );
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
+  const helpers = placed.some(({ place }) => place?.path.length === 0)
+    ? []
+    : [...objects].flatMap(({ helper }) => helper ?? []);
+  const isBehindThis = helpers.length > 0 && [...objects].some((object) => object === run.instance.root);
   const state = [
-    ...new Set(
-      placed.flatMap(({ place }) => (place !== undefined && isState(run, place) ? (fieldOf(place) ?? []) : [])),
-    ),
+    ...new Set([
+      ...placed.flatMap(({ place }) => (place !== undefined && isState(run, place) ? (fieldOf(place) ?? []) : [])),
+      ...[...run.instance.state].filter(
+        (name) => isBehindThis || helpers.some((helper) => name.startsWith(`${helper}.`)),
+      ),
+    ]),
   ];
   return {
     primitive: false,

@@ -1,7 +1,7 @@
 /** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
-import type { Term } from "../../model/term.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { EVERY_KEY, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
@@ -19,6 +19,7 @@ import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
+import { demote } from "./helpers.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -27,6 +28,8 @@ interface Walk {
   readonly seen: Set<Local>;
   /** The loops that have stored the enclosing objects. An object from outside one of them is stored repeatedly. */
   readonly loops?: readonly Iteration[];
+  /** Notes that the property being stored holds an input of the constructor. */
+  readonly draw?: () => void;
 }
 
 /**
@@ -47,7 +50,11 @@ export function summarise(run: Activation, value: Value): Type {
 }
 
 export function share(run: Activation, { objects }: Type): void {
-  for (const object of reachable(objects)) run.heap.flag(object, "shared");
+  // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has returned.
+  const enters = (object: HeapObject): boolean =>
+    run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
+  for (const object of reachable(objects, enters)) run.heap.flag(object, "shared");
+  for (const { helper } of objects) if ((run.instance.helpers?.get(helper ?? "")?.length ?? 0) > 1) demote(run, helper);
 }
 
 function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {
@@ -55,10 +62,15 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
   const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
   const isInitial = run.phase !== "handler";
   if (value.kind === "local") return visitLocal(walk, value.object, path);
-  if (value.kind === "data")
-    return isInitial && value.objects.length === 0 && isUnstable(value.term)
-      ? unstable(run)
-      : visitData(walk, value, path);
+  if (value.kind === "data") {
+    const unknown = isInitial
+      ? termsWithin(value.term).filter((one) => one.kind === "opaque" && one.inputs === undefined)
+      : [];
+    const isDrawn = unknown.some((one) => "input" in one);
+    if (isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one)) walk.draw();
+    else if (isDrawn || (unknown.length > 0 && value.objects.length === 0)) return unstable(run);
+    return visitData(walk, value, path);
+  }
   if (value.size === 0)
     return leavesOf(run.terms, value)
       .map((leaf) => visit(walk, leaf, path))
@@ -172,7 +184,11 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
   const inside = (entry: Entry, value: Value, key: Term | undefined): Type => {
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
-    const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops] };
+    const name = entry.kind === "put" && kind === "record" ? nameOf(entry.key) : undefined;
+    const draw = (): unknown => (site.drawn ??= new Set()).add(name ?? EVERY_KEY);
+    const member = name === undefined ? undefined : arrowMember(run, object, value);
+    if (member !== undefined) return pointerTo(member);
+    const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops], draw };
     const type = visit(inner, value, isPrimitive(value) || path === undefined ? undefined : [...path, own]);
     return run.phase !== "handler" && layoutOf([entry]).some(isUnstable) ? union(type, unstable(run)) : type;
   };
@@ -262,6 +278,28 @@ function constantsOf(entries: readonly Entry[]): HeapObject["constants"] {
     else constants.delete(name);
   }
   return constants;
+}
+
+/**
+ * Describes an arrow function that an instance holds and that has captured nothing else of its activation. The heap cannot
+ * describe a closure of a handler, but this one is equivalent to an accessor that binds the instance in which it is found.
+ */
+function arrowMember(run: Activation, owner: Local, value: Value): HeapObject | undefined {
+  const closure = run.phase === "handler" && value.kind === "local" ? value.object.closure : undefined;
+  if (closure === undefined || value.kind !== "local" || typeof owner.prototype !== "object") return undefined;
+  const captured = closure.code().mentions.flatMap((slot) => {
+    const binding = closure.bindings.get(slot);
+    return binding === undefined ? [] : [[slot, binding] as const];
+  });
+  const [own, other] = captured.filter(([, { settled }]) => settled !== true);
+  const isOwner =
+    own === undefined || (!own[0].mutable && own[1].value?.kind === "local" && own[1].value.object === owner);
+  if (other !== undefined || !isOwner || value.object.log.length > 0) return undefined;
+  return run.heap.object(`${String(value.object.site.id)} member`, "accessor", "handler", (member) => {
+    const bindings = new Map(captured.filter((one) => one !== own));
+    member.callee = { kind: "closure", closure: { code: closure.code, bindings } };
+    if (own !== undefined) member.self = own[0];
+  });
 }
 
 function isOverwritten(entries: readonly Entry[], index: number, name: string): boolean {

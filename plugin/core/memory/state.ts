@@ -10,13 +10,14 @@ import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
-import { isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { EVERY_KEY, isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
 import { iterationsOf, type Activation, type Event } from "./activation.ts";
 import { withGuard } from "./branches.ts";
+import { demote, ownedBy, pathTo } from "./helpers.ts";
 
 const ALIASED = "an object that is mutable and may be reachable in two ways";
 const UNTRACKED = "a mutable object whose place is not tracked";
@@ -93,6 +94,9 @@ export interface Query {
 /** Reads from a heap object. */
 export function query(run: Activation, container: Data, { key, name, aspect, type, pure, deep, span }: Query): Data {
   const objects = deep === true ? [...reachable(container.objects)] : container.objects;
+  if (deep === true && objects.some((object) => object === run.instance.root))
+    return run.giveUp("an object that refers to `this`, as a value", span);
+  if (deep === true || container.place === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
   const { place } = container;
   const result = loaded(type);
@@ -103,12 +107,14 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     touch(run, mutable, false, span);
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }
-  const path = key === undefined ? place.path : [...place.path, key];
+  const path = pathTo(run, { objects: container.objects, place }, key);
   const field = fieldOf({ path }) ?? "";
-  const aliased = mutable.filter(({ flags }) => flags.has("shared"));
+  const isField = key !== undefined && path.length === 1;
+  if (isField && (type.bits !== 0 || type.objects.some(({ helper }) => helper !== field))) demote(run, field);
+  const aliased = mutable.filter((object) => isAliased(run, object));
   if (aliased.length > 0) touch(run, aliased, false, span, ALIASED);
   if (!isState(run, { path })) {
-    const term = place.path.length === 0 ? run.terms.configuration(field) : pure(container.term);
+    const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
     return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
   }
@@ -129,6 +135,11 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const isKnown =
     aspect === "value" && (result.bits & NULLISH) !== 0 && aliased.length === 0 && isPresent(run, path, type, term);
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
+}
+
+/** Every reference to `this` or to a helper has the same path, so sharing one of them hides no access. */
+function isAliased({ instance }: Activation, object: HeapObject): boolean {
+  return object.flags.has("shared") && object !== instance.root && object.helper === undefined;
 }
 
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */
@@ -155,12 +166,38 @@ export function inspect(
   span = run.span,
 ): readonly HeapObject[] {
   for (const object of objects) {
+    const { drawn } = object;
+    if (
+      run.phase === "handler" &&
+      drawn !== undefined &&
+      (name === undefined || drawn.has(name) || drawn.has(EVERY_KEY))
+    )
+      touch(run, [drawnFields(run)], true, span, DRAWN);
     if (object.escape !== undefined)
       useEscaped(run, object.escape, object.origin === "module" && object.kind !== "foreign", span);
     if (object.origin === "module" && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
       run.instance.moduleObjects.set(object, span);
   }
   return objects.filter((object) => object.escape !== undefined || isWritten(object, name));
+}
+
+const DRAWN = "a value that the constructor takes from the clock or draws";
+
+/**
+ * Returns an object that stands for the inputs of the constructor. Each component and partition would take its own, so a use
+ * of one counts as a write to every field that holds one: only a single instance may then use any of them.
+ */
+function drawnFields({ heap, instance }: Activation): HeapObject {
+  const object = heap.object(`${instance.key} inputs`, "record", "constructor", ({ flags }) => flags.add("shared"));
+  const fields = [...(instance.root === undefined ? [] : [instance.root]), ...(instance.initial ?? [])].flatMap(
+    (one) => {
+      if (one !== instance.root && one.helper === undefined) return one.drawn === undefined ? [] : one.homes;
+      const names = [...(one.drawn ?? [])].flatMap((name) => (name === EVERY_KEY ? [...one.properties.keys()] : name));
+      return names.map((name) => (one.helper === undefined ? name : `${one.helper}.${name}`));
+    },
+  );
+  object.homes.splice(0, object.homes.length, ...fields);
+  return object;
 }
 
 /** Handles a use of a value that unanalysed code has produced or may change. */
@@ -216,11 +253,14 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const inputs = [key, term, ...run.guard.conjuncts.map((one) => one.term)];
   if (phase !== "handler" && inputs.some((input) => input !== undefined && isUnstable(input)))
     markUnstable(run, objects);
-  if (place === undefined) return touch(run, objects, true);
-  const aliased = objects.filter((object) => object.flags.has("shared") && isWritten(object));
+  if (place === undefined) {
+    for (const { helper } of objects) demote(run, helper);
+    return touch(run, objects, true);
+  }
+  const path = pathTo(run, { objects, place }, key);
+  const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
   if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED);
   detachedAt(run, place, true);
-  const path = key === undefined ? place.path : [...place.path, key];
   writeCell(run, path, operation, term);
   if (operation === "clear") replace(run, [...path, run.terms.opaque("any key", [])], undefined);
   else if (operation === "delete") replace(run, path, undefined);
@@ -258,6 +298,7 @@ export function markUnstable(run: Activation, objects: readonly HeapObject[]): v
 
 function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
   const cell = cellAt(path, "value");
+  demote(run, cell.field);
   if (!run.instance.state.has(cell.field)) {
     run.instance.state.add(cell.field);
     run.heap.version += 1;
@@ -413,7 +454,7 @@ export function losePlaces(run: Activation, value: Value): void {
 export function accountForUntracked(run: Activation): void {
   const { terms, events } = run;
   const lost = events.flatMap((event) =>
-    event.kind === "lose" ? [{ path: event.place.path, objects: reachable(event.objects) }] : [],
+    event.kind === "lose" ? [{ path: event.place.path, objects: new Set(ownedBy(run.instance, event.objects)) }] : [],
   );
   const listed = new Set<string>();
   for (const event of events.filter((one) => one.kind === "touch")) {
@@ -428,6 +469,7 @@ export function accountForUntracked(run: Activation): void {
       const name = `${String(event.writes)} ${path.map((key) => terms.idOf(key)).join()}`;
       if (listed.has(name)) continue;
       listed.add(name);
+      demote(run, fieldOf({ path }));
       if (path.length === 0) run.giveUp("`this` as a value whose uses are not tracked");
       else if (event.writes)
         withGuard(run, event.guard, () => writeCell(run, path, "set", terms.opaque(UNTRACKED, [])));

@@ -14,14 +14,14 @@ import { currentRead, query, update } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { forEach, sample, withSource } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { boolean, checkKnown, operand, unanalysed } from "./operators.ts";
+import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
 import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
 
 /** Converts a value to the key of a map or a set. An object is a key by its identity, which no term expresses. */
 export function entryKey(run: Activation, value: Value): Data {
   if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
   checkKnown(run, value);
-  run.record({ kind: "comparison" });
+  noteComparison(run, [objectsOf(run, value), objectsOf(run, value)]);
   return run.data(run.terms.opaque("an object as a key", [peek(run, value)]), publish(run, value, undefined));
 }
 

@@ -59,8 +59,10 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
         ? entries.flatMap((entry) => (entry.kind === "spread" ? entry.source.objects.map(contentOf) : valuesOf(entry)))
         : [contentOf(object)];
     switch (schema.kind) {
+      case "date":
+        return object.prototype === "Date";
       case "typedArray":
-        return object.kind === "bytes" || object.prototype === schema.name;
+        return (object.kind === "bytes" && schema.name !== "Buffer") || object.prototype === schema.name;
       case "array": {
         const hasHoles = "log" in object ? mayHaveHoles(entries) : (object.elements.bits & ABSENT) !== 0;
         return (

@@ -22,6 +22,7 @@ import { nullishTest } from "../memory/dispatch.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
+import type { HeapObject } from "../domain/heap.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
 export function checkKnown(run: Activation, value: Value): void {
@@ -186,7 +187,11 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   checkKnown(run, left);
   checkKnown(run, right);
   const areObjects = !isPrimitive(left) && !isPrimitive(right);
-  if (areObjects) run.record({ kind: "comparison" });
+  if (areObjects)
+    noteComparison(
+      run,
+      [left, right].map((side) => objectsOf(run, side)),
+    );
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (operator === "===" && isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
     return terms.literal(constantOf(subject.term) === constant);
@@ -203,11 +208,30 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   return result;
 }
 
+/** Lists the heap objects that describe a value. */
+export function objectsOf(run: Activation, value: Value): readonly HeapObject[] {
+  return leavesOf(run.terms, value).flatMap((leaf) => (leaf.kind === "local" ? [leaf.object.site] : leaf.objects));
+}
+
+/** Records a comparison by identity, and marks the objects that may occur on two of its sides. */
+export function noteComparison(run: Activation, sides: readonly (readonly HeapObject[])[]): void {
+  run.record({ kind: "comparison" });
+  for (const object of sides.flat())
+    if (sides.filter((side) => side.includes(object)).length > 1) object.comparedAt ??= run.span;
+}
+
+/** Notes that code can tell the instances of a prototype from records. */
+export function noteClassTest(run: Activation, prototype: Value): void {
+  for (const object of objectsOf(run, prototype)) run.heap.flag(object, "tested");
+}
+
 function instanceTest(run: Activation, value: Value, type: Value): Term {
   checkKnown(run, value);
   checkKnown(run, type);
   const [only] = type.kind === "data" && type.objects.length === 1 ? type.objects : [];
   if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
+  for (const { properties } of objectsOf(run, type))
+    noteClassTest(run, run.data(run.undefined.term, properties.get("prototype") ?? types.NOTHING));
   if (bitsOf(type) !== types.FUNCTION) run.mayThrow("`instanceof` throws unless its right side is a class");
   return isPrimitive(value)
     ? run.terms.literal(false)

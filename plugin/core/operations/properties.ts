@@ -23,9 +23,10 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { escape, publish, share } from "../memory/publish.ts";
-import { inspect, query, update, useEscaped } from "../memory/state.ts";
+import { inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, libraryMember, libraryValue } from "./objects.ts";
-import { boolean, operand, toText, unanalysed } from "./operators.ts";
+import { boolean, noteClassTest, operand, toText, unanalysed } from "./operators.ts";
+import { helperOf, pathTo } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
   return one.kind === "local" ? one.object.kind : one.objects[0]?.kind;
@@ -53,8 +54,10 @@ function isRoot(run: Activation, one: Case): boolean {
   return one.kind === "data" && one.objects.some((object) => object === run.instance.root);
 }
 
-/** Gives `this` its place again, after it has passed through the heap. */
+/** Gives `this` or a helper its place again, after it has passed through the heap. */
 function located(run: Activation, one: Case): Case {
+  const helper = one.kind === "data" ? helperOf(run, one.objects) : undefined;
+  if (one.kind === "data" && helper !== undefined) return { ...one, place: placeAt(run, [run.terms.literal(helper)]) };
   if (one.kind !== "data" || !isRoot(run, one)) return one;
   return one.objects.length === 1
     ? { ...one, place: { path: [], after: run.effects, scope: run.scope } }
@@ -134,7 +137,24 @@ function isGetter(leaf: Case): boolean {
 
 const GETTERS: ReadonlySet<string> = new Set(["size", "counterValue"]);
 
+/** Returns the description of an arrow member that is stored as an accessor. */
+function arrowOf(member: Case): HeapObject | undefined {
+  return member.kind === "data"
+    ? member.objects.find(({ kind, callee }) => kind === "accessor" && callee !== undefined)
+    : undefined;
+}
+
 function runGetter(run: Activation, member: Case, receiver: Value): Value {
+  const { callee, self } = arrowOf(member) ?? {};
+  if (callee?.kind === "closure") {
+    const bound = run.local("function", run.site("function", "member"));
+    const bindings = new Map(callee.closure.bindings);
+    bound.object.closure = {
+      ...callee.closure,
+      bindings: self === undefined ? bindings : bindings.set(self, run.binding(receiver)),
+    };
+    return bound;
+  }
   const getter = kindOf(member) === "accessor" ? find(run, withoutPlace(member), run.constant("get")) : member;
   return isPrimitive(getter) ? run.undefined : run.world.call(run, getter, receiver, []);
 }
@@ -283,6 +303,7 @@ function inherited(run: Activation, prototype: Local["prototype"] | Type, key: D
     "kind" in prototype
       ? prototype
       : run.data(run.terms.pure(`prototype ${prototype.objects.map(({ id }) => id).join()}`, []), prototype);
+  if (name === "constructor" || name === undefined) noteClassTest(run, value);
   const found = dispatch(run, value, (one) => find(run, one, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
 }
@@ -317,6 +338,7 @@ export function store(run: Activation, object: Value, key: Value, value: Value, 
     if (accessors === undefined) return put(run, one, name, run.refine(value), { hint });
     return dispatch(run, accessors, (member) => {
       if (!isAccessor(member)) return put(run, one, name, run.refine(value), { hint });
+      if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [one, value]);
       const setter = find(run, withoutPlace(member), run.constant("set"));
       return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, one, [value]);
     });
@@ -346,7 +368,7 @@ function put(
     run.mutate(one.object, { kind: "put", key, value, ...(hidden && { hidden }) });
     return run.undefined;
   }
-  const path = one.place && [...one.place.path, key.term];
+  const path = one.place && pathTo(run, { objects: one.objects, place: one.place }, key.term);
   const stored =
     kind === "bytes" ? run.data(run.terms.opaque("a byte", [operand(run, value).term]), primitive(NUMBER)) : value;
   if (kind === "bytes" && bitsOf(value) !== (bitsOf(value) & NUMBER))

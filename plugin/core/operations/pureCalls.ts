@@ -25,7 +25,7 @@ import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { allocate } from "./objects.ts";
-import { unanalysed } from "./operators.ts";
+import { noteComparison, unanalysed } from "./operators.ts";
 import { moveElements } from "./properties.ts";
 
 export function callPure(run: Activation, name: string, row: PureRow, receiver: Value, args: Given): Value {
@@ -54,7 +54,11 @@ export function callPure(run: Activation, name: string, row: PureRow, receiver: 
   for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   const comparesObjects = row.compares === true && objects.length > 1;
-  if (comparesObjects) run.record({ kind: "comparison" });
+  if (comparesObjects)
+    noteComparison(
+      run,
+      contents.map((one) => [...one.objects, ...[...one.locals].map(({ site }) => site)]),
+    );
   const observed = operands.map((value, i) => {
     const term = observe(run, value);
     return "spread" in args && i === operands.length - 1 ? terms.pure("...", [term]) : term;
@@ -68,7 +72,7 @@ export function callPure(run: Activation, name: string, row: PureRow, receiver: 
   return resultOf(run, row.narrow?.(self, listed) ?? row.result, term);
 }
 
-/** Takes a reading of the clock, or a draw. No replay supplies the inputs of initialisation, so those are not analysed. */
+/** Takes a reading of the clock, or a draw. No replay supplies the inputs of a module, so those are not analysed. */
 export function callInput(run: Activation, member: string, row: InputRow, args: Given): Value {
   const name = member.replace(/^crypto[#.]/, "");
   const [first, second] = allArguments(args);
@@ -76,7 +80,7 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
     row.applied && callPure(run, member, row.applied, run.undefined, operands);
   const applied = first && apply(args);
   if (applied !== undefined) return applied;
-  if (run.phase !== "handler") return run.giveUp(`the result of \`${name}()\` from outside a handler`);
+  if (run.phase === "module") return run.giveUp(`the result of \`${name}()\` from the top level of a module`);
   const isSized = row.bits === "per byte";
   if ("spread" in args || (isSized ? second : first) !== undefined)
     return unanalysed(run, `\`${name}\` with options or a callback`, allArguments(args));

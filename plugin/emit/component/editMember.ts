@@ -1,7 +1,7 @@
 /** Computes the edits to a member that a component retains. */
 import { ts } from "ts-morph";
 import type { Component } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import { memberOfField, type Role } from "../../model/protocol.ts";
 import { isLocalType, localTypesOf } from "../source/fileScope.ts";
 import { usesIn } from "../source/moduleSlice.ts";
 import type { Sources } from "../source/sources.ts";
@@ -57,7 +57,9 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
 function decoratorEdits(node: ts.ClassElement, { role, component, selected, sources }: MemberContext): readonly Edit[] {
   const name = nameOf(node) ?? "";
   const applies = isField(node)
-    ? selected.used.has(name) && role.fields.some((field) => field.name === name && field.is.kind === "state")
+    ? role.fields.some(
+        (field) => memberOfField(field.name) === name && field.is.kind === "state" && selected.used.has(field.name),
+      )
     : methodsOf(role, component.handlers).includes(name);
   const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
   return decorators

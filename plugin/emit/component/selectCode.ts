@@ -7,7 +7,7 @@ import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
 import { isAssigned } from "../../frontend/syntax/references.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
-import { findHandler, type Role } from "../../model/protocol.ts";
+import { findHandler, memberOfField, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import { exposes, isStatic, mayAct } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
@@ -80,18 +80,22 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     isState(name) &&
     !work.some(({ forgetting }) => forgetting.has(name)) &&
     rewritten.components.some((other) => workOf(role, rewritten, other).some(({ fields }) => fields.has(name)));
+  const helpers = work.flatMap(({ fields }) =>
+    [...fields].filter((name) => memberOfField(name) !== name).map(memberOfField),
+  );
   const used = new Set([
     ...[...close(roots.flatMap(running), running)]
       .flatMap((member) => nameOf(member) ?? [])
       .filter((name) => !isElsewhere(name)),
     ...work.flatMap(({ fields }) => [...fields]),
+    ...helpers,
   ]);
 
   const constructors = all.filter(ts.isConstructorDeclaration);
   const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);
   const isPassive = (name: string | undefined): boolean =>
     role.fields.some((field) => field.name === name && ["peers", "peer", "self"].includes(field.is.kind));
-  let members = new Set<Member>(roots.flatMap(named));
+  let members = new Set<Member>([...roots, ...helpers.map((name) => ({ name }))].flatMap(named));
   for (let before = -1; before < members.size;) {
     before = members.size;
     const mayChangeMember = (mention: Mention): boolean =>

@@ -1,6 +1,14 @@
 import { ts } from "ts-morph";
 import type { Component, Forward, Rewrite } from "../../model/component.ts";
-import { findColumn, findHandler, findRole, type Protocol, type Role, type Variant } from "../../model/protocol.ts";
+import {
+  findColumn,
+  findHandler,
+  findRole,
+  memberOfField,
+  type Protocol,
+  type Role,
+  type Variant,
+} from "../../model/protocol.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Sources } from "../source/sources.ts";
 import { parseType } from "../text/typeSyntax.ts";
@@ -135,7 +143,9 @@ function printComponent(
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
-    ...(fields.length === 0 ? [] : [`durable: [${fields.map((field) => JSON.stringify(field.name)).join(", ")}]`]),
+    ...(fields.length === 0
+      ? []
+      : [`durable: [${[...new Set(fields.map((field) => JSON.stringify(memberOfField(field.name))))].join(", ")}]`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...(continues ? ["continues: true"] : []),
     ...printOwners(role, component, fields, names),

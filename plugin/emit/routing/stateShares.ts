@@ -3,7 +3,14 @@ import { inferFootprint, stateFields } from "../../analysis/footprints/inferFoot
 import type { Component, Partitioning } from "../../model/component.ts";
 import { timerCell } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import { findHandler, findStateField, findTimer, type Handler, type Role } from "../../model/protocol.ts";
+import {
+  findHandler,
+  findStateField,
+  findTimer,
+  memberOfField,
+  type Handler,
+  type Role,
+} from "../../model/protocol.ts";
 import { printTableKey } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
 import { printOwner } from "./owners.ts";
@@ -32,7 +39,8 @@ export function printShares(
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
     const owner = findOwner(role, name, components);
     // No handler writes the field under this name, so it is a second name of state, whose own rule applies.
-    if (owner === undefined) return membersOf(component).has(name) ? [`${printTableKey(name)}: "whole"`] : [];
+    if (owner === undefined)
+      return membersOf(component).has(memberOfField(name)) ? [`${printTableKey(name)}: "whole"`] : [];
     return owner === component ? [print(name, name)] : [];
   });
   const timers = component.handlers.flatMap((name) => {

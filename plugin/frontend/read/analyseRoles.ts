@@ -23,9 +23,10 @@ import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
-import { fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
+import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
+import { classesOf } from "../types/ownClasses.ts";
 
 /** A class to analyse. */
 export interface Subject {
@@ -45,6 +46,8 @@ export interface ProjectAnalysis {
     owner: ClassDeclaration,
     method: MethodDeclaration,
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
+  /** Finds one of the author's classes that is not a role. */
+  classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
@@ -84,7 +87,8 @@ export function analyseClasses(
     ...(open.plan === undefined ? [] : [open.plan]),
   ];
   const desugared = desugarProgram(program, [...new Set(files.map((file) => file.compilerNode))], root);
-  const { describe, definitions } = createTypeDescriber(checker);
+  const own = classesOf(open);
+  const { describe, definitions } = createTypeDescriber(checker, own);
   const roles = roleDeclarations(open.sources);
   const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
   const memberType = (owner: ts.ClassDeclaration, name: string): ts.Type | undefined => {
@@ -136,6 +140,7 @@ export function analyseClasses(
         return declaration !== undefined && ts.isParameter(declaration) ? [{ symbol, declaration }] : [];
       },
     );
+    const durable = durableFields(node);
     const listed = parameters.filter(({ declaration }) => declaration.dotDotDotToken === undefined);
     return {
       name,
@@ -144,6 +149,7 @@ export function analyseClasses(
       parameters: listed.map(({ symbol, declaration }) =>
         named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
       ),
+      state,
       hasRest: listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {
         const type = memberType(node.compilerNode, field.getName());
@@ -151,7 +157,7 @@ export function analyseClasses(
           name: field.getName(),
           schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
           timers: () => timerNames(field),
-          ...(state.includes(field.getName()) && { isState: true }),
+          isDurable: durable.has(field.getName()),
         };
       }),
       handlers: methods.flatMap((method) => withVariants(declareHandler(node, method), variants)),
@@ -206,6 +212,10 @@ export function analyseClasses(
         const owner = roles.find(({ name }) => name === role)?.node;
         const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
         return type && describe(replyType(type, checker));
+      },
+      classNamed: (name) => {
+        const node = own.get(name);
+        return node && desugared.classSlot(node);
       },
       exports: desugared.modules.flatMap(({ span }) => {
         const file = desugared.nodeOf(span);
@@ -269,6 +279,10 @@ export function analyseClasses(
   return {
     role: (node) => results[subjects.findIndex((subject) => subject.node === node)],
     specialised,
+    classNamed: (name) => {
+      const file = own.get(name)?.getSourceFile();
+      return file && open.project.getSourceFile(file.fileName)?.getClass(name);
+    },
     frozenWrites: analysis.frozenWrites,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());

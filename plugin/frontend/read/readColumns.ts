@@ -19,7 +19,11 @@ export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonl
     return first.filter(isCommon).map((column) => ({ ...column, partial: true }));
   }
   if (path.length >= MAX_COLUMN_DEPTH || (!bare.isObject() && !bare.isUnion() && !bare.isIntersection())) return [];
-  if (bare.isArray() || bare.isTuple() || ["Map", "Set", "Uint8Array"].includes(bare.getSymbol()?.getName() ?? ""))
+  if (
+    bare.isArray() ||
+    bare.isTuple() ||
+    ["Map", "Set", "Uint8Array", "Buffer", "Date"].includes(bare.getSymbol()?.getName() ?? "")
+  )
     return [];
   const isPartial =
     bare.isUnion() || bare.getStringIndexType() !== undefined || bare.getNumberIndexType() !== undefined;

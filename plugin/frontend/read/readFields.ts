@@ -37,6 +37,17 @@ function isAbstractField(field: FieldDeclaration): boolean {
   return Node.isPropertyDeclaration(field) && field.isAbstract();
 }
 
+/** Lists the names of the `@Durable()` fields of a class. */
+export function durableFields(owner: ClassDeclaration): ReadonlySet<string> {
+  const isDurable = (field: FieldDeclaration): boolean =>
+    Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined;
+  return new Set(
+    everyFieldDeclaration(owner)
+      .filter(isDurable)
+      .map((field) => field.getName()),
+  );
+}
+
 /** Collects the conditions of `@Forget`. Validation rejects any that is not an inline arrow function. */
 export function readForgetConditions(owner: ClassDeclaration): ReadonlyMap<string, ArrowFunction> {
   return new Map(

@@ -1,6 +1,6 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
 import { Node, type MethodDeclaration } from "ts-morph";
-import type { Field, Handler, Protocol, Role } from "../../model/protocol.ts";
+import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -14,7 +14,7 @@ import { analyseProject, rolesOf } from "./analyseRoles.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { columnsOf } from "./readColumns.ts";
-import { everyFieldDeclaration, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
+import { durableFields, everyFieldDeclaration, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
@@ -38,14 +38,25 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
   const members = readMembers(owner, cache?.askNames ?? askNamesAnew);
   const analysis = analyseProject(open);
   const analysed = analysis.role(owner);
-  const durable = new Set(
-    everyFieldDeclaration(owner)
-      .filter(isDurable)
-      .map((field) => field.getName()),
-  );
+  const durable = durableFields(owner);
   const foreign = foreignDecorators(owner).map(span);
 
-  function readField(field: FieldDeclaration): Field {
+  /** Reads a field and, if it holds a helper object, that object's properties. */
+  function readFields(field: FieldDeclaration, name = field.getName()): readonly Field[] {
+    const helper = analysis.classNamed(analysed?.helpers.get(name) ?? "");
+    const parts = [...(analysed?.fields.keys() ?? [])].filter(
+      (part) => part.slice(0, part.lastIndexOf(".")) === name && part.includes("."),
+    );
+    const declared = helper === undefined ? [] : fieldDeclarations(helper);
+    return [
+      readField(field, name),
+      ...parts.flatMap((part) =>
+        readFields(declared.find((one) => `${name}.${one.getName()}` === part) ?? field, part),
+      ),
+    ];
+  }
+
+  function readField(field: FieldDeclaration, name: string): Field {
     const unknown = {
       kind: "opaque",
       id: 0,
@@ -54,9 +65,9 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       span: span(field),
     } as const;
     return {
-      name: field.getName(),
-      ...(analysed?.fields.get(field.getName()) ?? { is: { kind: "configuration" }, initial: unknown }),
-      durable: durable.has(field.getName()),
+      name,
+      ...(analysed?.fields.get(name) ?? { is: { kind: "configuration" }, initial: unknown }),
+      durable: durable.has(memberOfField(name)),
       type: visible(cache?.typeTexts, field, () => typeText(field.getType(), field)),
       span: span(field),
       nameSpan: span(field.getNameNode()),
@@ -97,7 +108,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     file: span(owner).file,
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
-    fields: fieldDeclarations(owner).map(readField),
+    fields: fieldDeclarations(owner).flatMap((field) => readFields(field)),
     handlers: handlerMethods(declaration, root).flatMap((handler) =>
       analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
     ),
@@ -110,10 +121,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       ...(analysed?.opaque ?? []),
     ],
   };
-}
-
-function isDurable(field: FieldDeclaration): boolean {
-  return Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined;
 }
 
 /** Reads the literal arguments of `@Determines`. Validation rejects any others. */

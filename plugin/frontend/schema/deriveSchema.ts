@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import type { Effect } from "../../model/effect.ts";
-import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readProtocol } from "../read/readProtocol.ts";
@@ -11,6 +11,7 @@ import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
+import { classesOf } from "../types/ownClasses.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
@@ -21,7 +22,7 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
 /** Describes every payload type, durable field type and constructor parameter of a protocol. */
 export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
-  const { describe, definitions } = createTypeDescriber(checker);
+  const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
   const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
   const senders = permittedSenders(open, protocol);
 
@@ -55,7 +56,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     };
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
-    const durable = role.fields.filter((field) => field.durable);
+    const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     return {
       external: role.external,

@@ -1,6 +1,8 @@
-/** Checks that the types of payloads and state are plain data at every depth. */
+/** Checks at every depth that a type can be sent, held in a field, or stored. */
 import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type Type } from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
+import { lineageOf } from "./lineage.ts";
+import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
 /** A position in a type that is not plain data. */
 export interface NotPlain {
@@ -14,7 +16,10 @@ export interface NotPlain {
 }
 
 const CONTAINERS = new Set(["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set", "ReadonlySet"]);
-const PLAIN_CLASSES = new Set(["Uint8Array"]);
+const PLAIN_CLASSES = new Set(["Uint8Array", "Buffer", "Date"]);
+/** A volatile field may also hold these, which no log or message can. */
+const VOLATILE_CLASSES = /^(?:Promise|Timeout|Timer|Immediate|Function|\w*Error)$/;
+const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject"]);
 const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;
 
@@ -22,15 +27,24 @@ const DEEPEST = 12;
  * Finds the first position in a type that is not plain data.
  *
  * @param at The node at which property types are resolved.
- * @param classes The standard library classes that count as plain data, besides collections.
+ * @param tested The names of the classes that some code tells apart with `instanceof`, and of their base classes.
  */
-export function notPlain(type: Type, at: Node, classes: ReadonlySet<string> = PLAIN_CLASSES): NotPlain | undefined {
-  return search(type, at, [], undefined, { seen: new Set(), classes });
+export function notPlain(
+  type: Type,
+  at: Node,
+  use: Use = "message",
+  tested: readonly string[] = [],
+): NotPlain | undefined {
+  return search(type, at, [], undefined, { seen: new Set(), use, tested });
 }
+
+/** A message carries data, a durable field also instances of the author's classes, and a volatile field also functions. */
+export type Use = "message" | "durable" | "volatile";
 
 interface Walk {
   readonly seen: Set<unknown>;
-  readonly classes: ReadonlySet<string>;
+  readonly use: Use;
+  readonly tested: readonly string[];
 }
 
 function search(
@@ -60,20 +74,33 @@ function search(
   }
   if (!type.isObject() || walk.seen.has(type.compilerType) || path.length > DEEPEST) return undefined;
   walk.seen.add(type.compilerType);
-  if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0) return found("a function");
+  if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0)
+    return walk.use === "volatile" ? undefined : found("a function");
   if (type.isTuple()) return first(type.getTupleElements(), (element) => inside(element, "[]"));
 
   const symbol = type.getSymbol();
   const name = symbol?.getName() ?? "__type";
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
-    if (walk.classes.has(name)) return undefined;
+    if (PLAIN_CLASSES.has(name)) return undefined;
+    if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
     return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
   }
   const ownClass = symbol
     ?.getDeclarations()
     .find((node) => Node.isClassDeclaration(node) || Node.isClassExpression(node));
-  if (ownClass !== undefined) return found(`an instance of ${name}`);
+  if (Node.isClassDeclaration(ownClass)) {
+    // A helper may refer back to its role.
+    if (walk.use === "volatile" && roleDeclaration(ownClass) !== undefined) return undefined;
+    const { classes, foreignBase } = lineageOf(ownClass);
+    const base = foreignBase?.getType().getSymbol()?.getName() ?? "";
+    if (foreignBase !== undefined && !(walk.use === "volatile" && base.endsWith("Error")))
+      return found(`an instance of ${name}, a subclass of ${base}`);
+    if (walk.use === "message" && type.getProperties().some(isBehaviour))
+      return found(`an instance of ${name}, which has methods`);
+    if (walk.use === "message" && classes.some((node) => walk.tested.includes(node.getName() ?? "")))
+      return found(`an instance of ${name}, which \`instanceof\` tests`);
+  }
   const indexes = [type.getStringIndexType(), type.getNumberIndexType()].filter((index) => index !== undefined);
   return (
     first(indexes, (index) => inside(index, "[]")) ??
@@ -85,10 +112,21 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   const declaration = property.getDeclarations().find((node) => !node.getSourceFile().isDeclarationFile());
   const name = property.getName();
   const here = [...path, name];
+  if (walk.use !== "message" && isBehaviour(property)) return undefined;
+  // A constructor may hand references to the objects that it creates.
+  const type = property.getTypeAtLocation(at);
+  const isOfClass = declaration?.getFirstAncestor((node) => Node.isClassDeclaration(node) || Node.isTypeNode(node));
+  if (walk.use === "volatile" && Node.isClassDeclaration(isOfClass) && (isRef(type) || isPeers(type))) return undefined;
+  if (name.startsWith("#") && walk.use === "message")
+    return { what: "a `#` member", kind: "other", path: here, declaration };
   if (name.startsWith("__@")) return { what: "named by a symbol", kind: "other", path: here, declaration };
   if (property.hasFlags(SymbolFlags.GetAccessor) || property.hasFlags(SymbolFlags.SetAccessor))
     return { what: "an accessor", kind: "other", path: here, declaration };
-  return search(property.getTypeAtLocation(at), at, here, declaration, walk);
+  return search(type, at, here, declaration, walk);
+}
+
+function isBehaviour(property: MorphSymbol): boolean {
+  return (property.getFlags() & (SymbolFlags.Method | SymbolFlags.Accessor)) !== 0;
 }
 
 function container(

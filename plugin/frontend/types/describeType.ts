@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
+import { ancestry, isAbstract, isArrowMember, isBehaviour } from "./ownClasses.ts";
 
 /** Describes types of one program, and collects the recursive ones. */
 export interface TypeDescriber {
@@ -31,7 +32,11 @@ const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
  */
 const EXPANSIONS = { most: 32, whenLarge: 6, large: 2000 };
 
-export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
+/** @param classes The classes whose instances a description may contain, by name. */
+export function createTypeDescriber(
+  checker: ts.TypeChecker,
+  classes: ReadonlyMap<string, ts.ClassDeclaration> = new Map(),
+): TypeDescriber {
   const definitions = new Map<string, Schema>();
   const names = new Map<ts.Type, string>();
   const described = new Map<ts.Type, Schema>();
@@ -127,6 +132,8 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
     if (name === "Set" || name === "ReadonlySet") return { kind: "set", element: argument(0) };
     if (name === "Map" || name === "ReadonlyMap") return { kind: "map", key: argument(0), value: argument(1) };
     if (name !== undefined && TYPED_ARRAY.test(name)) return { kind: "typedArray", name };
+    if (name === "Date") return { kind: "date" };
+    if (name === "Buffer") return { kind: "typedArray", name };
     const lattice = latticeName(type);
     if (lattice !== undefined) return { kind: "lattice", name: lattice, content: latticeContent(lattice, argument) };
     const element = checker.isArrayLikeType(type) ? type.getNumberIndexType() : undefined;
@@ -134,7 +141,50 @@ export function createTypeDescriber(checker: ts.TypeChecker): TypeDescriber {
     const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
     const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
     const hasMethods = type.getProperties().some(({ flags }) => (flags & ts.SymbolFlags.Method) !== 0);
-    return isClass || isCallable || hasMethods ? opaque(type) : objectOf(type);
+    if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
+    if (isClass && isData(type)) return objectOf(type);
+    const instances = [...classes.values()].flatMap((node) => {
+      const own = checker.getTypeAtLocation(node);
+      if (isAbstract(node) || own.symbol === type.symbol) return isAbstract(node) ? [] : [instanceOf(type)];
+      const isAdmitted =
+        ancestry(own.symbol, checker).has(type.symbol) || (!isClass && checker.isTypeAssignableTo(own, type));
+      return isAdmitted ? [instanceOf(own)] : [];
+    });
+    return instances.length === 0 ? opaque(type) : unionOf(instances);
+  }
+
+  /** Tests for a class without behaviour, whose instances travel as records. */
+  function isData(type: ts.Type): boolean {
+    return isDeclared(type) && !type.getProperties().some((one) => isBehaviour(one) || isArrowMember(one));
+  }
+
+  /** Tests whether the source shows all the content of an instance. */
+  function isDeclared(type: ts.Type): boolean {
+    const isOwn = ({ flags, valueDeclaration: node }: ts.Symbol): boolean =>
+      node === undefined
+        ? (flags & ts.SymbolFlags.Class) === 0
+        : ts.isClassDeclaration(node) && !node.getSourceFile().isDeclarationFile;
+    return (
+      [...ancestry(type.symbol, checker)].every(isOwn) && !type.getProperties().some(({ name }) => name.startsWith("#"))
+    );
+  }
+
+  /** No copy of an instance has its arrow members, so their type is `never`. */
+  function instanceOf(type: ts.Type): Schema {
+    if (!isDeclared(type)) return opaque(type);
+    const properties = type
+      .getProperties()
+      .filter((property) => !isBehaviour(property))
+      .map((property) =>
+        isArrowMember(property)
+          ? named(property.name, unionOf([]), false)
+          : named(
+              property.name,
+              describe(checker.getTypeOfSymbol(property)),
+              (property.flags & ts.SymbolFlags.Optional) !== 0,
+            ),
+      );
+    return { kind: "object", class: type.symbol.name, properties };
   }
 
   function tupleOf(type: ts.TupleTypeReference): Schema {

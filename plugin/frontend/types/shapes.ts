@@ -36,7 +36,7 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
     return isScalar(first) ? { kind: "map", value: shapeOf(second, at, depth + 1) } : OPAQUE;
   }
   if (name === "Set" && first !== undefined) return isScalar(first) ? { kind: "set" } : OPAQUE;
-  if (name === "Uint8Array") return SCALAR;
+  if (name === "Uint8Array" || name === "Buffer" || name === "Date") return SCALAR;
   if (bare.isArray() || hasRest(bare, at)) {
     const element = bare.getArrayElementType() ?? bare.getNumberIndexType();
     return element === undefined ? OPAQUE : { kind: "array", value: shapeOf(element, at, depth + 1) };

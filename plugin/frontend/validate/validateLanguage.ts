@@ -26,6 +26,7 @@ import { validateThreshold } from "./checks/validateThreshold.ts";
 import { validateTimers } from "./checks/validateTimers.ts";
 import { validateTypes } from "./checks/validateTypes.ts";
 import { validateValues } from "./checks/validateValues.ts";
+import { validateInstances } from "./checks/validateInstances.ts";
 
 const validators: readonly Validator[] = [
   validateTypes,
@@ -41,6 +42,7 @@ const validators: readonly Validator[] = [
   validateModuleState,
   validateDynamicAccess,
   validateValues,
+  validateInstances,
   validateLattices,
   validateReferences,
   validatePayloadMutation,

@@ -45,7 +45,7 @@ function check({ role, components }: Composition): readonly Diagnostic[] {
 }
 
 /** Returns the durable writes and appends that run in a component. */
-function durableWritesOf(role: Role, component: Component, all: readonly Component[]): readonly DurableWrite[] {
+export function durableWritesOf(role: Role, component: Component, all: readonly Component[]): readonly DurableWrite[] {
   const allForwards = all.flatMap(({ forwards }) => forwards);
   const entering = component.handlers.map((handler) => {
     const sliced = allForwards.flatMap((forward) => (forward.handler === handler ? forward.effects : []));

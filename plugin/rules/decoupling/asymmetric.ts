@@ -38,7 +38,7 @@ import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
-import { findHandler } from "../../model/protocol.ts";
+import { findHandler, memberOfField } from "../../model/protocol.ts";
 import { boundOf } from "./pushDown.ts";
 import { verdict, type DecouplingStep, type DecouplingRule, type HandlerSlice, type OtherComponent } from "../rule.ts";
 import type { Split } from "../split.ts";
@@ -75,7 +75,7 @@ function findOwner({ role, others, returned }: DecouplingStep): OtherComponent |
   const fields = new Set(
     returned.flatMap(({ handler, effects }) =>
       (findHandler(role, handler)?.body?.effects ?? []).flatMap((effect) =>
-        effect.kind === "write" && effects.includes(effect.id) ? [effect.cell.field] : [],
+        effect.kind === "write" && effects.includes(effect.id) ? [memberOfField(effect.cell.field)] : [],
       ),
     ),
   );

@@ -2,7 +2,7 @@
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import type { Access, Activation, Cell, Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { isReplicatedField, isPartition, replicationOf } from "../replication.ts";
+import { isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
@@ -119,7 +119,7 @@ function comparePartitionReads(
   isUnspecified: IsUnspecified,
 ): Difference | undefined {
   for (const { instance, accesses } of fragments) {
-    const isReplica = ({ cell }: Access): boolean => isReplicatedField(deployment, instance, cell.field);
+    const isReplica = ({ cell }: Access): boolean => isReplicatedCell(deployment, instance, cell);
     const own = accesses.filter((access) => access.cell.aspect === "value" && !isReplica(access));
     const difference =
       firstVersionDifference(accesses.filter(isReplica), original.accesses.filter(isReplica), isUnspecified) ??

@@ -48,12 +48,6 @@ function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: C
   if (overload !== undefined) {
     report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
   }
-  const typeParameter = method.getTypeParameters()[0];
-  if (typeParameter !== undefined) {
-    report("RVN112", `the handler \`${name}\` cannot be generic`, typeParameter, {
-      help: "give the payload a concrete type.",
-    });
-  }
   if (!isAsk(role.node, name)) checkResult(method, check);
   const parameters = method.getParameters();
   const [payload, from, third] = parameters;
@@ -107,9 +101,11 @@ function checkPayload(parameter: ParameterDeclaration, handler: string, { report
 }
 
 function isObjectType(type: Type): boolean {
+  if (type.isAny() || type.isUnknown()) return true;
   if (type.isUnion()) return type.getUnionTypes().every(isObjectType);
   if (type.isIntersection()) return type.getIntersectionTypes().some(isObjectType);
-  if (type.isTypeParameter()) return isObjectType(type.getConstraint() ?? type.getApparentType());
+  if (type.isTypeParameter())
+    return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
   return (
     isObjectLike(type) &&
     !type.isArray() &&
@@ -120,7 +116,6 @@ function isObjectType(type: Type): boolean {
 }
 
 function describe(type: Type): string {
-  if (type.isAny()) return "this has no known type";
   if (type.isArray() || type.isReadonlyArray() || type.isTuple()) return "this is an array";
   return `this has type \`${type.getText(undefined)}\``;
 }

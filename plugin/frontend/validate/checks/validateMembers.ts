@@ -1,6 +1,7 @@
 import {
   Node,
   Scope,
+  SyntaxKind,
   type ClassDeclaration,
   type ClassMemberTypes,
   type ModifierableNode,
@@ -10,22 +11,22 @@ import {
 } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
-import { isInvariant } from "../../syntax/riven/isInvariant.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
+import { isAssigned } from "../../syntax/references.ts";
 
-/** Reports static state, and `#` and public members (RVN106, RVN109 to RVN111). */
+/** Reports static state, `#` members and public fields (RVN106, RVN109, RVN111). */
 export const validateMembers: Validator = (check) => {
+  checkStatics(check);
   for (const code of check.roles.filter(({ role }) => !role.external)) {
-    const entries = new Set(code.entries.map(({ method }) => method.getName()));
     for (const node of code.classes) {
-      checkHashNames(node, code, check);
+      checkHashNames(node, `the role \`${code.role.name}\``, check);
       for (const member of node.getMembers()) {
-        if (isInvariant(member)) continue;
-        if (isStatic(member)) checkStatic(member, code, check);
-        else if (!isHashNamed(member)) checkVisibility(member, node, entries, code, check);
+        if (!Node.isPropertyDeclaration(member) || member.isStatic() || member.isReadonly() || isHashNamed(member))
+          continue;
+        if (member.getScope() === Scope.Public) reportPublicField(member, node, code, check);
       }
       for (const parameter of node.getConstructors().flatMap((constructor) => constructor.getParameters())) {
         if (parameter.hasScopeKeyword() && parameter.getScope() === Scope.Public && !parameter.isReadonly()) {
@@ -36,39 +37,27 @@ export const validateMembers: Validator = (check) => {
   }
 };
 
-function isStatic(member: ClassMemberTypes): boolean {
-  return Node.isClassStaticBlockDeclaration(member) || (!Node.isConstructorDeclaration(member) && member.isStatic());
+/** Reports the static fields of roles, and of the classes that they use, that change after their class is defined. */
+function checkStatics({ roles, find, report, analysis }: Check): void {
+  const isWrite = (node: Node): boolean =>
+    Node.isPropertyAccessExpression(node) && isAssigned(node.compilerNode) && staticField(node) !== undefined;
+  const assigned = find("assigns a static field", isWrite)
+    .filter((node) => !node.getAncestors().some(Node.isClassStaticBlockDeclaration))
+    .map(staticField);
+  const classes = new Set(
+    roles.flatMap(({ role, units }) => (role.external ? [] : units.filter(Node.isClassDeclaration))),
+  );
+  for (const field of [...classes].flatMap((node) => node.getStaticProperties()).filter(Node.isPropertyDeclaration)) {
+    if (rivenDecorators(field).length > 0) continue; // reported as RVN117
+    if (!assigned.includes(field) && analysis.modifiedAt(field.compilerNode) === undefined) continue;
+    const owner = field.getParentIfKind(SyntaxKind.ClassDeclaration)?.getName() ?? "";
+    report("RVN106", `\`${owner}.${field.getName()}\` is mutable static state`, field.getNameNode());
+  }
 }
 
-function checkStatic(member: ClassMemberTypes, { role }: RoleCode, { report, analysis }: Check): void {
-  if (Node.isClassStaticBlockDeclaration(member)) {
-    report("RVN106", `the role \`${role.name}\` cannot have a static block`, member.getFirstChildOrThrow());
-    return;
-  }
-  if (!Node.isPropertyDeclaration(member) || rivenDecorators(member).length > 0) return; // reported as RVN117
-  if (!member.isReadonly() || analysis.modifiedAt(member.compilerNode) !== undefined)
-    report("RVN106", `\`${role.name}.${member.getName()}\` is mutable static state`, member.getNameNode());
-}
-
-function checkVisibility(
-  member: ClassMemberTypes,
-  node: ClassDeclaration,
-  entries: ReadonlySet<string>,
-  code: RoleCode,
-  check: Check,
-): void {
-  if (Node.isConstructorDeclaration(member) || Node.isClassStaticBlockDeclaration(member)) return;
-  if (member.getScope() !== Scope.Public) return;
-  const name = member.getName();
-  if (Node.isPropertyDeclaration(member)) {
-    if (!member.isReadonly()) reportPublicField(member, node, code, check);
-    return;
-  }
-  // The implementation of an abstract method is checked instead.
-  if (member.isAbstract() || entries.has(name) || rivenDecorators(member).length > 0) return;
-  const fixes = hidingFixes(member, name, node, code, check);
-  const message = `\`${code.role.name}.${name}\` is public but is not a handler`;
-  check.report("RVN110", message, member.getNameNode(), { fixes });
+function staticField(access: Node): PropertyDeclaration | undefined {
+  const declaration = access.getSymbol()?.getValueDeclaration();
+  return Node.isPropertyDeclaration(declaration) && declaration.isStatic() ? declaration : undefined;
 }
 
 function reportPublicField(
@@ -99,10 +88,11 @@ function isHashNamed(member: ClassMemberTypes): boolean {
   return Node.hasName(member) && member.getName().startsWith("#");
 }
 
-function checkHashNames(node: ClassDeclaration, { role }: RoleCode, { report, open }: Check): void {
+/** @param subject Begins the headline. */
+export function checkHashNames(node: ClassDeclaration, subject: string, { report, open }: Check): void {
   for (const member of node.getMembers()) {
     if (!Node.hasName(member) || !isHashNamed(member)) continue;
-    const message = `the role \`${role.name}\` cannot have the \`#\` member \`${member.getName()}\``;
+    const message = `${subject} cannot have the \`#\` member \`${member.getName()}\``;
     report("RVN109", message, member.getNameNode(), { fixes: hashFix(node, member, open.root) });
   }
 }

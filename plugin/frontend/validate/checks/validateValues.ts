@@ -1,33 +1,89 @@
-import { Node, type CallExpression, type ParameterDeclaration, type PropertyDeclaration, type Type } from "ts-morph";
+import {
+  Node,
+  SyntaxKind,
+  type BinaryExpression,
+  type CallExpression,
+  type ParameterDeclaration,
+  type PropertyAccessExpression,
+  type PropertyDeclaration,
+  type Type,
+} from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
-import { isRef, latticeOf } from "../../syntax/riven/rivenTypes.ts";
+import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
+import { lineageOf } from "../../syntax/lineage.ts";
+import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
+import { decoratorOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 
 /** Checks the types of payloads, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
 export const validateValues: Validator = (check) => {
+  const tested = testedClasses(check);
   for (const code of check.roles) {
-    checkPayloadTypes(code, check);
+    checkPayloadTypes(code, tested, check);
     if (!code.role.external) checkFields(code, check);
   }
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
     if (Node.isCallExpression(node)) checkSend(node, context);
+    if (Node.isPropertyAccessExpression(node)) checkMessage(node, context);
     if (Node.isNewExpression(node)) checkCollection(node, context);
   });
 };
 
-function checkPayloadTypes({ role, classes, entries }: RoleCode, { ask, report }: Check): void {
+/** Lists the classes on the right of `instanceof`, with their base classes. A received instance has lost its class. */
+function testedClasses({ find }: Check): readonly string[] {
+  const isTest = (node: Node): node is BinaryExpression =>
+    Node.isBinaryExpression(node) && node.getOperatorToken().isKind(SyntaxKind.InstanceOfKeyword);
+  return find("tests a class", isTest)
+    .filter(isTest)
+    .flatMap((test) => test.getRight().getType().getSymbol()?.getDeclarations().filter(Node.isClassDeclaration) ?? [])
+    .flatMap((node) => lineageOf(node).classes.map((one) => one.getName() ?? ""));
+}
+
+/** The type of a `Ref` has every public member of its role, but only handlers are messages. */
+function checkMessage(access: PropertyAccessExpression, { ask, report }: Check): void {
+  const [receiver, name] = [access.getExpression(), access.getName()];
+  if (name === "id" || !ask(receiver, "is a Ref", () => isRef(receiver.getType()))) return;
+  for (const target of refTargets(receiver.getType().getNonNullableType()) ?? []) {
+    const role = roleDeclaration(target);
+    const member = lineageOf(target).classes.flatMap((node) => node.getInstanceMember(name) ?? []);
+    const isHandler = member.some(
+      (one) => Node.isMethodDeclaration(one) && rivenDecorators(one).some(isMessageTrigger),
+    );
+    if (role === undefined || role.external || isHandler || member[0] === undefined) continue;
+    report(
+      "RVN110",
+      `\`${role.name}.${name}\` is not a message handler, so a \`Ref\` does not have it`,
+      access.getNameNode(),
+      {
+        related: [{ message: "declared here", at: member[0].getNameNode() }],
+      },
+    );
+  }
+}
+
+function isMessageTrigger({ name }: RivenDecorator): boolean {
+  return name === "On" || name === "Ask";
+}
+
+function checkPayloadTypes(
+  { role, classes, entries }: RoleCode,
+  tested: readonly string[],
+  { ask, report }: Check,
+): void {
   const methods = role.external
     ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
     : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
   for (const method of methods) {
     const payload = method.getParameters()[0];
     if (payload === undefined || ask(payload, "is a Ref", () => isRef(payload.getType()))) continue;
-    if (ask(payload, "is plain data", () => notPlain(payload.getType(), payload) === undefined)) continue;
-    const problem = notPlain(payload.getType(), payload);
+    const find = (): NotPlain | undefined => notPlain(payload.getType(), payload, "message", tested);
+    const problem = ask(payload, `is plain data, without ${tested.join()}`, () => find() === undefined)
+      ? undefined
+      : find();
     if (problem === undefined) continue;
     const path = [`the payload of \`${method.getName()}\``, ...problem.path];
     reportNotPlain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
@@ -56,22 +112,17 @@ function checkField(
   role: string,
   { ask, report, open }: Check,
 ): void {
-  if (ask(field, "is plain data", () => notPlain(field.getType(), field) === undefined)) return;
+  const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
+  if (ask(field, "is plain data", () => notPlain(field.getType(), field, use) === undefined)) return;
   const type = field.getType();
-  // A readonly function field is equivalent to a helper method.
-  if (field.isReadonly() && (type.getCallSignatures().length > 0 || isUnchanging(type))) return;
+
   if (latticeOf(type) !== undefined) return; // see validateLattices
-  const problem = notPlain(type, field);
+  const problem = notPlain(type, field, use);
   if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
   const fix = isRefField ? storeIdsFix(field, open.sources, open.root) : undefined;
-  const path = [`\`${role}.${field.getName()}\``, ...problem.path];
+  const path = [`${use === "durable" ? "the durable field " : ""}\`${role}.${field.getName()}\``, ...problem.path];
   reportNotPlain(problem, "RVN122", path, field.getNameNode(), report, fix === undefined ? [] : [fix]);
-}
-
-/** Tests for stateless library classes, which count as configuration in a readonly field. */
-function isUnchanging(type: Type): boolean {
-  return ["RegExp", "TextEncoder", "TextDecoder", "KeyObject"].includes(type.getSymbol()?.getName() ?? "");
 }
 
 /**
@@ -104,7 +155,7 @@ function keyedByObjects(node: Node): NotPlain | undefined {
   const type = node.getType();
   const name = type.getSymbol()?.getName();
   if (name !== "Map" && name !== "Set") return undefined;
-  const problem = notPlain(type, node);
+  const problem = notPlain(type, node, "volatile");
   return problem?.kind === "other" || problem?.path.length !== 0 ? undefined : problem;
 }
 
@@ -133,7 +184,8 @@ function reportNotPlain(
         ? "is"
         : "contains";
   const related = problem.declaration === undefined ? [] : [{ message: "declared here", at: problem.declaration }];
-  report(code, `${root} ${verb} ${problem.what}${where}`, place, {
+  const [what = "", reason] = problem.what.split(", ");
+  report(code, `${root} ${verb} ${what}${where}${reason === undefined ? "" : `, ${reason}`}`, place, {
     related,
     fixes,
   });

@@ -1,0 +1,53 @@
+/** Facts about the author's classes, which the heap knows by their prototypes. */
+import type { HeapObject } from "./heap.ts";
+import { NOTHING } from "./types.ts";
+import type { Local, Value } from "./values.ts";
+
+function objectsIn(value: Value): readonly HeapObject[] | undefined {
+  if (value.kind !== "choice") return value.kind === "data" ? value.objects : undefined;
+  const [yes, no] = [objectsIn(value.yes), objectsIn(value.no)];
+  return yes && no && [...yes, ...no];
+}
+
+/** Lists the prototypes that an object may have at any distance. Returns undefined unless they end in `Object.prototype`. */
+export function prototypesOf({ prototype }: Pick<Local | HeapObject, "prototype">): readonly HeapObject[] | undefined {
+  if (typeof prototype !== "object") return prototype === "Object" ? [] : undefined;
+  const chain = new Set("kind" in prototype ? objectsIn(prototype) : prototype.objects);
+  for (const { prototype: base, escape, kind, elements } of chain) {
+    if (escape !== undefined || kind !== "record" || elements !== NOTHING) return undefined;
+    if (typeof base === "object") for (const object of base.objects) chain.add(object);
+    else if (base !== "Object") return undefined;
+  }
+  return chain.size === 0 ? undefined : [...chain];
+}
+
+/** Tests for an instance of a class without methods and accessors, which the codec sends as a record. */
+export function isDataInstance(object: Local | HeapObject): boolean {
+  return (
+    typeof object.prototype === "object" &&
+    prototypesOf(object)?.every(({ properties }) => properties.size === 1) === true
+  );
+}
+
+/** Tests whether some code can tell an instance from a record with the same properties by its class. */
+export function isClassObserved(object: Local | HeapObject): boolean {
+  return (
+    typeof object.prototype === "object" && prototypesOf(object)?.some(({ flags }) => flags.has("tested")) !== false
+  );
+}
+
+const CONVERSIONS: ReadonlySet<string> = new Set(["toString", "valueOf", "toJSON", "toLocaleString", "then", "length"]);
+
+/** Tests whether the library could run a member of an object's class while it converts or serialises the object. */
+export function hasConversion(object: Local | HeapObject): boolean {
+  const converts = ({ properties }: HeapObject): boolean =>
+    [...properties.keys()].some((name) => CONVERSIONS.has(name));
+  return typeof object.prototype === "object" && prototypesOf(object)?.some(converts) !== false;
+}
+
+/** Lists the names of the classes that an object may be a direct instance of. */
+export function classNamesOf({ prototype }: HeapObject): readonly string[] {
+  return (typeof prototype === "object" ? prototype.objects : [])
+    .flatMap(({ properties }) => properties.get("constructor")?.objects ?? [])
+    .flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure.code().name] : []));
+}

@@ -1,0 +1,84 @@
+/** Reports on the instances and closures in a role's state, once the heap is complete. */
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes.ts";
+import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import type { Instance } from "../memory/activation.ts";
+import { ownedBy } from "../memory/helpers.ts";
+import { capturedBy } from "./initialHeap.ts";
+
+/** A class whose instances a field may hold. */
+export interface HeldClass {
+  readonly field: string;
+  readonly name: string;
+  /** The initial value of the field holds an instance. */
+  readonly isInitial: boolean;
+  /** A record with the same properties could replace an instance. */
+  readonly isData: boolean;
+}
+
+function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
+  return [...reachable(root?.properties.get(field)?.objects ?? [], (object) => object !== root)].filter(
+    (object) => object !== root,
+  );
+}
+
+/** @param initial The objects that each field held when the constructor returned. */
+export function heldClasses(
+  instance: Instance,
+  initial: ReadonlyMap<string, readonly HeapObject[]>,
+): readonly HeldClass[] {
+  return [...initial].flatMap(([field, first]) =>
+    heldBy(instance, field)
+      .filter(({ origin }) => origin !== "restored")
+      .flatMap((object) =>
+        classNamesOf(object).map((name) => ({
+          field,
+          name,
+          isInitial: first.includes(object),
+          isData: isDataInstance(object) && !isClassObserved(object),
+        })),
+      ),
+  );
+}
+
+export function objectsByField(instance: Instance): ReadonlyMap<string, readonly HeapObject[]> {
+  return new Map([...(instance.root?.properties.keys() ?? [])].map((field) => [field, heldBy(instance, field)]));
+}
+
+/**
+ * Finds the comparisons whose result a restart changes. The log stores an immutable object by value, and a constant of a
+ * module as a copy. A partition that restarts alone would then answer differently from the others.
+ */
+export function identitiesLostByRecovery(instance: Instance, durable: readonly string[]): readonly OpaqueConstruct[] {
+  return durable.flatMap((field) =>
+    heldBy(instance, field).flatMap(({ comparedAt, origin, flags, kind }) =>
+      comparedAt !== undefined && (origin === "module" || flags.has("frozen") || kind === "instance")
+        ? [
+            {
+              why: `a comparison by identity with an object in \`${field}\`, which a restart replaces by a copy`,
+              span: comparedAt,
+            },
+          ]
+        : [],
+    ),
+  );
+}
+
+/** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */
+export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>): readonly Span[] {
+  const held = reachable(instance.root === undefined ? [] : [instance.root]);
+  const isAnchored = (object: HeapObject): boolean =>
+    held.has(object) && typeof object.prototype === "object" && !object.flags.has("frozen");
+  return [...objects].flatMap((object) => {
+    if (object.callee?.kind !== "closure" || !held.has(object)) return [];
+    const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
+    const hidden = ownedBy(
+      instance,
+      captured.filter((one) => !isAnchored(one)),
+    );
+    const isState = (one: HeapObject): boolean =>
+      one.origin === "constructor" && one.escape === undefined && isWritten(one);
+    return hidden.some(isState) ? [object.callee.closure.code().span] : [];
+  });
+}

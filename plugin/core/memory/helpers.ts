@@ -1,0 +1,108 @@
+/**
+ * A **helper** is an instance of a class that the constructor has created once, and that stays at one path from `this`. Its
+ * properties count as fields of the role, with names such as `rack.coats`, so each is state or configuration on its own.
+ * Any reference to a helper denotes that path, however it was obtained, so a helper may be shared without loss of precision.
+ *
+ * The treatment is optimistic. When a handler replaces a helper or uses it as a whole, the helper is demoted to an ordinary
+ * object, and the handlers run again.
+ */
+import { writtenKey, type Term } from "../../model/term.ts";
+import { reachable, type HeapObject } from "../domain/heap.ts";
+import { NOTHING, union, type Type } from "../domain/types.ts";
+import type { Place } from "../domain/values.ts";
+import type { Activation, Instance } from "./activation.ts";
+
+type Context = Pick<Activation, "heap" | "instance">;
+
+const PART_NAME = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
+
+/** Lists the properties of some objects as fields. */
+export function partsOfHelper(name: string | undefined, objects: readonly HeapObject[]): ReadonlyMap<string, Type> {
+  const names = new Set(objects.flatMap(({ properties }) => [...properties.keys()]));
+  const typeOf = (part: string): Type => objects.map(({ properties }) => properties.get(part) ?? NOTHING).reduce(union);
+  return new Map([...names].map((part) => [name === undefined ? part : `${name}.${part}`, typeOf(part)]));
+}
+
+/**
+ * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
+ * and its default, as long as nothing else refers to them.
+ *
+ * @param whole The fields that must not be divided.
+ */
+export function findHelpers(instance: Instance, root: HeapObject, whole: readonly string[]): void {
+  const helpers = new Map<string, readonly HeapObject[]>();
+  const fields = [...partsOfHelper(undefined, [root])].filter(([name]) => PART_NAME.test(name));
+  for (const [name, { bits, objects }] of fields) {
+    const qualifies = (object: HeapObject): boolean =>
+      object !== root &&
+      object.helper === undefined &&
+      object.flags.has("single") &&
+      object.origin === "constructor" &&
+      typeof object.prototype === "object" &&
+      object.escape === undefined &&
+      object.elements === NOTHING &&
+      [...object.properties.keys()].every((part) => PART_NAME.test(part));
+    if (bits !== 0 || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
+    for (const object of objects) object.helper = name;
+    helpers.set(name, objects);
+    fields.push(...partsOfHelper(name, objects));
+  }
+  instance.helpers = helpers;
+}
+
+/** Lists the objects that are reachable from some others without passing `this` or another helper. */
+export function ownedBy({ root }: Instance, start: readonly HeapObject[]): readonly HeapObject[] {
+  const isOwned = (object: HeapObject): boolean => object !== root && object.helper === undefined;
+  return [...reachable(start, isOwned)].filter(isOwned);
+}
+
+/** Makes a helper and those inside it ordinary objects. */
+export function demote({ heap, instance }: Context, name: string | undefined): void {
+  const { helpers } = instance;
+  if (name === undefined || helpers?.has(name) !== true) return;
+  const isInside = (field: string): boolean => field === name || field.startsWith(`${name}.`);
+  const demoted = [...helpers].flatMap(([field, objects]) => (isInside(field) ? objects : []));
+  for (const object of demoted) {
+    helpers.delete(object.helper ?? "");
+    object.helper = undefined;
+  }
+  for (const helper of demoted) {
+    for (const object of ownedBy(instance, [helper])) {
+      if (helper.flags.has("shared")) heap.flag(object, "shared");
+      if (object !== helper && object.origin === "constructor" && object.kind !== "handle")
+        object.homes.push(...helper.homes);
+    }
+  }
+  for (const { homes, kind } of instance.initial ?? []) {
+    if (kind !== "handle" && homes.some(isInside))
+      homes.splice(0, homes.length, ...new Set(homes.map((home) => (isInside(home) ? name : home))));
+  }
+  heap.version += 1;
+}
+
+/** Returns the helper that a value certainly is. A helper that the value only may be is demoted. */
+export function helperOf(run: Context, objects: readonly HeapObject[]): string | undefined {
+  const name = objects[0]?.helper;
+  if (objects.every(({ helper }) => helper === name)) return name;
+  for (const { helper } of objects) demote(run, helper);
+  return undefined;
+}
+
+/**
+ * Returns the path of an access to a container, or of the container itself if there is no key. A property of a helper is a
+ * field. Any other access to a helper demotes it.
+ */
+export function pathTo(
+  run: Activation,
+  { objects, place }: { readonly objects: readonly HeapObject[]; readonly place: Place },
+  key: Term | undefined,
+): readonly Term[] {
+  const helper = helperOf(run, objects);
+  const [first, second] = place.path;
+  const name = key && writtenKey(key);
+  const isPart =
+    first !== undefined && second === undefined && writtenKey(first) === helper && PART_NAME.test(name ?? "");
+  if (helper !== undefined && isPart) return [run.terms.literal(`${helper}.${name ?? ""}`)];
+  demote(run, helper);
+  return key === undefined ? place.path : [...place.path, key];
+}

@@ -1,0 +1,74 @@
+import { Node, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
+import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import { everyFieldDeclaration } from "../../read/readFields.ts";
+import { lineageOf } from "../../syntax/lineage.ts";
+import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
+import { spanBetween } from "../../syntax/source/spanOf.ts";
+import type { Check, Validator } from "../check.ts";
+import type { RoleCode } from "../roleCode.ts";
+import { checkHashNames } from "./validateMembers.ts";
+
+/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN180 to RVN182). */
+export const validateInstances: Validator = (check) => {
+  for (const code of check.roles) {
+    const analysed = check.analysis.role(code.role.node);
+    if (analysed === undefined) continue;
+    for (const name of new Set(analysed.classes.map((held) => held.name))) {
+      const owner = check.analysis.classNamed(name);
+      for (const node of owner === undefined ? [] : lineageOf(owner).classes)
+        checkHashNames(node, `\`${name}\` is in the state of \`${code.role.name}\`, so it`, check);
+    }
+    checkDurableClasses(code, check);
+    checkInjection(code, check);
+    for (const span of analysed.closuresWithState)
+      check.report("RVN180", "this function keeps state in a captured variable", span);
+  }
+};
+
+function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Check): void {
+  const durable = everyFieldDeclaration(role.node).filter(
+    (field): field is PropertyDeclaration =>
+      Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined,
+  );
+  for (const field of durable) {
+    const decorator = decoratorOf(field, "Durable")?.node ?? field;
+    const [options] = Node.isDecorator(decorator) ? decorator.getArguments() : [];
+    const held = analysis.role(role.node)?.classes.filter((one) => one.field === field.getName()) ?? [];
+    const listed = (options?.getDescendants() ?? [])
+      .filter(Node.isIdentifier)
+      .map((name) => name.getType().getSymbol()?.getName());
+    const known = [...listed, ...held.filter(({ isInitial }) => isInitial).map(({ name }) => name)];
+    const missing = [
+      ...new Set(held.filter(({ name, isData }) => !isData && !known.includes(name)).map(({ name }) => name)),
+    ];
+    if (missing.length === 0) continue;
+    const end = decorator.getEnd() - 1;
+    const newText = `{ classes: () => [${missing.join(", ")}] }`;
+    const edits = [{ span: spanBetween(field.getSourceFile(), end, end, open.root), newText }];
+    const fixes: Fix[] = options === undefined ? [{ title: "List the classes", edits }] : [];
+    const names = missing.map((name) => `\`${name}\``).join(", ");
+    report("RVN181", `recovery cannot find the class of ${names} in \`${field.getName()}\``, decorator, {
+      help: options === undefined ? `write \`@Durable(${newText})\`.` : `add ${names} to \`classes\`.`,
+      fixes,
+    });
+  }
+}
+
+/** Each node, partition and incarnation gets a copy of an argument, and an arrow member would still change the original. */
+function checkInjection({ classes }: RoleCode, { report }: Check): void {
+  const [constructor] = classes.flatMap((node) => node.getConstructors());
+  for (const parameter of constructor?.getParameters().filter((one) => !one.isOptional()) ?? []) {
+    const owner = parameter.getType().getSymbol()?.getDeclarations().find(Node.isClassDeclaration);
+    const arrow = owner && arrowMemberOf(owner);
+    if (arrow === undefined) continue;
+    report("RVN182", `the argument \`${parameter.getName()}\` cannot be copied for each node`, parameter, {
+      related: [{ message: "this function would keep using the original", at: arrow.getNameNode() }],
+    });
+  }
+}
+
+function arrowMemberOf(owner: ClassDeclaration): PropertyDeclaration | undefined {
+  return lineageOf(owner)
+    .classes.flatMap((node) => node.getProperties())
+    .find((field) => !field.isStatic() && Node.isArrowFunction(field.getInitializer()));
+}

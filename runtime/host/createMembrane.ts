@@ -59,8 +59,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   // A helper object may refer back to its role, which needs no view.
   Object.defineProperty(instance, BOUND, { value: true });
   if (durable !== undefined) durable.state.learnClasses(describeDurableClasses(instance.constructor as RoleClass));
+  const hasClosures = [...initial.values()].some(holdsFunction);
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
-  if ([...initial.values()].some(holdsFunction)) {
+  if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));

@@ -158,6 +158,8 @@ export type Primitive =
   | ("isIterable" | "isMapOrSet")
   /** The constructors of `Error` and its standard subclasses, with or without `new`. */
   | "error"
+  /** `Object.setPrototypeOf`, if the object already has that prototype. Error classes call it for the sake of ES5. */
+  | "keepPrototype"
   /** Riven's own functions and methods; `riven.ts` lists them. */
   | RivenPrimitive;
 

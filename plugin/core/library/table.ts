@@ -38,6 +38,9 @@ const MEMORY: Entries = [
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),
   ...rows("", ERRORS, { class: "memory", primitive: "error" }),
+  ...rows("Object.", "setPrototypeOf", { class: "memory", primitive: "keepPrototype" }),
+  // It defines only `stack`, which is an unknown value anyway.
+  ...rows("Error.", "captureStackTrace", { class: "memory", primitive: "inert" }),
   ...rows("new ", ERRORS, { class: "memory", primitive: "error" }),
 ];
 

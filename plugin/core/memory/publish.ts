@@ -111,6 +111,11 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     );
   }
   run.noteRead(stored);
+  // The heap already describes the object. A second reference to it is no second reference to its parts.
+  if (run.phase === "constructor" && mode === "store" && stored.value?.kind === "data") {
+    share(run, type);
+    return type;
+  }
   const places = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
   const isElsewhere = seen.has(object) || object.sealed === true || places.some((leaf) => !isAt(run, leaf, path));
   if (path === undefined) for (const leaf of places) losePlaces(run, leaf);

@@ -1,7 +1,7 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import type { ObjectKind } from "../domain/heap.ts";
-import { ABSENT, NULL, primitive, STRING } from "../domain/types.ts";
+import { ABSENT, NULL, OBJECT, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -12,7 +12,7 @@ import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { binary, boolean, checkKnown, isArray, operand, toText, unanalysed } from "./operators.ts";
+import { binary, boolean, checkKnown, isArray, objectsOf, operand, toText, unanalysed } from "./operators.ts";
 import { define, has, kindOf, load, moveElements } from "./properties.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
@@ -155,6 +155,13 @@ function callPrimitive(
       return bitsOf(arg(0)) === NULL
         ? allocate(run, "record", "", null)
         : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
+    case "keepPrototype": {
+      const object = arg(0);
+      const own = object.kind === "local" ? object.object.prototype : undefined;
+      const [only, other] = new Set(typeof own === "object" ? [own, arg(1)].flatMap((one) => objectsOf(run, one)) : []);
+      const isSame = only?.origin === "module" && other === undefined && bitsOf(arg(1)) === OBJECT;
+      return isSame ? object : unanalysed(run, "a change of a prototype", [object, arg(1)]);
+    }
     case "freeze":
       return freeze(run, arg(0));
     case "hasOwn":

@@ -178,6 +178,15 @@ function find(run: Activation, one: Case, key: Data): Value {
       : libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
   }
   if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");
+  // The name of a class is a constant, although a bundler may have changed it.
+  if (
+    name === "name" &&
+    first.callee?.kind === "closure" &&
+    !first.properties.has(name) &&
+    first.origin === "module" &&
+    first.escape === undefined
+  )
+    return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
   const hasElements =
     first.kind === "array" || first.kind === "bytes" || (first.kind === "instance" && first.elements !== NOTHING);
   if (hasElements && name === "length")

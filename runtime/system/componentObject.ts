@@ -81,9 +81,9 @@ function copyTree(value: unknown, ancestors: readonly object[], copying: Copying
   if (kind === "set") return new Set([...(value as Set<unknown>)].map(inner));
   if (isDate(value)) return new Date(value);
   const prototype = kind === "array" ? undefined : classOf(value);
-  if (prototype !== undefined && instances === undefined) return value;
+  if (prototype !== undefined && (instances === undefined || !isCopyable(value))) return value;
   if (kind === "other") {
-    if (!isInstance(value) || !isCopyable(value)) return value;
+    if (!isInstance(value)) return value;
     if (instances?.has(value) === true) {
       throw new Error(
         `${className} cannot be constructed: its arguments contain one ${value.constructor.name} twice, and each would get a copy. ` +

@@ -142,7 +142,7 @@ describe("durable state", () => {
 
   it.each<readonly [string, unknown, RegExp]>([
     ["a function", () => 0, /would hold a function/],
-    ["an instance", new Date(0), /would hold an instance of Date/],
+    ["an instance", new WeakMap(), /would hold an instance of WeakMap/],
     ["an object as a key", new Map([[{}, 1]]), /an object as a key/],
   ])("refuses %s, and remains usable", (_name, value, reason) => {
     const { state, object, membrane } = ledger();

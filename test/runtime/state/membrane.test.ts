@@ -177,8 +177,8 @@ describe("fields", () => {
   });
 
   it("reject values whose changes cannot be undone", () => {
-    const membrane = createMembrane({ at: new Date(0) }, {});
-    expect(() => (membrane.view as { at: Date }).at).toThrow(/instance of Date.*plain data/);
+    const membrane = createMembrane({ seen: new WeakSet() }, {});
+    expect(() => (membrane.view as { seen: object }).seen).toThrow(/instance of WeakSet.*cannot be undone/);
   });
 });
 

@@ -36,10 +36,36 @@ it("shares no mutable object between two paths, arguments or instances", () => {
   expect(new Set(objects).size).toBe(objects.length);
 });
 
-it("passes a class instance by reference, and keeps a frozen record frozen", () => {
-  const collaborator = new Holder();
-  const [passed, frozen] = construct(collaborator, Object.freeze({ a: 1 }));
-  expect([passed === collaborator, Object.isFrozen(frozen)]).toEqual([true, true]);
+class Store {
+  readonly values = new Map([["a", 1]]);
+
+  get(key: string): number | undefined {
+    return this.values.get(key);
+  }
+}
+
+it("copies an injected instance with its class, and keeps a frozen record frozen", () => {
+  const store = new Store();
+  const [copy, frozen] = construct(store, Object.freeze({ a: 1 }));
+  store.values.clear();
+  expect([copy instanceof Store && copy.get("a"), Object.isFrozen(frozen)]).toEqual([1, true]);
+});
+
+it("passes an instance by reference if a copy would not work", () => {
+  class Hidden {
+    readonly #count = 1;
+
+    read(): number {
+      return this.#count;
+    }
+  }
+  const collaborators = [new Holder(() => 1), new Hidden(), new WeakMap()];
+  expect(construct(...collaborators).map((passed, i) => passed === collaborators[i])).toEqual([true, true, true]);
+});
+
+it("refuses arguments that share an instance, which copying would separate", () => {
+  const store = new Store();
+  expect(() => construct(store, { store })).toThrow("its arguments contain one Store twice");
 });
 
 it("refuses an argument that contains itself", () => {

@@ -180,6 +180,10 @@ describe("payloads", () => {
 
 class Vote {
   readonly id = "v";
+
+  print(): string {
+    return this.id;
+  }
 }
 class NamedMap extends Map<string, string> {}
 class NamedList extends Array<number> {}
@@ -206,7 +210,6 @@ describe("a value that is not plain data", () => {
       /property named by a symbol/,
     ],
     ["a class instance", { vote: new Vote() }, /payload\.vote is an instance of Vote.*\{ \.\.\.vote \}/],
-    ["a Date", { at: [new Date(0)] }, /payload\.at\[0\] is a Date.*getTime/],
     ["an Error", { error: new TypeError("x") }, /payload\.error is an Error/],
     ["a subclass of Map", new NamedMap(), /payload is an instance of NamedMap/],
     ["a subclass of Array", [new NamedList()], /payload\[0\] is an instance of NamedList/],
@@ -267,7 +270,8 @@ describe("malformed bytes", () => {
     ["truncated text", [0x63, 0x61]],
     ["a list longer than the bytes", [0x9a, 0xff, 0xff, 0xff, 0xff]],
     ["an indefinite length", [0x9f, 0xff]],
-    ["an unknown tag", [0xc1, 0x00]],
+    ["an unknown tag", [0xc4, 0x00]],
+    ["a date that is no number", [0xc1, 0xc1, 0x00]],
     ["a half float", [0xf9, 0x00, 0x00]],
     ["a property name that is not text", [0xa1, 0x01, 0x01]],
     ["an object as a key", [0xd9, 0x01, 0x03, 0xa1, 0x80, 0x01]],
@@ -333,5 +337,35 @@ describe("JSON payloads", () => {
   it("close the connection when the JSON is invalid", () => {
     const made = toJson(encodePayload({ id: 1 }));
     expect(() => fromWire(made.subarray(0, -1))).toThrow("tagged as JSON but is invalid");
+  });
+});
+
+describe("instances", () => {
+  it("of a class without behaviour arrive as records", () => {
+    class Base {
+      readonly id = "v";
+    }
+    class Ballot extends Base {
+      readonly round = 2;
+    }
+    expect(decodePayload(encodePayload({ ballot: new Ballot() }))).toStrictEqual({ ballot: { id: "v", round: 2 } });
+  });
+
+  it("of Date keep every millisecond, and cannot be changed by the receiver", () => {
+    fc.assert(
+      fc.property(fc.date({ noInvalidDate: true }), (date) => {
+        const received = decodePayload(encodePayload(date)) as Date;
+        expect(received.getTime()).toBe(date.getTime());
+        expect(() => received.setTime(0)).toThrow("cannot be changed");
+      }),
+    );
+  });
+
+  it("of Buffer stay distinct from those of Uint8Array", () => {
+    const received = decodePayload(encodePayload([Buffer.from("ab"), Uint8Array.of(1)])) as readonly Uint8Array[];
+    expect(received.map((bytes) => [Buffer.isBuffer(bytes), String(bytes)])).toEqual([
+      [true, "ab"],
+      [false, "1"],
+    ]);
   });
 });

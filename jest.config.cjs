@@ -34,7 +34,7 @@ module.exports = {
   },
   transform: {
     "^.+\\.ts$": [
-      "@swc/jest",
+      "<rootDir>/test/support/jest/transform.cjs",
       {
         sourceMaps: "inline",
         module: { type: "commonjs" },

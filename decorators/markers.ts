@@ -24,6 +24,9 @@ export interface RoleDescription {
   readonly asks?: ReadonlyMap<string, number>;
 }
 
+/** In milliseconds. */
+export const DEFAULT_DEADLINE = 5000;
+
 /** The options of {@link Ask}. */
 export interface AskOptions {
   /**
@@ -375,7 +378,7 @@ export function describeDependencies(target: RoleClass, handler: string): readon
   return marks?.dependencies.get(handler) ?? [];
 }
 
-function deadlineOf(decorator: string, { deadline = 5000 }: AskOptions): number {
+function deadlineOf(decorator: string, { deadline = DEFAULT_DEADLINE }: AskOptions): number {
   if (deadline > 0 && Number.isFinite(deadline)) return deadline;
   throw new RangeError(
     `The deadline of ${decorator} must be a positive number of milliseconds, not ${String(deadline)}.`,

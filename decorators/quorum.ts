@@ -1,3 +1,5 @@
+import { boundGlobals } from "./ambient.ts";
+
 /**
  * Waits for the first `n` of several promises to fulfil.
  *
@@ -12,6 +14,7 @@
  * ```
  */
 export function quorum<T>(n: number, promises: Iterable<T | PromiseLike<T>>): Promise<Awaited<T>[]> {
+  const { Promise } = boundGlobals();
   return new Promise((resolve, reject) => {
     const all = [...promises];
     const values: Awaited<T>[] = [];

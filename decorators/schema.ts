@@ -62,6 +62,8 @@ export interface HandlerSchema {
   readonly payload?: Schema;
   /** The type with which an `@Ask` handler's reply fulfils. Every reply is validated against it. */
   readonly reply?: Schema;
+  /** The deadline of an external role's ask, in milliseconds. A deployed process has no class from which to read it. */
+  readonly deadline?: number;
   /** The roles whose messages the handler accepts. */
   readonly senders: readonly string[];
   /** The internal roles whose payloads are validated, because the compiler could not prove their type. */

@@ -11,6 +11,11 @@ export interface ExternalEvent {
   /** The name of the handler. */
   readonly message: string;
   readonly payload: unknown;
+  /**
+   * Pairs a request to an `@Ask` handler `get` with its reply, whose name is `get@reply` and whose payload is `{ value }` or
+   * `{ error }`.
+   */
+  readonly request?: string;
 }
 
 /**

@@ -1,12 +1,5 @@
 /** The entry file of the runtime. Tools import the runtime only through this file. */
-export {
-  type Answer,
-  type CallOptions,
-  type Client,
-  NotSent,
-  OutcomeUnknown,
-  type SendOptions,
-} from "./client/client.ts";
+export { type Answer, type CallOptions, type Client, NotSent, type SendOptions } from "./client/client.ts";
 export { certifiedId, connect, type ConnectOptions, openClients } from "./client/connect.ts";
 export { type EmbeddedSystem, start, type StartOptions } from "./client/start.ts";
 export {
@@ -41,7 +34,9 @@ export { readJournal } from "./durability/readJournal.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
 export { createCounters, type Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
-export type { TimerClock } from "./host/oneShotTimers.ts";
+export { OutcomeUnknown } from "./continuations/asks.ts";
+export { resetAmbient, type TimerClock } from "./continuations/continuations.ts";
+export type { InputKind, InputSource, InputValues } from "./continuations/inputs.ts";
 export { OwnershipError } from "./host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";
 export { NodeProcess, nodeShapeOf } from "./process/nodeProcess.ts";
@@ -143,8 +138,8 @@ export { findNaN } from "./wire/codec/payloadError.ts";
 export { classOf, isInstance, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
 export { describeMessage } from "./wire/description.ts";
-export type { Incoming, Outgoing } from "./wire/message.ts";
-export { coordinationKind } from "./wire/reservedHandlers.ts";
+export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
+export { coordinationKind, resumptionOf } from "./wire/reservedHandlers.ts";
 export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
 export { messageOf } from "./routing/variants.ts";
 

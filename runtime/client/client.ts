@@ -1,15 +1,20 @@
 /** The typed client through which an application sends messages as one node of an external role. */
+import { randomBytes } from "node:crypto";
 import { SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
-import { type Deployment, receives } from "../system/deployment.ts";
+import { type DeployedAsk, type Deployment, receives } from "../system/deployment.ts";
 import type { Transport } from "../transport/transport.ts";
 import { printLogical, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
-import type { Outgoing } from "../wire/message.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
 import { deployProxies, type ClientMessage } from "./proxyDriver.ts";
+import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../continuations/asks.ts";
+import { targetOf } from "../system/references.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { resumptionOf } from "../wire/reservedHandlers.ts";
 
 /**
  * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
@@ -24,18 +29,6 @@ export class NotSent extends Error {
   override readonly name = "NotSent";
 }
 
-/**
- * The message left the client, but no answer arrived. It may have taken effect, or may still do so.
- *
- * @example
- * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
- *   if (error instanceof OutcomeUnknown) response.writeHead(504).end();
- * });
- */
-export class OutcomeUnknown extends Error {
-  override readonly name = "OutcomeUnknown";
-}
-
 /** The names of a role's methods. */
 export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
   string];
@@ -47,6 +40,9 @@ export type PayloadOf<R, H extends keyof R> = R[H] extends () => unknown
     ? P
     : never;
 
+/** The value with which a handler replies. */
+export type ReplyOf<R, H extends keyof R> = R[H] extends (...args: never[]) => infer Result ? Awaited<Result> : never;
+
 /** A message to a client of role `C`. `kind` is the name of its handler, and narrows the payload. */
 export type Answer<C, A extends keyof C> = {
   [K in A]: { readonly kind: K; readonly payload: PayloadOf<C, K>; readonly from: LogicalAddress };
@@ -54,7 +50,7 @@ export type Answer<C, A extends keyof C> = {
 
 /** Limits how long a client waits. */
 export interface SendOptions {
-  /** In milliseconds. @defaultValue 10000 */
+  /** In milliseconds. @defaultValue The deadline of an `@Ask` handler, and otherwise 10000. */
   readonly deadline?: number | undefined;
   /** Ends the wait early. The error's `cause` is then the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -86,7 +82,32 @@ export interface Client<C> {
   /** Lists the ids of a role's nodes. */
   nodes(role: RoleClass): readonly string[];
   /**
-   * Sends a message and waits for its answer.
+   * Calls an `@Ask` handler, and waits for its reply.
+   *
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message` and `code`.
+   * @example
+   * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
+   */
+  ask<R extends object, H extends HandlerOf<R>>(
+    role: RoleClass<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<ReplyOf<R, H>>;
+  /**
+   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may await
+   * anything. Without it, requests are rejected. Returns a function that removes it.
+   *
+   * @example
+   * bank.answer("charge", async ({ account, cents }) => ({ ok: await gateway.charge(account, cents) }));
+   */
+  answer<A extends HandlerOf<C>>(
+    kind: A,
+    reply: (payload: PayloadOf<C, A>, from: LogicalAddress) => ReplyOf<C, A> | Promise<ReplyOf<C, A>>,
+  ): () => void;
+  /**
+   * Sends a message and waits for another message that answers it.
    *
    * @throws NotSent or OutcomeUnknown
    */
@@ -138,7 +159,7 @@ export interface CarrierHooks {
 /** A call or a send that has not settled. */
 interface Pending {
   readonly onAdmitted: () => void;
-  readonly answer: (answer: Received) => void;
+  readonly settle: (outcome: Outcome) => void;
   readonly fail: (reason: string, cause?: unknown) => void;
 }
 
@@ -148,8 +169,8 @@ interface Received {
   readonly from: LogicalAddress;
 }
 
-type Listener = (payload: never, from: LogicalAddress) => void;
-type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
+type Listener = (payload: never, from: LogicalAddress) => unknown;
+type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>> & { readonly isAsk?: true };
 
 const DEADLINE_MILLISECONDS = 10_000;
 /** Node replaces a longer timeout with 1 ms. */
@@ -162,6 +183,11 @@ export class ApplicationClient<C> implements Client<C> {
   readonly #carrier: Carrier;
   readonly #send: Transport["send"];
   readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #repliers = new Map<string, Listener>();
+  /** Receives the reply to each pending request, by id. A reply may still be on its way to an earlier client with this id. */
+  readonly #requests = new Map<string, (reply: Incoming) => void>();
+  readonly #prefix = randomBytes(6).toString("base64url");
+  #asked = 0;
   readonly #pending = new Set<Pending>();
   readonly #awaitingCredit = new Map<Outgoing, Pending>();
   /** The pending calls by answer, then by the names of the `by` properties, then by their values. */
@@ -194,10 +220,28 @@ export class ApplicationClient<C> implements Client<C> {
     const { transport } = this.#carrier.runtime;
     this.#send = transport.send.bind(transport);
     transport.send = ([message]) => (this.#routed = message ?? "");
+    this.#carrier.runtime.onAsk = (message) => {
+      if (resumptionOf(message.handler) === undefined) void this.#reply(message);
+      else this.#requests.get(message.ask?.id ?? "")?.(message);
+    };
   }
 
   nodes(role: RoleClass): readonly string[] {
     return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
+  }
+
+  ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
+    const { deadline, signal } = options;
+    return this.#request(role, id, handler, payload, { deadline, signal, isAsk: true }) as Promise<T>;
+  }
+
+  answer(kind: string, reply: Listener): () => void {
+    if (this.#askOf(this.#self.role, kind) === undefined)
+      throw new Error(
+        `${kind} is not among the asks of ${this.#self.role}: @Role({ external: true, asks: ["${kind}"] }).`,
+      );
+    this.#repliers.set(kind, reply);
+    return () => void (this.#repliers.get(kind) === reply && this.#repliers.delete(kind));
   }
 
   call<A extends HandlerOf<C>>(
@@ -228,7 +272,7 @@ export class ApplicationClient<C> implements Client<C> {
 
   /** Resolves with the answer or, if none is expected, once the message has credit. */
   #request(role: RoleClass, id: string, handler: string, payload: unknown, options: AnyOptions): Promise<unknown> {
-    const { deadline = DEADLINE_MILLISECONDS, signal, answers, resend } = options;
+    const { signal, answers, resend, isAsk } = options;
     return new Promise((resolve, reject) => {
       const to = { role: roleOf(role).name, id };
       const subject = `${handler} to ${printLogical(to)}`;
@@ -238,15 +282,19 @@ export class ApplicationClient<C> implements Client<C> {
       if (signal?.aborted === true) refuse("it was aborted", signal.reason);
       const routed = this.#route({ to, handler, payload });
       if (typeof routed === "string") return refuse(routed);
+      const ask = isAsk && (this.#askOf(to.role, routed.handler) ?? refuse("the handler is not marked @Ask()"));
+      const address = ask && { component: 0, partition: 0, id: this.#prefix + (this.#asked++).toString(36) };
+      const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
       const places = answers === undefined ? [] : this.#placesOf(answers, [options.by ?? []].flat(), payload, refuse);
       const span = trace.getTracer("riven").startSpan(`${to.role}.${handler}`, { kind: SpanKind.CLIENT });
-      const message = { ...routed, trace: traceOf(span) };
+      const message = { ...routed, trace: traceOf(span), ask: address };
       let hasLeft = false;
       const settle = (): void => {
         clearTimeout(timer);
         clearInterval(repeater);
         signal?.removeEventListener("abort", abort);
         for (const [calls, key] of places) calls.delete(key);
+        if (address !== undefined) this.#requests.delete(address.id);
         this.#pending.delete(pending);
         if (this.#awaitingCredit.delete(message)) this.#carrier.withdraw(message);
         span.end();
@@ -254,13 +302,15 @@ export class ApplicationClient<C> implements Client<C> {
       const pending: Pending = {
         onAdmitted: () => {
           hasLeft = true;
-          if (answers !== undefined) return;
+          if (answers !== undefined || ask !== undefined) return;
           settle();
           resolve(undefined);
         },
-        answer: (answer) => {
+        settle: (outcome) => {
+          if ("error" in outcome) span.setStatus({ code: SpanStatusCode.ERROR });
           settle();
-          resolve(answer);
+          if ("error" in outcome) reject(outcome.error as Error);
+          else resolve(outcome.value);
         },
         fail: (reason, cause) => {
           span.setStatus({ code: SpanStatusCode.ERROR });
@@ -283,9 +333,38 @@ export class ApplicationClient<C> implements Client<C> {
       const repeater = resend === undefined ? undefined : setInterval(transmit, Math.min(resend, LONGEST_TIMEOUT));
       signal?.addEventListener("abort", abort);
       for (const [calls, key] of places) calls.set(key, pending);
+      if (ask !== undefined && address !== undefined) {
+        this.#requests.set(address.id, ({ from, payload: reply }) => {
+          if (from.role === to.role && from.id === to.id) pending.settle(readReply(ask, from, reply));
+        });
+      }
       this.#pending.add(pending);
       transmit();
     });
+  }
+
+  #askOf(role: string, handler: string): DeployedAsk | undefined {
+    return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
+  }
+
+  async #reply({ handler, from, payload, ask: address }: Incoming): Promise<void> {
+    const ask = this.#askOf(this.#self.role, handler);
+    const role = this.#deployment.roles.get(from.role);
+    const self = this.#carrier.runtime.hosts[0]?.instance.node;
+    if (ask === undefined || address === undefined || role === undefined || self === undefined) return;
+    const request = { ask, asker: targetOf(role, from.id), address };
+    let reply: Outgoing | undefined;
+    try {
+      const replier = this.#repliers.get(handler);
+      if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);
+      const value = await replier(decodePayload(payload) as never, { role: from.role, id: from.id });
+      reply = replyTo(request, self, { value });
+    } catch (error) {
+      reply = replyTo(request, self, { error });
+    }
+    if (reply === undefined || this.#closing !== undefined) return;
+    this.#send([reply]);
+    this.#carrier.runtime.wake();
   }
 
   /** Returns the encoded message with its destination, or the reason why it cannot be sent. */
@@ -326,7 +405,8 @@ export class ApplicationClient<C> implements Client<C> {
 
   #receive(received: Received): void {
     const { kind, payload, from } = received;
-    for (const { by, calls } of this.#calls.get(kind)?.values() ?? []) calls.get(keyOf(by, payload))?.answer(received);
+    for (const { by, calls } of this.#calls.get(kind)?.values() ?? [])
+      calls.get(keyOf(by, payload))?.settle({ value: received });
     for (const listener of this.#listeners.get(kind) ?? []) listener(payload as never, from);
   }
 }

@@ -43,7 +43,7 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
   const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass }));
-    return [external.name, { ...external, issuesOperations: true, isRelayed: options.isRelayed, components }];
+    return [external.name, { ...external, issuesOperations: true, isProxy: true, isRelayed: options.isRelayed, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }

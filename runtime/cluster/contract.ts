@@ -4,6 +4,7 @@ import { digest, tableVersion } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
 import { serverInstances } from "./deployCluster.ts";
+import { replyHandler, resumptionOf } from "../wire/reservedHandlers.ts";
 
 /** Incremented when the format of frames or payloads changes. */
 export const WIRE_VERSION = 7;
@@ -32,12 +33,16 @@ export function contractOf(deployment: Deployment, code: string): Contract {
     serverInstances(deployment).map(printInstance),
     listedClients.flatMap(({ nodes }) => nodes.map(printLogical)),
     handlers.map(({ name, senders }) => [name, ...senders.toSorted()].join()).sort(),
+    ...deployment.handlers.filter((name) => resumptionOf(name) !== undefined),
   ]);
   return {
     wire: WIRE_VERSION,
     routing,
     build: code,
-    messages: Object.fromEntries(handlers.map(({ name, payload }) => [name, payload ?? { kind: "undefined" }])),
+    messages: Object.fromEntries<Schema>([
+      ...handlers.map(({ name, payload = { kind: "undefined" } }) => [name, payload] as const),
+      ...handlers.flatMap(({ name, reply }) => (reply === undefined ? [] : [[replyHandler(name), reply] as const])),
+    ]),
     definitions: schema?.definitions ?? {},
   };
 }

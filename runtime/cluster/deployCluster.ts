@@ -13,6 +13,7 @@ import {
 } from "../system/system.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { parseAddress, type ClusterFile } from "./clusterFile.ts";
+import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
 
 /** The code that processes and clients run. */
 export interface Program {
@@ -57,9 +58,11 @@ export function declaredMembership(program: Program): Membership {
 function externalRoles({ system, rewritten = system.rewritten }: Program): readonly ExternalClients[] {
   const schema = system.schema ?? rewritten?.schema;
   if (schema !== undefined) return passiveClients(schema);
-  return externalClientsOf(system).map(({ driver }) => ({
-    driver: passiveDriver(roleOf(driver).name, triggersOf(driver).keys()),
-  }));
+  return externalClientsOf(system).map(({ driver }) => {
+    const { name, asks = new Map<string, number>() } = roleOf(driver);
+    const [deadline = DEFAULT_DEADLINE] = asks.values();
+    return { driver: passiveDriver(name, triggersOf(driver).keys(), { asks: [...asks.keys()], deadline }) };
+  });
 }
 
 /**

@@ -94,6 +94,20 @@ export class Durability {
     this.#wrote = true;
   }
 
+  /**
+   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any field,
+   * and carry what its earlier activations read, so it depends on all of them.
+   */
+  continued(): void {
+    this.dependencies.shared = true;
+    this.timerChanged();
+  }
+
+  /** Releases the rejection of an activation that was rolled back, once the state that it read is stable. */
+  release(messages: readonly Outgoing[], activation: number): void {
+    this.#gate.pass(this.#dependsOn, messages, activation);
+  }
+
   /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();

@@ -10,8 +10,8 @@ import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { HostChannels, isEndOfChannels } from "./hostChannels.ts";
 import type { Participant } from "../coordination/participant.ts";
 import { createCoordination } from "../coordination/createCoordination.ts";
-import { coordinationKind } from "../wire/reservedHandlers.ts";
-import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
+import { coordinationKind, resumptionOf } from "../wire/reservedHandlers.ts";
+import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import {
   printInstance,
   printLogical,
@@ -52,7 +52,20 @@ import { protectBuiltIns, restoreBuiltIns } from "../state/builtIns.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References, type Outbox, type Target } from "../system/references.ts";
-import { discriminantOf } from "../routing/variants.ts";
+import { discriminantOf, messageOf } from "../routing/variants.ts";
+import {
+  beginRequest,
+  OutcomeUnknown,
+  receiveReply,
+  replyTo,
+  type Outcome,
+  type Request,
+} from "../continuations/asks.ts";
+import { Continuations } from "../continuations/continuations.ts";
+import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
+import { HostedPromise, NATIVE_PROMISE } from "../continuations/hostedPromise.ts";
+import { Inputs, machineInputs } from "../continuations/inputs.ts";
+import { requireLoader } from "../continuations/requireLoader.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -74,6 +87,9 @@ const noop = (): void => undefined;
 /** A handler of the component, or a coordination method that replaces it. */
 interface HostedHandler {
   readonly name: string;
+  /** The name of the method, which differs from that of a variant's route. */
+  readonly message: string;
+  readonly ask: DeployedAsk | undefined;
   readonly method: Method;
   readonly decode: (payload: Uint8Array) => unknown;
   /** Undefined when ownership is not checked. */
@@ -109,7 +125,7 @@ export class ComponentHost {
   readonly startHandlers: readonly string[];
   /**
    * True if a crash loses state, so that the whole node must restart. Constants and one-shot timers count as volatile
-   * state, and so do forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
+   * state, and so do continuations, and forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
    * they run only when the node starts.
    */
   readonly hasVolatileState: boolean;
@@ -126,6 +142,13 @@ export class ComponentHost {
   #oneShots: OneShotTimers | undefined;
   readonly #durability: Durability | undefined;
   readonly #ownership: OwnershipCheck | undefined;
+  readonly #continuations: Continuations;
+  readonly #component: number;
+  /** Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do so. */
+  readonly startTimers: () => void;
+  /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
+  readonly #completed: string[] = [];
+  #hasCrashed = false;
 
   /** The messages of the running activation, or undefined between activations. */
   #outbox: Outgoing[] | undefined;
@@ -153,7 +176,7 @@ export class ComponentHost {
     this.instance = instance;
     this.issuesOperations = role.issuesOperations;
     this.#sender = instance.node;
-    const outbox: Outbox = { send: (target, handler, payload) => this.#send(target, handler, payload) };
+    const outbox: Outbox = { send: (target, handler, payload) => this.#call(target, handler, payload) };
     this.#references = new References(deployment, instance.node, outbox);
     this.coordination = this.#coordinate(component);
     const triggers = [...role.timers].map(([handler, timer]) => ({ handler, ...timer }));
@@ -166,6 +189,10 @@ export class ComponentHost {
         : undefined;
     this.#ownership = ownership;
     if (!role.external) protectBuiltIns();
+    const continues = !role.external && requireLoader(role.name, deployed.componentClass, deployed.continues);
+    this.#component = component;
+    const continuations = this.#createContinuations();
+    this.#continuations = continuations;
 
     const construct = (): object => constructComponent(deployed, role.configurations.get(instance.id) ?? [], role.external);
     const object = withBinding(
@@ -185,8 +212,11 @@ export class ComponentHost {
           return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
         },
       },
-      () => (options.guard ? options.guard(construct) : construct()),
+      () => this.#construct(construct),
     );
+    const startsContinuations = continuations.isUsed;
+    this.startTimers = continuations.postponeTimers();
+    for (const error of continuations.commit()) throw error;
     this.#journals.nameAfterFields(object);
     const here = triggers.filter((timer) => timer.component === instance.component);
     const handlersFor = (kind: Trigger["kind"]): readonly string[] =>
@@ -203,6 +233,8 @@ export class ComponentHost {
     this.hasVolatileState =
       !role.external &&
       (hasChannels ||
+        continues ||
+        startsContinuations ||
         stateOf(object).some(([name]) => !deployed.durable.includes(name)) ||
         here.some(({ trigger: { kind } }) => kind === "after" || kind === "start" || kind === "recover"));
     const isFirst = instance.partition === 0;
@@ -219,7 +251,7 @@ export class ComponentHost {
     this.#membrane =
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)
-        : createMembrane(object, { observer: options.observer, guard: ownership, durable });
+        : createMembrane(object, { observer: options.observer, guard: ownership, durable, continuations });
     this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
     ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();
@@ -239,7 +271,9 @@ export class ComponentHost {
     this.#handlers = new Map(
       methods.map(([name, method]) => {
         const decode = this.#decoderOf(name, forwarded.has(name));
-        return [name, { name, method, decode, scope: ownership?.scopeOf(name) }];
+        const message = messageOf(deployment.table, role.name, name);
+        const ask = role.isProxy ? undefined : role.handlers.get(name)?.ask;
+        return [name, { name, message, ask, method, decode, scope: ownership?.scopeOf(name) }];
       }),
     );
   }
@@ -252,6 +286,13 @@ export class ComponentHost {
   deliver(incoming: Incoming): unknown {
     const from = this.#references.find(incoming.from);
     const handler = this.#handlers.get(incoming.handler);
+    if (handler === undefined && incoming.ask !== undefined) {
+      const resumption = resumptionOf(incoming.handler);
+      if (resumption?.kind === "reply") {
+        const receive = (): void => receiveReply(this.#continuations, resumption.handler, incoming);
+        return this.#activate(this.#resumption(incoming.handler), receive, undefined, undefined);
+      }
+    }
     const refusal = this.coordination?.refusalOf(incoming);
     if (from === undefined || handler === undefined || refusal !== undefined) {
       const reason =
@@ -262,10 +303,12 @@ export class ComponentHost {
       return undefined;
     }
     const { channels, coordination } = this;
-    if (channels === undefined) return this.#activate(handler, handler.method, from, incoming.payload);
+    const { ask } = handler;
+    const request = ask && incoming.ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
+    if (channels === undefined) return this.#activate(handler, handler.method, from, incoming.payload, request);
     const { failures } = this.counters;
     const running = coordination?.begin(incoming, handler.method) ?? handler.method;
-    const result = this.#activate(handler, running, from, incoming.payload);
+    const result = this.#activate(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
     coordination?.end(incoming);
     if (incoming.stamp !== undefined) this.#applied(channels, incoming);
@@ -313,6 +356,7 @@ export class ComponentHost {
 
   /** Runs each start or recovery handler as its own activation. The instance must not be stopped at a barrier. */
   start(): void {
+    this.startTimers();
     for (const handler of this.startHandlers) this.fire(handler);
   }
 
@@ -321,17 +365,32 @@ export class ComponentHost {
     this.#run(handler);
   }
 
-  /** Runs the handler of a one-shot timer. */
-  expire(handler: string, key: string | undefined): void {
-    this.#run(handler, key);
+  /**
+   * Runs the handler of a one-shot timer, the callback of a timer, or a deadline.
+   *
+   * @returns for a driver, the id of a completed operation.
+   */
+  expire(handler: string, key: string | undefined): unknown {
+    if (key === undefined || resumptionOf(handler) === undefined) return this.#run(handler, key);
+    return this.#activate(this.#resumption(handler), () => this.#continuations.ring(key), undefined, undefined);
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
   request(n: number, choose?: Choose): string | undefined {
     const handler = this.#require(requestMethodOf(this.#role.roleClass));
     const request = handler.method as ClientDriver["request"];
-    const method: Method = choose === undefined ? handler.method : () => request.call(this.#membrane.view, n, choose);
+    let promised: string | undefined;
+    const method: Method = () => {
+      const result: unknown = request.call(this.#membrane.view, n, choose);
+      if (!(result instanceof HostedPromise) || HostedPromise.inspect(result).state === "rejected") return result;
+      const id = (promised = `operation ${String(n)}`);
+      // A rejection is an answer, but a deadline is a lost message.
+      const complete = (outcome: unknown): unknown => outcome instanceof OutcomeUnknown || this.#completed.push(id);
+      result.then(complete, complete);
+      return undefined;
+    };
     const operation = this.#activate(handler, method, undefined, n);
+    if (promised !== undefined) return operation === promised ? undefined : promised;
     return typeof operation === "string" ? operation : undefined;
   }
 
@@ -346,19 +405,28 @@ export class ComponentHost {
     return handler;
   }
 
+  /** Describes an event that resumes a continuation. Its origin supplies the scope. */
+  #resumption(name: string): Omit<HostedHandler, "method"> {
+    return { name, message: name, ask: undefined, decode: (payload) => payload, scope: this.#ownership?.scopeOf(name) };
+  }
+
   /**
-   * Runs `method` atomically: either all its writes and messages take effect, or none do.
+   * Runs `method` and the reactions that follow it as one activation. If its synchronous start throws, none of its writes
+   * and messages take effect.
    *
    * @param argument An encoded payload if there is a sender, otherwise the method's argument.
+   * @param request Present if the sender waits for a reply.
    */
   #activate(
-    handler: Pick<HostedHandler, "name" | "decode" | "scope">,
+    handler: Pick<HostedHandler, "name" | "message" | "decode" | "scope">,
     method: Method,
     from: NodeReference | undefined,
     argument: Uint8Array | number | string | undefined,
+    request?: Request,
   ): unknown {
     const ownership = this.#ownership;
-    if (ownership?.violation !== undefined) return undefined;
+    const continuations = this.#continuations;
+    if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
     const isServer = !this.#role.external;
     if (isServer) protectBuiltIns();
     const messages: Outgoing[] = [];
@@ -372,6 +440,8 @@ export class ComponentHost {
       if (this.#oneShotHandlers.has(handler.name)) this.#durability.timerFired();
     }
     let result: unknown;
+    let hasEnded = false;
+    continuations.enter(handler.message);
     try {
       const payload = argument instanceof Uint8Array ? handler.decode(argument) : argument;
       if (handler.scope !== undefined) ownership?.begin(handler.scope, payload, from);
@@ -380,33 +450,21 @@ export class ComponentHost {
         guard === undefined
           ? method.call(this.#membrane.view, payload, from)
           : guard(method.bind(this.#membrane.view, payload, from));
+      if (continuations.isUsed || request !== undefined || typeof result === "object")
+        result = this.#continue(result, request);
+      hasEnded = true;
       if (isServer && restoreBuiltIns()) throw new TypeError("The handler replaced a member of a built-in object.");
-      if (isPromise(result))
-        throw new TypeError(
-          "The handler is asynchronous. A handler must be synchronous, so that it runs to completion.",
-        );
       this.#membrane.conclude();
       if (this.violation !== undefined) throw this.violation; // The handler caught it.
       this.#outbox = undefined;
       this.#durability?.prepare();
     } catch (error) {
-      if (isServer) restoreBuiltIns();
-      this.#outbox = undefined;
-      this.#deadLetters = [];
-      this.#membrane.rollback();
-      this.#oneShots?.rollback();
-      this.channels?.rollback();
-      // The log is left alone, because it would record a replicated round as applied.
-      if (this.violation !== undefined) {
-        this.#stop(this.violation);
-        return undefined;
-      }
-      this.#durability?.rollback();
-      if (error instanceof InputError) return undefined; // #reject has reported it
-      this.counters.failures++;
-      this.#options.onFailure({ instance: this.instance, handler: handler.name, error });
+      continuations.leave();
+      this.#abort(handler.name, error, hasEnded && continuations.hasResumed, request);
       return undefined;
     }
+    continuations.leave();
+    const unhandled = continuations.isUsed ? continuations.commit() : undefined;
     this.#membrane.commit();
     this.#oneShots?.commit();
     if (this.#deadLetters.length > 0) this.#flushDeadLetters();
@@ -414,7 +472,132 @@ export class ComponentHost {
     this.channels?.commit(activation);
     if (this.#durability !== undefined) this.#durability.commit(messages, activation);
     else if (messages.length > 0) this.#emit(messages, activation);
-    return result;
+    if (unhandled === undefined) return result;
+    for (const error of unhandled) this.#fail(handler.name, error, false);
+    return result ?? this.#completed.shift();
+  }
+
+  /**
+   * Arranges the reply, and runs the reactions of an activation whose synchronous start has returned `result`.
+   *
+   * @returns the result, unless it is a promise or a reply.
+   */
+  #continue(result: unknown, request: Request | undefined): unknown {
+    const continuations = this.#continuations;
+    if (result instanceof HostedPromise) {
+      const { state, value, origin } = HostedPromise.inspect(result);
+      // An `async` function reports a throw before its first `await` in this way.
+      if (state === "rejected" && origin === continuations.origin) throw value;
+      if (request !== undefined) this.#replyLater(request, result);
+      else if (this.#role.external) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
+    } else if (isPromise(result)) {
+      throw new TypeError(NATIVE_PROMISE);
+    } else if (request !== undefined) this.#reply(request, { value: result });
+    if (continuations.isUsed) {
+      const { guard } = this.#options;
+      if (guard === undefined) continuations.drain();
+      else guard(() => continuations.drain());
+      continuations.conclude();
+    }
+    return request !== undefined || result instanceof HostedPromise ? undefined : result;
+  }
+
+  #replyLater(request: Request, result: HostedPromise): void {
+    const reject = (error: unknown): void => {
+      this.#continuations.fail(error);
+      this.#reply(request, { error });
+    };
+    result.then((value: unknown) => {
+      try {
+        this.#reply(request, { value });
+      } catch (error) {
+        reject(error);
+      }
+    }, reject);
+  }
+
+  #reply(request: Request, outcome: Outcome): void {
+    const reply = replyTo(request, this.instance.node, outcome);
+    if (reply !== undefined) this.#outbox?.push(reply);
+  }
+
+  /**
+   * Undoes an activation, and rejects its request.
+   *
+   * @param isFatal True if the activation has run continuations, which cannot be undone.
+   */
+  #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
+    if (!this.#role.external) restoreBuiltIns();
+    this.#outbox = undefined;
+    this.#deadLetters = [];
+    this.#continuations.rollback();
+    this.#membrane.rollback();
+    this.#oneShots?.rollback();
+    this.channels?.rollback();
+    // The log is left alone, because it would record a replicated round as applied.
+    if (this.violation !== undefined) return this.#stop(this.violation);
+    this.#durability?.rollback();
+    if (isFatal) return this.#crash(handler, error);
+    const rejection = request && replyTo(request, this.instance.node, { error });
+    if (rejection !== undefined) {
+      const { activations } = this.counters;
+      this.counters.sent++;
+      this.channels?.commit(activations);
+      if (this.#durability === undefined) this.#emit([rejection], activations);
+      else this.#durability.release([rejection], activations);
+    }
+    if (!(error instanceof InputError)) this.#fail(handler, error, true); // #reject has reported an InputError
+  }
+
+  #fail(handler: string, error: unknown, isRolledBack: boolean): void {
+    this.counters.failures++;
+    this.#options.onFailure({ instance: this.instance, handler, error, isRolledBack });
+  }
+
+  #crash(handler: string, cause: unknown): void {
+    const subject = `${printInstance(this.instance)} has stopped: ${handler} ran continuations`;
+    const error = new Error(`${subject}, and can be neither committed nor rolled back. ${String(cause)}`, { cause });
+    this.#hasCrashed = true;
+    this.counters.failures++;
+    if (this.#options.onCrash === undefined) throw error;
+    this.#options.onCrash(error);
+  }
+
+  #createContinuations(): Continuations {
+    const { inputs = machineInputs(), clock, observer } = this.#options;
+    return new Continuations({
+      scope: HOSTED_GLOBALS,
+      inputs: new Inputs(inputs),
+      clock,
+      observer: this.#role.external ? undefined : observer,
+      save: () => {
+        const [sender, restoreOwnership] = [this.#sender, this.#ownership?.save()];
+        return () => {
+          this.#sender = sender;
+          restoreOwnership?.();
+        };
+      },
+      onContinue: () => this.#durability?.continued(),
+      onStray: (error) => this.#fail("a continuation", error, false),
+    });
+  }
+
+  /** Runs the constructor with its reactions. */
+  #construct(create: () => object): object {
+    const continuations = this.#continuations;
+    const run = (): object => {
+      const object = create();
+      continuations.drain();
+      return object;
+    };
+    continuations.enter("constructor");
+    try {
+      const object = this.#options.guard?.(run) ?? run();
+      continuations.conclude();
+      return object;
+    } finally {
+      continuations.leave();
+    }
   }
 
   #stop(violation: OwnershipError): void {
@@ -446,7 +629,7 @@ export class ComponentHost {
       if (stamped !== undefined) this.#outbox?.push(stamped);
     };
     const run = (name: string, method: Method): unknown =>
-      this.#activate({ name, decode: decodePayload, scope: undefined }, method, undefined, undefined);
+      this.#activate({ name, message: name, decode: decodePayload, scope: undefined }, method, undefined, undefined);
     const onDecided = (): unknown => this.counters.rounds++;
     return createCoordination({ instance, role: this.#role, incarnation, find, forward, run, onDecided }, component);
   }
@@ -480,6 +663,20 @@ export class ComponentHost {
     const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
     const reading = this.#role.handlers.get(handler)?.shapes.reading;
     return (payload) => decode(payload, reading);
+  }
+
+  /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
+  #call(target: Target, handler: DeployedHandler, payload: unknown): HostedPromise | undefined {
+    const { ask } = handler;
+    const sent = this.#outbox?.length ?? 0;
+    this.#send(target, handler, payload);
+    if (ask === undefined || this.#role.isProxy) return undefined;
+    // A request that was dropped counts as lost, and meets its deadline.
+    const [id, reply] = beginRequest(this.#continuations, ask, target);
+    const address = { component: this.#component, partition: this.instance.partition, id };
+    const request = this.#outbox?.[sent];
+    if (request !== undefined) this.#outbox?.splice(sent, 1, { ...request, ask: address });
+    return reply;
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */

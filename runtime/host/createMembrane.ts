@@ -24,10 +24,13 @@ import { anchorInitial, restrictAnchored } from "../state/anchoredInstance.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
+import { HeldState } from "../continuations/heldState.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
+  /** Receives the tracker of the state that continuations hold. */
+  readonly continuations?: { held: HeldState | undefined } | undefined;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -69,11 +72,21 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   installLateFields(instance, tracker);
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);
+  const held = new HeldState(tracker);
+  if (options.continuations !== undefined) options.continuations.held = held;
   return {
     ...membrane,
+    rollback: () => {
+      held.close();
+      membrane.rollback();
+    },
     conclude: () => {
+      if (tracker.held !== undefined) held.close();
       membrane.conclude();
-      if (forgets.size > 0) forgetEntries(forgets, instance, tracker);
+      if (forgets.size > 0) {
+        forgetEntries(forgets, instance, tracker);
+        held.close();
+      }
       guard?.conclude(tracker);
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),

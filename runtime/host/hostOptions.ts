@@ -3,16 +3,22 @@ import type { ChannelCounters, HostChannelsOptions } from "./hostChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Storage } from "../storage/storage.ts";
-import type { TimerClock } from "./oneShotTimers.ts";
+import type { TimerClock } from "../continuations/continuations.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
+import type { InputSource } from "../continuations/inputs.ts";
 
-/** An activation that threw. Its changes were rolled back and its messages discarded. */
+/** An error that no code of an activation handled. */
 export interface ActivationFailure {
   readonly instance: DeployedInstance;
   readonly handler: string;
   readonly error: unknown;
+  /**
+   * True if the synchronous start of a handler threw, so that its changes were undone and its messages discarded. An error
+   * in a reaction or a callback undoes nothing.
+   */
+  readonly isRolledBack: boolean;
 }
 
 /** An undeliverable message. */
@@ -42,6 +48,14 @@ export interface ComponentHostOptions {
    * @defaultValue throws the error
    */
   readonly onViolation?: ((error: OwnershipError) => void) | undefined;
+  /**
+   * Is called once, when the instance stops because an activation that ran continuations cannot be committed.
+   *
+   * @defaultValue throws the error
+   */
+  readonly onCrash?: ((error: Error) => void) | undefined;
+  /** Supplies the clock and the random draws. @defaultValue those of the machine */
+  readonly inputs?: InputSource | undefined;
   /**
    * Requires each accessed key to equal the routing key of its message. This also finds the violations that happen to
    * stay within one partition.

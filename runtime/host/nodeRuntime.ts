@@ -53,6 +53,8 @@ export class NodeRuntime implements Backlog {
   readonly #spans = new FragmentSpans();
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
+  /** Takes the requests and replies for a client that handles them itself. */
+  onAsk: ((delivery: Delivery) => void) | undefined;
   #incarnation = 0;
   #problems = 0;
   #problemsSince = 0;
@@ -182,7 +184,8 @@ export class NodeRuntime implements Backlog {
       if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else {
         this.#countsOf(handler).activations++;
-        host.expire(handler, key);
+        const result = host.expire(handler, key);
+        if (result !== undefined) this.#options.onResult?.(host, result);
       }
       return true;
     });
@@ -202,6 +205,7 @@ export class NodeRuntime implements Backlog {
         this.#logProblem(describeFailure(failure));
       },
       onViolation: this.#options.onStorageFailure ?? throwLater,
+      onCrash: this.#options.onStorageFailure ?? throwLater,
       onDeadLetter: (letter) => this.#logProblem(describeDeadLetter(letter)),
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
@@ -230,6 +234,7 @@ export class NodeRuntime implements Backlog {
     const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
     const { from, stamp } = delivery;
+    if (delivery.ask !== undefined && this.onAsk !== undefined) return this.onAsk(delivery);
     const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
     if (isUntrusted && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
@@ -293,9 +298,12 @@ function throwLater(error: Error): void {
   });
 }
 
-export function describeFailure({ instance, handler, error }: ActivationFailure): string {
+export function describeFailure({ instance, handler, error, isRolledBack }: ActivationFailure): string {
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${printInstance(instance)}: ${handler} failed, was rolled back and sent nothing. ${detail}`;
+  const outcome = isRolledBack
+    ? "failed, was rolled back and sent nothing"
+    : "failed in a continuation, which undid nothing";
+  return `${printInstance(instance)}: ${handler} ${outcome}. ${detail}`;
 }
 
 export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {

@@ -1,13 +1,6 @@
 /** The one-shot timers of a component. Changes are buffered until the activation commits. */
 import { BOUND } from "../../decorators/binding.ts";
-
-/** Fires one-shot timers, in real or simulated time. */
-export interface TimerClock {
-  /** Schedules one call of the host's `expire(handler, key)`, replacing any earlier setting of that timer. */
-  set(handler: string, key: string | undefined, milliseconds: number): void;
-  /** Cancels a timer if it is set. */
-  clear(handler: string, key: string | undefined): void;
-}
+import type { TimerClock } from "../continuations/continuations.ts";
 
 interface Change {
   readonly handler: string;

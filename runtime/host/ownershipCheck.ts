@@ -114,6 +114,19 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
+  /** Returns a function that restores the scope and the key of the running code, for its continuations. */
+  save(): () => void {
+    const { scope } = this;
+    const routingKey: KeyValue | typeof NO_KEY = this.#routingKey;
+    return () => {
+      for (const [place, container] of this.#inserted.splice(0)) place.checkContent(container);
+      this.epoch++;
+      this.scope = scope;
+      this.#routingKey = routingKey;
+      this.#owned = NO_KEY;
+    };
+  }
+
   field(name: string): Place | undefined {
     if (!this.#fields.has(name)) this.#fields.set(name, this.#placeAt(name, "constant"));
     return this.#fields.get(name);

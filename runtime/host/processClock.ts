@@ -1,4 +1,4 @@
-import type { TimerClock } from "./oneShotTimers.ts";
+import type { TimerClock } from "../continuations/continuations.ts";
 
 type Key = string | undefined;
 

@@ -28,6 +28,7 @@ import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
 import { anchor, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { OPAQUE } from "../../decorators/ambient.ts";
 
 /** An entry of the undo log. Changes are undone in reverse order. */
 export interface Change {
@@ -68,12 +69,16 @@ export class StateTracker implements WatchedState {
   readonly slots = new Map<string, FieldSlot>();
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
-  private readonly fresh = new SmallSet<object>();
+  readonly fresh = new SmallSet<object>();
   /** Those of them that may have to be anchored, with their places. */
   private readonly storedInstances: (Holder & { readonly value: object })[] = [];
   /** This activation's views of records and arrays. An open record is its own view. */
-  private readonly lent = new LentViews();
+  readonly lent = new LentViews();
   private readonly opened = new OpenRecords();
+  /** Cleared for the rest of an activation to make it use views for all records. */
+  opensRecords = true;
+  /** Knows the containers that the locals of continuations may hold, once there are any. */
+  held: { lend(container: object): object | undefined } | undefined = undefined;
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   private readonly holders = new WeakMap<object, Holder[]>();
@@ -128,6 +133,8 @@ export class StateTracker implements WatchedState {
     if (this.tracksPaths) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return value;
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
+    const held = this.held?.lend(value);
+    if (held !== undefined) return held;
     if (place?.holds(value) === true) return this.lendAt(value, holder, place);
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
   }
@@ -146,7 +153,7 @@ export class StateTracker implements WatchedState {
     if (!this.tracksPaths && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
-      const isOpen = !this.tracksPaths && !isLattice(holder) && this.opened.open(value, this);
+      const isOpen = this.opensRecords && !this.tracksPaths && !isLattice(holder) && this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
     return viewOf(value) ?? this.wrap(value, holder);
@@ -159,6 +166,7 @@ export class StateTracker implements WatchedState {
     if (raw !== undefined) return raw;
     if (isLattice(value)) this.checkPlacement(value, holder);
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
+    if (this.tracksPaths) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
     this.fresh.add(value);
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
@@ -244,13 +252,14 @@ export class StateTracker implements WatchedState {
     if (this.fresh.size !== 0) this.fresh.clear();
     if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
     this.lent.clear();
+    this.opensRecords = true;
     if (this.bytes.size !== 0) this.bytes.clear();
   }
 
   private wrap(value: object, holder: object, place?: Place): object {
     if (value instanceof Uint8Array) return this.lendBytes(value);
     if (isLattice(value)) return this.wrapLattice(value, holder);
-    if (isBound(value) || rawOf(value) !== undefined || isUnchanging(value)) return value;
+    if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
     if (isDate(value)) return freezeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
     switch (kind) {
@@ -286,7 +295,7 @@ export class StateTracker implements WatchedState {
     );
   }
 
-  private lendBytes(bytes: Uint8Array): Uint8Array {
+  lendBytes(bytes: Uint8Array): Uint8Array {
     if (this.observer !== undefined) this.noteReadOf(bytes, "value", bytes);
     if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
     return bytes;

@@ -82,6 +82,10 @@ export class LentViews {
     return view;
   }
 
+  forEach(visit: (raw: object, view: object) => void): void {
+    this.#raws.forEach((raw, index) => visit(raw, this.#views[index] ?? raw));
+  }
+
   clear(): void {
     if (this.#many !== undefined) {
       this.#many = undefined;

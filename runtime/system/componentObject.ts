@@ -9,6 +9,7 @@ import type { RoutingTable } from "../routing/routingTable.ts";
 import { messageOf } from "../routing/variants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "../schema/isCopyable.ts";
+import { rawOf } from "../state/membraneViews.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
@@ -106,9 +107,10 @@ function copyTree(value: unknown, ancestors: readonly object[], copying: Copying
   return Object.isExtensible(value) ? copy : Object.preventExtensions(copy);
 }
 
-/** Tests whether a value is thenable, which reveals an asynchronous handler. */
+/** Tests whether a value is thenable, which reveals a promise. */
 export function isPromise(value: unknown): boolean {
+  // For a view, the read would be an access to an entry.
   return (
-    typeof value === "object" && value !== null && typeof (value as { readonly then?: unknown }).then === "function"
+    typeof value === "object" && value !== null && typeof Reflect.get(rawOf(value) ?? value, "then") === "function"
   );
 }

@@ -3,7 +3,7 @@
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
 import type { RoleClass } from "../../decorators/binding.ts";
-import { describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
+import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
@@ -31,6 +31,9 @@ import {
   type RewrittenSystem,
   type SystemDefinition,
 } from "./system.ts";
+import { findMismatch } from "../schema/findMismatch.ts";
+import { printMismatch } from "../schema/printMismatch.ts";
+import { replyHandler } from "../wire/reservedHandlers.ts";
 
 export interface DeploymentOptions {
   /** Without it, the system runs as written. */
@@ -43,6 +46,17 @@ export interface DeploymentOptions {
   readonly partitions?: number | undefined;
   /** The external roles that admit nodes with any id, in addition to those that the system lists. */
   readonly open?: readonly string[] | undefined;
+}
+
+/** A handler that replies. */
+export interface DeployedAsk {
+  /** The name of the method, and that of its replies. */
+  readonly message: string;
+  readonly reply: string;
+  /** In milliseconds. */
+  readonly deadline: number;
+  /** Returns the reason why a value does not have the declared type of the reply. */
+  readonly findProblem: (value: unknown) => string | undefined;
 }
 
 /** A message handler, as senders see it. */
@@ -70,6 +84,7 @@ export interface DeployedHandler {
   readonly sealedBy: SealedColumns | undefined;
   /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
   readonly input: InputRules | undefined;
+  readonly ask?: DeployedAsk | undefined;
   /** Caches the shapes of payloads in this process, to encode and decode faster. */
   readonly shapes: MessageShapes;
 }
@@ -82,6 +97,8 @@ export interface DeployedComponent {
   readonly durable: readonly string[];
   /** True when the component logs that it has started, although it has no durable fields. */
   readonly remembersStart: boolean;
+  /** True if the routing table says that the component can create a continuation. */
+  readonly continues: boolean;
   /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
   readonly coordinator: number | undefined;
   /** For a coordinator, the index of the coordinated component. */
@@ -99,6 +116,8 @@ export interface DeployedRole {
   readonly isOpen: boolean;
   /** Set when a relay sends for this external role. No compiler has checked those messages. */
   readonly isRelayed?: boolean;
+  /** Set when a relay or an application speaks for this external role. It handles requests and replies itself. */
+  readonly isProxy?: true;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -159,7 +178,7 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
     roles,
     ...numbering,
-    handlers: [...new Set([...roles.values()].flatMap((role) => [...role.handlers.keys()]))].sort(),
+    handlers: [...new Set([...roles.values()].flatMap(namesOnTheWire))].sort(),
   };
 }
 
@@ -168,6 +187,10 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
   const direct = handlers.get(message);
   if (direct !== undefined) return !direct.internal && direct.message === message;
   return [...handlers.values()].some((handler) => handler.message === message);
+}
+
+function namesOnTheWire({ handlers }: DeployedRole): readonly string[] {
+  return [...handlers.values()].flatMap(({ name, ask }) => (ask === undefined ? [name] : [name, ask.reply]));
 }
 
 /** Lists the external instances that issue operations. */
@@ -290,6 +313,7 @@ function deployRole(
     partitions: route.partitions,
     durable: route.durable ?? [],
     remembersStart: route.remembersStart ?? false,
+    continues: route.continues ?? false,
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
   }));
@@ -301,7 +325,7 @@ function deployRole(
     external,
     issuesOperations: issuesOperations(roleClass),
     components,
-    handlers: deployHandlers(name, table, components, schema),
+    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass)),
     timers: deployTimers(name, routes, roleClass),
     nodes,
     configurations,
@@ -327,6 +351,7 @@ function deployHandlers(
   table: RoutingTable,
   components: readonly DeployedComponent[],
   schema: ProtocolSchema | undefined,
+  triggers: ReadonlyMap<string, Trigger>,
 ): ReadonlyMap<string, DeployedHandler> {
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
@@ -342,9 +367,12 @@ function deployHandlers(
     const to = replicated?.coordinator ?? index;
     const shapes = new MessageShapes();
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
+    const ask = internal ? undefined : deployAsk(role, message, triggers.get(message), schema);
+    if (ask !== undefined && replicated !== undefined) fail(`${role}.${name} replies, and cannot be replicated.`);
     return {
       name,
       message,
+      ask,
       variant,
       rotates,
       component: to,
@@ -362,6 +390,22 @@ function deployHandlers(
   });
   const handlers = [...written, ...coordinationHandlers(routes, components)];
   return new Map(handlers.map((handler) => [handler.name, handler]));
+}
+
+function deployAsk(
+  role: string,
+  message: string,
+  trigger: Trigger | undefined,
+  schema: ProtocolSchema | undefined,
+): DeployedAsk | undefined {
+  const { reply, deadline = reply && DEFAULT_DEADLINE } = roleSchemaOf(schema, role)?.handlers[message] ?? {};
+  const milliseconds = (trigger?.kind === "message" ? trigger.deadline : undefined) ?? deadline;
+  if (milliseconds === undefined) return undefined;
+  const findProblem = (value: unknown): string | undefined => {
+    const mismatch = reply && findMismatch(reply, value, schema?.definitions);
+    return mismatch && printMismatch("reply", mismatch);
+  };
+  return { message, reply: replyHandler(message), deadline: milliseconds, findProblem };
 }
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */

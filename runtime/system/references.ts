@@ -8,7 +8,8 @@ import { discriminantOf } from "../routing/variants.ts";
 
 /** Collects the messages of the running activation. */
 export interface Outbox {
-  send(target: Target, handler: DeployedHandler, payload: unknown): void;
+  /** @returns the promise of the reply, if the handler has one. */
+  send(target: Target, handler: DeployedHandler, payload: unknown): unknown;
 }
 
 /** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
@@ -38,8 +39,8 @@ export class NodeReference {
     return reference.#target;
   }
 
-  static send(reference: NodeReference, handler: DeployedHandler, payload: unknown): void {
-    reference.#outbox.send(reference.#target, handler, payload);
+  static send(reference: NodeReference, handler: DeployedHandler, payload: unknown): unknown {
+    return reference.#outbox.send(reference.#target, handler, payload);
   }
 
   get [BOUND](): true {
@@ -105,7 +106,7 @@ export class References {
     const sender = { [BOUND]: true };
     for (const handler of role.handlers.values()) {
       if (handler.internal && handler.component === index) {
-        const send = (payload: unknown): void => this.#outbox.send(target, handler, payload);
+        const send = (payload: unknown): unknown => this.#outbox.send(target, handler, payload);
         Object.defineProperty(sender, handler.name, { value: send });
       }
     }
@@ -226,10 +227,10 @@ function referenceClass(role: DeployedRole): ReferenceClass {
       handlers.filter((one) => one.message === message).map((one) => [one.variant?.value, one]),
     );
     Object.defineProperty(RoleReference.prototype, message, {
-      value(this: NodeReference, payload: unknown): void {
+      value(this: NodeReference, payload: unknown): unknown {
         // Any route refuses a payload that is of no variant.
         const own = variant === undefined ? handler : (variants.get(discriminantOf(payload, variant)) ?? handler);
-        NodeReference.send(this, own, payload);
+        return NodeReference.send(this, own, payload);
       },
     });
   }
@@ -237,7 +238,7 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   return RoleReference;
 }
 
-function targetOf(role: DeployedRole, id: string): Target {
+export function targetOf(role: DeployedRole, id: string): Target {
   const instances = role.instances.get(id) ?? (role.isOpen ? [[unlistedInstance(role.name, id)]] : []);
   return { role: role.name, id, node: instances[0]?.[0]?.node, instances };
 }

@@ -1,6 +1,6 @@
 /** The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import { describeRole, Role } from "../../decorators/markers.ts";
+import { describeRole, Role, type RoleOptions } from "../../decorators/markers.ts";
 import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import type { ExternalEvent } from "../../decorators/snapshot.ts";
 import { ISSUE_OPERATION, issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
@@ -24,14 +24,15 @@ export interface RoleInstances {
  * A closed-loop client: an external role, extended by a class that issues operations.
  *
  * `request(n)` sends the messages of the client's n-th operation (counting from 0) and returns the operation's id.
- * The handlers of the external role return the id of the operation that the received message completes, or undefined.
+ * It may instead return a promise, such as that of a call to an `@Ask` handler: the operation completes when the promise
+ * settles. The handlers of the external role return the id of the operation that the received message completes, or undefined.
  */
 export interface ClientDriver {
   /**
    * @param choose Given only by the simulator. Choices made with it are recorded, replayed and shrunk with the run.
    * @returns the operation's id, or undefined if the client does not wait for its completion.
    */
-  request(n: number, choose?: Choose): string | undefined;
+  request(n: number, choose?: Choose): string | undefined | Promise<unknown>;
 }
 
 /** Returns an integer from 0 to `n - 1`. */
@@ -182,7 +183,11 @@ export function externalClientsOf({ clients = [] }: Pick<SystemDefinition, "clie
 }
 
 /** Creates a driver that issues no operations and ignores its messages. It stands for an external role's class. */
-export function passiveDriver(name: string, handlers: Iterable<string>): ExternalClients["driver"] {
+export function passiveDriver(
+  name: string,
+  handlers: Iterable<string>,
+  options: RoleOptions = {},
+): ExternalClients["driver"] {
   class PassiveDriver {
     get [Symbol.toStringTag](): string {
       return name;
@@ -192,7 +197,7 @@ export function passiveDriver(name: string, handlers: Iterable<string>): Externa
   for (const handler of handlers) Object.defineProperty(PassiveDriver.prototype, handler, { value: () => undefined });
   // The method would otherwise be taken for the one that issues operations.
   if ("request" in PassiveDriver.prototype) Object.defineProperty(PassiveDriver.prototype, ISSUE_OPERATION, {});
-  Role({ external: true })(PassiveDriver);
+  Role({ ...options, external: true })(PassiveDriver);
   return PassiveDriver;
 }
 

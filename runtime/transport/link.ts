@@ -337,6 +337,7 @@ export class Link {
       this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
     } else if (control?.kind === "name") streams.decoder.name(control.slot, control);
     else if (control?.kind === "trace") streams.decoder.trace(control.trace);
+    else if (control?.kind === "ask") streams.decoder.ask(control);
     else if (this.#owner.isClient) this.#owner.log(control?.reason ?? "");
     else throw new FrameError("a rejection, which only clients receive");
     streams.received += LENGTH_BYTES + end - start;

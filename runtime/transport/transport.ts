@@ -10,8 +10,9 @@ export interface Delivery extends Incoming {
 }
 
 /** Converts an outgoing message for delivery within the same process. */
-export function deliveryOf({ destination, handler, from, payload, stamp, round, fragment, trace }: Outgoing): Delivery {
-  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace };
+export function deliveryOf(message: Outgoing): Delivery {
+  const { destination, handler, from, payload, stamp, round, fragment, trace, ask } = message;
+  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask };
 }
 
 export interface TransportCounters {

@@ -3,6 +3,15 @@ import type { Stamp } from "./stamp.ts";
 import type { Fragment } from "./fragment.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "./address.ts";
 
+/** Identifies a request within the node that sent it. */
+export interface ReplyAddress {
+  /** The asking instance. `component` is an index into the components of its role. */
+  readonly component: number;
+  readonly partition: number;
+  /** Unique among the requests of all incarnations of that instance. */
+  readonly id: string;
+}
+
 /** A message that an activation sends. It is released after the handler has returned. */
 export interface Outgoing {
   readonly destination: DeployedInstance;
@@ -21,6 +30,8 @@ export interface Outgoing {
   readonly round?: number | undefined;
   /** Present on a fragment of a sealed message. */
   readonly fragment?: Fragment | undefined;
+  /** Present on a request to an `@Ask` handler, and on its reply. */
+  readonly ask?: ReplyAddress | undefined;
   /** The span that sent the message, as `<trace id>-<span id>`. Present only in sampled traces. */
   readonly trace?: string | undefined;
 }
@@ -35,6 +46,7 @@ export interface Incoming {
   /** See {@link Outgoing.round}. */
   readonly round?: number | undefined;
   readonly fragment?: Fragment | undefined;
+  readonly ask?: ReplyAddress | undefined;
   /** See {@link Outgoing.trace}. */
   readonly trace?: string | undefined;
   /** On a merged message, its fragments by partition, as they were received or as the host retained them. */

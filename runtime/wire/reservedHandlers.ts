@@ -1,6 +1,6 @@
 /**
- * Names the handlers that a coordinator and its partitions use on their ordered channels. These names cannot collide
- * with a protocol's handlers. The coordinated message itself uses its ordinary handler name.
+ * Names the runtime's own handlers: those of the barrier, and the events that resume continuations. These names cannot
+ * collide with a protocol's handlers. A coordinated message uses its ordinary handler name.
  */
 
 /**
@@ -24,4 +24,31 @@ export function coordinationHandler(kind: CoordinationKind, component: string): 
 export function coordinationKind(handler: string): CoordinationKind | undefined {
   if (!handler.startsWith(PREFIX)) return undefined;
   return handler.slice(PREFIX.length).split(" ", 1)[0] as CoordinationKind;
+}
+
+/** Names the reply of an `@Ask` handler. */
+export function replyHandler(message: string): string {
+  return `${message}@reply`;
+}
+
+/** Names the deadline of a request to an `@Ask` handler. */
+export function deadlineHandler(message: string): string {
+  return `${message}@deadline`;
+}
+
+/** Names the timers that the activations of a handler, and their continuations, start. */
+export function timerHandler(handler: string): string {
+  return `${handler}@timer`;
+}
+
+/** An event that resumes a continuation, with the handler after which it is named. */
+export interface Resumption {
+  readonly kind: "reply" | "deadline" | "timer";
+  readonly handler: string;
+}
+
+/** Returns undefined for the name of a protocol's handler. */
+export function resumptionOf(name: string): Resumption | undefined {
+  const at = name.lastIndexOf("@");
+  return at < 0 ? undefined : { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
 }

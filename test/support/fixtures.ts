@@ -10,6 +10,8 @@
  */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { buildSync } from "esbuild";
+import { bindModule } from "../../tools/loader/bindModule.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
@@ -161,7 +163,11 @@ export function writeToScratchFolder(
   const folder = join(SCRATCH_FOLDER, name);
   const all = [...Object.entries(files), ...emitted.map(({ path, text }) => [path, text] as const)];
   rmSync(folder, { recursive: true, force: true });
-  writeFiles(folder, Object.fromEntries(all.filter(([path]) => path !== "riven.plan.ts" && !path.endsWith(".map"))));
+  const modules = all.filter(([path]) => path !== "riven.plan.ts" && !path.endsWith(".map"));
+  // The callers run under several loaders, so the modules are bound here.
+  const bind = (path: string, text: string): string =>
+    bindModule(text, join(folder, path), { buildSync })?.code ?? text;
+  writeFiles(folder, Object.fromEntries(modules.map(([path, text]) => [path, bind(path, text)])));
   return folder;
 }
 

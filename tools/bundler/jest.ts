@@ -13,6 +13,7 @@ import { hashFiles, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../../p
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
+import { bindModule, isProjectModule, withInlineMap } from "../loader/bindModule.ts";
 
 /** The subset of Jest's transform options that the transformer reads. */
 export interface JestOptions {
@@ -27,7 +28,7 @@ const protocols = new BuiltProtocols();
 
 /**
  * A Jest transformer that attaches the verified rewrite to systems that tests import or define, and maps failures in
- * generated code to the protocol's source. It compiles TypeScript and JavaScript to CommonJS or ES modules, and throws
+ * generated code to the protocol's source. It binds promises, timers and inputs to the hosts, compiles TypeScript and JavaScript to CommonJS or ES modules, and throws
  * if a protocol or its plan has errors.
  *
  * @example
@@ -42,7 +43,7 @@ const protocols = new BuiltProtocols();
 const transformer = {
   process(text: string, file: string, options: JestOptions): AdaptedModule {
     const adapted = adapt(text, file, options.transformerConfig ?? {});
-    return toJavaScript(adapted ?? { code: text, map: undefined }, file, options.supportsStaticESM);
+    return toJavaScript(bind(adapted ?? { code: text, map: undefined }, file), file, options.supportsStaticESM);
   },
 
   getCacheKey(text: string, file: string, options: JestOptions): string {
@@ -87,16 +88,25 @@ function adapt(text: string, file: string, options: RivenOptions): AdaptedModule
   return adaptation.adapt(built);
 }
 
-function toJavaScript(
-  { code, map }: { readonly code: string; readonly map: string | undefined },
-  file: string,
-  isModule: boolean,
-): AdaptedModule {
-  // esbuild composes an inline source map with its own.
-  const inline = map && `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
+interface Source {
+  readonly code: string;
+  readonly map: string | undefined;
+}
+
+/** esbuild composes an inline source map with its own. */
+function textOfSource({ code, map }: Source): string {
+  return map === undefined ? code : withInlineMap({ code, map });
+}
+
+function bind(source: Source, file: string): Source {
+  if (!isProjectModule(file)) return source;
+  return bindModule(textOfSource(source), file, { buildSync, tsconfig: nearestConfig(dirname(file)) }) ?? source;
+}
+
+function toJavaScript(source: Source, file: string, isModule: boolean): AdaptedModule {
   const tsconfig = nearestConfig(dirname(file));
   const { outputFiles } = buildSync({
-    stdin: { contents: code + (inline ?? ""), sourcefile: file, resolveDir: dirname(file), loader: loaderOf(file) },
+    stdin: { contents: textOfSource(source), sourcefile: file, resolveDir: dirname(file), loader: loaderOf(file) },
     ...(tsconfig === undefined ? {} : { tsconfig }),
     outfile: join(dirname(file), `${basename(file)}.js`),
     write: false,

@@ -4,14 +4,24 @@
  * @module riven/unplugin
  */
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { createUnplugin, type SourceMapCompact, type UnpluginInstance, type UnpluginMessage } from "unplugin";
+import { dirname, join } from "node:path";
+import { buildSync } from "esbuild";
+import {
+  createUnplugin,
+  type SourceMapCompact,
+  type UnpluginContextMeta,
+  type UnpluginOptions,
+  type UnpluginInstance,
+  type UnpluginMessage,
+} from "unplugin";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf } from "../../plugin/editor/index.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
+import { nearestConfig } from "../../plugin/internal.ts";
+import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
 
@@ -31,7 +41,13 @@ const protocols = new BuiltProtocols();
  * export default { plugins: [riven.vite()] };
  * ```
  */
-const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin((options = {}, { framework }) => {
+const riven: UnpluginInstance<RivenOptions | undefined, true> = createUnplugin<RivenOptions | undefined, true>(
+  (options = {}, { framework }) => [attachRewrites(options, framework), bindModules()],
+);
+
+export default riven;
+
+function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["framework"]): UnpluginOptions {
   const omitsLocation = framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
@@ -70,9 +86,18 @@ const riven: UnpluginInstance<RivenOptions | undefined, false> = createUnplugin(
       },
     },
   };
-});
+}
 
-export default riven;
+/** Binds promises, timers and inputs to the hosts. It runs last, so that the project's own compiler sees the source. */
+function bindModules(): UnpluginOptions {
+  const handler = (code: string, file: string): BoundModule | undefined =>
+    isProjectModule(file) && existsSync(file)
+      ? bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) })
+      : undefined;
+  const last = { transform: { order: "post", handler } } as const;
+  const transform = { filter: { id: { include: /\.[cm]?[jt]sx?$/, exclude: /node_modules/ } }, handler };
+  return { name: "riven:bind", enforce: "post", transform, rollup: last, rolldown: last };
+}
 
 function loaded(module: AdaptedModule | undefined): { code: string; map: SourceMapCompact } | undefined {
   return module && { code: module.code, map: JSON.parse(module.map) as SourceMapCompact };

@@ -109,7 +109,7 @@ export class Departures {
   }
 
   #createMessage(
-    { from, destination, handler }: Outgoing,
+    { from, destination, handler, ask }: Outgoing,
     payload: Uint8Array,
     origin: DeployedInstance,
     sender: Activation | undefined,
@@ -121,6 +121,7 @@ export class Departures {
       to: destination.node,
       handler: messageOf(this.#options.deployment.table, destination.role, handler),
       payload,
+      ...(ask && { ask }),
       sender,
       origin,
       sentAt,

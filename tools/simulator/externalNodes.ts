@@ -4,11 +4,14 @@ import {
   decodePayload,
   type DeployedInstance,
   type Incoming,
+  OutcomeUnknown,
   type Outgoing,
+  resumptionOf,
 } from "../../runtime/index.ts";
 import type { ExternalStep, LogicalMessage, OperationCounts, Step } from "./trace/run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
 import type { Command } from "./simulatedCluster.ts";
+import type { PendingTimer } from "./host/simulatedClock.ts";
 
 export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
@@ -54,10 +57,21 @@ export class ExternalNodes {
     this.#send(step.sent, client);
   }
 
+  /** Fires a timer or a deadline of a driver. */
+  expire(client: SimulatedClient, timer: PendingTimer): void {
+    const step = this.#perform(client, timer.handler, 0, { kind: "expire", timer });
+    client.complete(step.returned);
+    this.#send(step.sent, client);
+  }
+
   #perform({ instance }: SimulatedClient, handler: string, id: number, command: Command): Step {
     const { perform, onProblem } = this.#options;
     const step = perform(instance, handler, id, command);
-    if (step.failure !== undefined) onProblem(`${instance.id} threw in ${handler}: ${String(step.failure.error)}`);
+    // A driver may reject a request, and need not handle the deadline of its own.
+    const isAsked = command.kind === "deliver" && command.incoming.ask !== undefined && !resumptionOf(handler);
+    const isExpected = isAsked || step.failure?.error instanceof OutcomeUnknown;
+    if (step.failure !== undefined && !isExpected)
+      onProblem(`${instance.id} threw in ${handler}: ${String(step.failure.error)}`);
     return step;
   }
 
@@ -67,7 +81,15 @@ export class ExternalNodes {
 
   #note(kind: "sent" | "received", { instance: { node } }: SimulatedClient, message: LogicalMessage): void {
     const other = kind === "sent" ? message.to : message.from;
-    const event = { kind, node, other, message: message.handler, payload: decodePayload(message.payload) };
+    const { handler, payload, ask } = message;
+    const event = {
+      kind,
+      node,
+      other,
+      message: handler,
+      payload: decodePayload(payload),
+      ...(ask && { request: ask.id }),
+    };
     this.history.push({ event, message, at: this.#options.now() });
   }
 }

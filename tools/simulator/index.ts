@@ -43,6 +43,7 @@ export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
+export type { RecordedInput } from "./host/simulatedInputs.ts";
 export { changesOf, isContainer } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {
@@ -53,6 +54,7 @@ export type {
   CoordinationCounts,
   Durability,
   ExternalStep,
+  Failure,
   FaultCounts,
   Fragment,
   LogicalMessage,

@@ -27,6 +27,7 @@ export type Move =
     });
 
 interface Processes {
+  readonly continuing: ReadonlySet<DeployedInstance>;
   storageOf(instance: DeployedInstance): SimulatedStorage<unknown>;
   pendingTimers(instance: DeployedInstance): readonly PendingTimer[];
   repeatedTimers(instance: DeployedInstance): readonly string[];
@@ -121,7 +122,12 @@ export class Moves {
       if (!timer.mayFire(atQuiescence) || !this.#mayFireAt(instance)) continue;
       moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atQuiescence });
     }
-    for (const instance of this.#withOneShots) {
+    const { continuing } = cluster;
+    for (const instance of continuing.size === 0
+      ? this.#withOneShots
+      : new Set([...this.#withOneShots, ...continuing])) {
+      // An impatient client would only hide replies.
+      if (!atQuiescence && this.#options.deployment.roles.get(instance.role)?.external === true) continue;
       const pending = cluster.pendingTimers(instance);
       if (pending.length === 0 || !this.#mayFireAt(instance)) continue;
       for (const timer of pending) {

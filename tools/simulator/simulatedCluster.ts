@@ -12,6 +12,7 @@ import {
   type JournalEntry,
   type Outgoing,
   type OwnershipError,
+  resumptionOf,
 } from "../../runtime/index.ts";
 import { changesOf, type Access } from "./trace/access.ts";
 import { Recorder } from "./trace/recorder.ts";
@@ -21,6 +22,7 @@ import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DurableFields, Step } from "./trace/run.ts";
+import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
 
 /** One step for an instance: handle a message, fire a timer or start handler, or issue a client operation. */
 export type Command =
@@ -49,6 +51,10 @@ export interface SimulatedClusterOptions {
    */
   readonly waitsForSync?: boolean;
   readonly interceptor?: Interceptor;
+  /** Decides the readings of the clock, and seeds the random draws. */
+  readonly choose?: Choose;
+  /** The system whose run this cluster replays. Constructors receive the same inputs as they did there. */
+  readonly replays?: Deployment;
 }
 
 interface Slot<Owner> {
@@ -79,6 +85,12 @@ export class SimulatedCluster<Owner> {
   readonly rejections: string[] = [];
   /** The first violation of ownership, which has stopped its instance. */
   violation: OwnershipError | undefined;
+  /** One sentence for each instance that has stopped because it could not commit its continuations. */
+  readonly crashes: string[] = [];
+  /** The instances that have started a timer with a callback, or a request. */
+  readonly continuing = new Set<DeployedInstance>();
+  readonly #inputs: SimulatedInputs;
+  readonly #replays: Deployment;
   readonly #deployment: Deployment;
   readonly #slots: ReadonlyMap<DeployedInstance, Slot<Owner>>;
   readonly #recorder = new Recorder();
@@ -86,7 +98,7 @@ export class SimulatedCluster<Owner> {
   #command: Command | undefined;
   #released: Release<Owner>[] = [];
   #deadLetters: DeadLetter[] = [];
-  #failure: { readonly error: unknown } | undefined;
+  #failure: Step["failure"];
 
   readonly #interceptor: Interceptor;
   readonly #waitsForSync: boolean;
@@ -96,12 +108,16 @@ export class SimulatedCluster<Owner> {
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
     this.#deployment = deployment;
     this.#interceptor = options.interceptor ?? PASS_THROUGH;
+    this.#inputs = new SimulatedInputs(options.choose);
+    this.#replays = options.replays ?? deployment;
     this.#waitsForSync = options.waitsForSync ?? true;
     this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));
     this.#recorder.take();
   }
 
-  perform(instance: DeployedInstance, command: Command, owner: Owner): Step {
+  /** @param inputs The clock readings and draws that the step receives, if it repeats a recorded one. */
+  perform(instance: DeployedInstance, command: Command, owner: Owner, inputs: readonly RecordedInput[] = []): Step {
+    this.#inputs.begin(inputs);
     const { current, storage, durable } = this.#slotOf(instance);
     this.#running = owner;
     this.#released = [];
@@ -122,17 +138,21 @@ export class SimulatedCluster<Owner> {
     this.#running = undefined;
     if (!this.#waitsForSync) storage.notifyWaiters(storage.length);
     const accesses = this.#recorder.take();
-    const failure = this.#failure as { readonly error: unknown } | undefined;
+    const failure = this.#failure as Step["failure"];
     if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
     if (failure?.error instanceof HostCallError)
       failure.error.site ??= { role: instance.role, handler: handlerOf(command) };
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     return {
-      accesses: [...firing, ...(failure === undefined ? accesses : accesses.filter(({ kind }) => kind === "read"))],
+      accesses: [
+        ...firing,
+        ...(failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read")),
+      ],
       sent,
       held: current.host.counters.sent - sentBefore - sent.length,
       deadLetters: this.#deadLetters,
+      inputs: this.#inputs.drawn,
       returned,
       failure,
       position: positionOf(accesses, durable, wroteRecord ? storage.length : undefined),
@@ -232,9 +252,9 @@ export class SimulatedCluster<Owner> {
   }
 
   /** Crashes an instance and restarts it with `survivors` log records. */
-  crash(instance: DeployedInstance, survivors: number): void {
+  crash(instance: DeployedInstance, survivors: number, incarnation = 0): void {
     this.#slotOf(instance).storage.crash(survivors);
-    this.restart(instance);
+    this.restart(instance, incarnation);
   }
 
   /**
@@ -290,29 +310,37 @@ export class SimulatedCluster<Owner> {
     incarnation: number,
   ): RunningProcess<Owner> {
     const owners = new Map<number, Owner>();
-    const clock = new SimulatedClock((timer, change) => this.#recorder.timer(instance, timer, "write", change));
-    const host = this.#interceptor.boot(
-      { instance, incarnation, storage, clock },
-      () =>
-        new ComponentHost({
-          deployment: this.#deployment,
-          instance,
-          observer: this.#recorder.observerFor(instance),
-          storage: () => storage,
-          clock,
-          incarnation,
-          guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
-          emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
-          onFailure: ({ error }) => (this.#failure = { error }),
-          comparesRoutingKeys: true,
-          onViolation: (error) => {
-            this.#failure = { error };
-            this.violation ??= error;
-          },
-          onDeadLetter: (letter) => this.#deadLetters.push(letter),
-          onRejected: (rejection) => this.rejections.push(rejection),
-        }),
+    const clock = new SimulatedClock((timer, change) => {
+      if (resumptionOf(timer.handler) !== undefined) this.continuing.add(instance);
+      this.#recorder.timer(instance, timer, "write", change);
+    });
+    const create = (): ComponentHost =>
+      new ComponentHost({
+        inputs: this.#inputs,
+        onCrash: ({ message }) => this.crashes.push(message),
+        deployment: this.#deployment,
+        instance,
+        observer: this.#recorder.observerFor(instance),
+        storage: () => storage,
+        clock,
+        incarnation,
+        guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
+        emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
+        onFailure: ({ error, isRolledBack }) => (this.#failure ??= { error, isRolledBack }),
+        comparesRoutingKeys: true,
+        onViolation: (error) => {
+          this.#failure = { error, isRolledBack: true };
+          this.violation ??= error;
+        },
+        onDeadLetter: (letter) => this.#deadLetters.push(letter),
+        onRejected: (rejection) => this.rejections.push(rejection),
+      });
+    const seed = `${instance.role} ${instance.id} ${String(instance.partition)} ${String(incarnation)}`;
+    const isPartial = this.#replays.roles.get(instance.role)?.components.length !== 1;
+    const host = this.#interceptor.boot({ instance, incarnation, storage, clock }, () =>
+      this.#inputs.construct(seed, isPartial, create),
     );
+    host.startTimers();
     return { host, clock, owners };
   }
 
@@ -376,8 +404,7 @@ function execute(host: ComponentHost, command: Command): unknown {
       host.fire(command.handler);
       return undefined;
     case "expire":
-      host.expire(command.timer.handler, command.timer.key);
-      return undefined;
+      return host.expire(command.timer.handler, command.timer.key);
     case "repeat":
       host.coordination?.repeat(command.round);
       return undefined;

@@ -60,7 +60,7 @@ const FAULTY_STEPS = 5_000;
  * operation, when a sync completes, and which faults occur. Hosts and routing are those of the real runtime, and payloads
  * pass through the real codec.
  *
- * @throws HostCallError if a handler reads the clock, draws a random number or performs I/O.
+ * @throws HostCallError if a handler performs I/O, or uses the clock, a timer or a random source in a module that no loader has bound.
  * @throws Error if a class cannot be constructed.
  * @example
  * const deployment = deploy(system, { clients: 2 });
@@ -88,7 +88,7 @@ class Simulation {
   readonly #external: ExternalNodes;
   readonly #moves: Moves;
   readonly #arrivals: Arrivals;
-  readonly #oneShots = new OneShots();
+  readonly #oneShots: OneShots;
   readonly #trace = new Trace();
   readonly #activations: Activations;
   readonly #departures: Departures;
@@ -119,7 +119,9 @@ class Simulation {
     });
     const interceptor = { ...PASS_THROUGH, ...hooks };
     this.#interceptor = interceptor;
-    this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor });
+    const choose = (n: number): number => (n > 1 ? scheduler.choose(n, "workload") : 0);
+    this.#oneShots = new OneShots(choose);
+    this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor, choose });
     this.#network = new Network(deployment, this.#ids, (arrival, next) => interceptor.transmit(arrival, next));
     this.#incarnations = new Incarnations(deployment, this.#cluster);
     this.#forwards = new Forwards(deployment, scheduler, this.#incarnations);
@@ -167,7 +169,7 @@ class Simulation {
       clients,
       perform: (instance, handler, id, command) => this.#perform(instance, handler, id, command, EXTERNAL_WORK),
       send: (sent, origin) => this.#departures.send(sent, origin, undefined, this.#now),
-      choose: (n) => (n > 1 ? scheduler.choose(n, "workload") : 0),
+      choose,
       now: () => this.#now,
       onProblem: (problem) => this.#problems.push(problem),
     });
@@ -219,7 +221,7 @@ class Simulation {
         const fields = this.#cluster.durableFields(instance);
         return fields.size > 0 ? [{ instance, fields }] : [];
       }),
-      problems: this.#problems,
+      problems: [...this.#cluster.crashes, ...this.#problems],
       violation: this.#cluster.violation,
       rejections: this.#cluster.rejections,
       hash: this.#trace.digest(),
@@ -348,7 +350,9 @@ class Simulation {
   #expire(instance: DeployedInstance, timer: PendingTimer, atQuiescence: boolean): void {
     this.#ensureStarted(instance);
     if (!this.#cluster.pendingTimers(instance).includes(timer)) return; // A start handler cleared it.
-    this.#oneShots.countFiring(instance, timer);
+    this.#oneShots.countFiring(instance, timer, atQuiescence);
+    const client = this.#external.clientAt(instance);
+    if (client !== undefined) return this.#external.expire(client, timer);
     const activation = this.#begin(this.#activations.nextId(), instance, timer.handler, {
       kind: "timer",
       atQuiescence,
@@ -397,9 +401,11 @@ class Simulation {
       at: this.#now,
       accesses: step.accesses,
       sent: [],
+      inputs: step.inputs,
       failure: step.failure,
       durability: this.#ledger.open(step),
     };
+    this.#oneShots.noteStep(activation, step);
     work.fragment = fragment;
     activation.fragments.push(fragment);
     this.#rounds.noteFragment(instance, activation);

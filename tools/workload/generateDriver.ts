@@ -1,4 +1,5 @@
 /** Generates the driver of an external role from the schemas of the handlers that the role may call. */
+import { boundGlobals } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDependencies, type Dependency } from "../../decorators/markers.ts";
 import { peers, self, type Peers } from "../../decorators/references.ts";
@@ -47,6 +48,7 @@ const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
 const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;
+const REJECT_ONE_IN = 6;
 
 /**
  * Creates a class that extends `external` and sends generated messages.
@@ -70,7 +72,11 @@ export function generateDriver(
     readonly rivenState: ClientState = { pending: [], received: [] };
   }
 
-  function request(this: GeneratedClient, operation: number, scheduler?: Choose): string | undefined {
+  function request(
+    this: GeneratedClient,
+    operation: number,
+    scheduler?: Choose,
+  ): string | Promise<unknown> | undefined {
     const { rivenSelf, rivenOwnRole, rivenPeers, rivenState: state } = this;
     const fresh = `${rivenSelf.id}:${String(operation)}`;
     const choose = scheduler ?? choicesOf(fresh);
@@ -100,7 +106,13 @@ export function generateDriver(
       satisfyAssumptions(payload, rivenSelf.id, dependencies, payloadFor);
       if (findMismatch(schema, payload, definitions) !== undefined) return undefined;
     }
-    send(rivenPeers.get(role), choose, handler, payload);
+    const reply = send(rivenPeers.get(role), choose, handler, payload);
+    if (reply !== undefined) {
+      // A reply that is not a record has no property name under which a request would look for it.
+      const received = reply.then((value) => remember(state, typeof value === "object" ? value : { value }));
+      if (profile.waits) return received;
+      received.catch(() => undefined);
+    }
     if (!profile.waits) return undefined;
     if (state.pending.push(fresh) > MAX_PENDING) state.pending.shift();
     return fresh;
@@ -111,13 +123,22 @@ export function generateDriver(
    * oldest may never get a reply.
    */
   function receive(this: GeneratedClient, payload: unknown): string | undefined {
-    const { received, pending, profile } = this.rivenState;
-    received.unshift(...propertiesIn(payload));
-    received.length = Math.min(received.length, profile?.memory ?? 0);
-    return pending.pop();
+    remember(this.rivenState, payload);
+    return this.rivenState.pending.pop();
   }
 
-  const methods = Object.keys(roles[name]?.handlers ?? {}).map((handler) => [handler, receive] as const);
+  /** Creates the method of an ask, which replies with a generated value, and sometimes rejects. */
+  const answer = (reply: Schema) =>
+    function (this: GeneratedClient, payload: unknown): unknown {
+      remember(this.rivenState, payload);
+      const text = String(boundGlobals().Math.random());
+      if (style !== "load" && choicesOf(text)(REJECT_ONE_IN) === 1) throw new Error("The generated client rejects.");
+      return generateValue(reply, sharedSource(`reply ${text}`, spec));
+    };
+
+  const methods = Object.entries(roles[name]?.handlers ?? {}).map(
+    ([handler, { reply }]) => [handler, reply === undefined ? receive : answer(reply)] as const,
+  );
   for (const [method, value] of [...methods, [ISSUE_OPERATION, targets.length > 0 ? request : undefined] as const])
     Object.defineProperty(GeneratedClient.prototype, method, { value, configurable: true });
   return GeneratedClient;
@@ -152,11 +173,19 @@ function drawProfile(choose: Choose): Profile {
   return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };
 }
 
-function send(members: Peers<object> | undefined, choose: Choose, handler: string, payload: unknown): void {
+function remember({ received, profile }: ClientState, payload: unknown): void {
+  received.unshift(...propertiesIn(payload));
+  received.length = Math.min(received.length, profile?.memory ?? 0);
+}
+
+type Call = (payload: unknown) => Promise<unknown> | undefined;
+
+/** Returns the promise of the reply, if the handler has one. */
+function send(members: Peers<object> | undefined, choose: Choose, handler: string, payload: unknown): ReturnType<Call> {
   const all = [...(members ?? [])];
   // Operations conflict only if they meet at one node, so the first node gets more than its share.
   const receiver = choose(2) === 0 ? all[0] : pick(choose, all);
-  if (receiver !== undefined) (Reflect.get(receiver, handler) as (payload: unknown) => void).call(receiver, payload);
+  return receiver && (Reflect.get(receiver, handler) as Call).call(receiver, payload);
 }
 
 /** Lists the properties of a payload and of the records nested in it. */

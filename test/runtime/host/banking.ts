@@ -58,9 +58,9 @@ export class Bank {
     this.auditors.at("auditor-1").counted({ list: [from as never] });
   }
 
-  // Both the compiler and the runtime reject this.
-  @On() async wait(): Promise<void> {
-    await Promise.resolve();
+  // No loader binds this module.
+  @On() wait(): Promise<void> {
+    return Promise.resolve();
   }
 }
 

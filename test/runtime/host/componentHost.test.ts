@@ -87,7 +87,7 @@ describe("an activation", () => {
   it.each([
     ["changes its message", "spoil", { list: [] }, /not extensible/],
     ["sends a reference", "sendRef", undefined, /payload\.list\[0\] is a reference to a node/],
-    ["is asynchronous", "wait", undefined, /runs to completion/],
+    ["returns a native promise", "wait", undefined, /riven\/register/],
   ])("fails when the handler %s", (_, handler, payload, reason) => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message(handler, payload));

@@ -25,7 +25,7 @@ export function withRecordingClients(system: SystemDefinition, tell: Tell): Syst
 function recording(Driver: Driver, tell: Tell): Driver {
   const role = roleOf(Driver).name;
   class Recording extends Driver implements ClientDriver {
-    override request(n: number): string | undefined {
+    override request(n: number): ReturnType<ClientDriver["request"]> {
       return super.request.call(recorder(this, role, tell), n);
     }
   }

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import binding from "./bind.cjs";
 
 const root = new URL("../../../", import.meta.url);
 const cache = new URL("node_modules/.cache/riven-tests/", root);
@@ -34,12 +35,19 @@ export function load(url, context, next) {
 }
 
 function compile(url) {
-  const text = readFileSync(fileURLToPath(url), "utf8");
-  const file = new URL(`${createHash("sha1").update(SETTINGS).update(text).digest("hex")}.js`, cache);
+  const path = fileURLToPath(url);
+  const text = readFileSync(path, "utf8");
+  const file = new URL(
+    `${createHash("sha1")
+      .update(SETTINGS + binding.bindingKey(path))
+      .update(text)
+      .digest("hex")}.js`,
+    cache,
+  );
   try {
     return readFileSync(file, "utf8");
   } catch {
-    const { code } = require("esbuild").transformSync(text, OPTIONS);
+    const { code } = require("esbuild").transformSync(binding.bind(text, path), OPTIONS);
     mkdirSync(cache, { recursive: true });
     // Concurrent processes compile the same files, so the write must be atomic.
     const temporary = new URL(`${file.href}.${process.pid}`);

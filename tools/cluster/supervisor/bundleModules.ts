@@ -8,6 +8,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } 
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
+import { bindModule, isProjectModule, withInlineMap } from "../../loader/bindModule.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -103,7 +104,7 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources({ rewrite, overlay, standaloneRoot }: BundleOptions, inputs: Set<string>): Plugin {
+function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, inputs: Set<string>): Plugin {
   return {
     name: "sources",
     setup(builder) {
@@ -120,7 +121,10 @@ function sources({ rewrite, overlay, standaloneRoot }: BundleOptions, inputs: Se
           : "";
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
-        return { contents: prelude + text, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
+        const { buildSync } = builder.esbuild;
+        const bound = isProjectModule(path) ? bindModule(prelude + text, path, { buildSync, tsconfig }) : undefined;
+        const contents = bound === undefined ? prelude + text : withInlineMap(bound);
+        return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
       });
     },
   };

@@ -21,7 +21,9 @@ export class HostCallError extends Error {
   site: { readonly role: string; readonly handler: string } | undefined;
 
   constructor(readonly call: string) {
-    super(`${call} was called by a handler. Handlers must be deterministic: pass time and randomness in as inputs.`);
+    super(
+      `${call} was called by a handler. Handlers must be deterministic: only Riven's loaders make the clock, timers and randomness available.`,
+    );
   }
 }
 

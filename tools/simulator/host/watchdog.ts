@@ -7,7 +7,7 @@
  */
 import { Script } from "node:vm";
 import { isNativeError } from "node:util/types";
-import { type Guard, resetEncoder } from "../../../runtime/index.ts";
+import { type Guard, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
 import { restoringTraps } from "./hostCalls.ts";
 
 /** The time that one activation may take, in milliseconds. */
@@ -92,6 +92,7 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
 export function withWatchdog<T>(run: () => T): T {
   const quick = within(ACTIVATION_LIMIT, run);
   if (quick !== undefined) return quick.value;
+  resetAmbient();
   // The timer measures real time. If other processes took the CPU, the attempt proves nothing and is repeated with more time.
   for (let stretch = 1; ; stretch *= 3) {
     const attempt = { isStarved: false };

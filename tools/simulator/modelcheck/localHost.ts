@@ -12,6 +12,7 @@ import {
   DurableReplay,
   type ExternalEvent,
   type Incoming,
+  type InputKind,
   type Outgoing,
   printInstance,
   messageOf,
@@ -66,6 +67,7 @@ export class LocalHost {
   #events: ExternalEvent[] = [];
   #failures: string[] = [];
   #violation: string | undefined;
+  #declined: Error | undefined;
 
   /** @throws Error if the class cannot be constructed. */
   constructor(deployment: Deployment, instance: DeployedInstance, limits: LocalLimits) {
@@ -190,6 +192,13 @@ export class LocalHost {
       storage: () => this.#storage,
       clock,
       incarnation: this.#incarnation,
+      inputs: {
+        draw: (kind) => {
+          // The handler may catch the error, so `#end` throws it again.
+          throw (this.#declined ??= declined(this.instance, kind));
+        },
+        discard: () => undefined,
+      },
       emit: (sent) => {
         this.#send(sent);
       },
@@ -211,6 +220,7 @@ export class LocalHost {
   }
 
   #end(): Outcome {
+    if (this.#declined !== undefined) throw this.#declined;
     for (const acknowledgement of this.#host.channels?.takeAcknowledgements() ?? [])
       this.#departures.push({ kind: "acknowledgement", acknowledgement });
     const outcome = {
@@ -302,4 +312,14 @@ export class LocalHost {
       });
     }
   }
+}
+
+function declined({ role }: DeployedInstance, kind: InputKind): Error {
+  const reason =
+    kind === "name"
+      ? "starts a timer with a callback or calls an @Ask handler, and the model checker cannot look into a suspended continuation"
+      : "reads the clock or draws a random value, and the model checker cannot enumerate those";
+  return new Error(
+    `${role} cannot be explored exhaustively: it ${reason}. Use simulation: riven verify, without --exact.`,
+  );
 }

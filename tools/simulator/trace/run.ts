@@ -8,9 +8,11 @@ import type {
   JournalEntry,
   Outgoing,
   OwnershipError,
+  ReplyAddress,
 } from "../../../runtime/index.ts";
 import type { Access } from "./access.ts";
 import type { PendingTimer } from "../host/simulatedClock.ts";
+import type { RecordedInput } from "../host/simulatedInputs.ts";
 
 /** A message between logical nodes. It exists once it is released, and not while it waits for a sync. */
 export interface LogicalMessage {
@@ -21,6 +23,8 @@ export interface LogicalMessage {
   readonly handler: string;
   /** For a fragmented message, this becomes the receiver's merged payload on arrival. */
   payload: Uint8Array;
+  /** Present on a request and on its reply. */
+  readonly ask?: ReplyAddress | undefined;
   /** The sending activation, or undefined if an external node sent the message. */
   readonly sender: Activation | undefined;
   /** The sending instance. */
@@ -79,9 +83,17 @@ export interface Fragment {
   readonly accesses: readonly Access[];
   /** The messages to other nodes that were released. Forwards appear as further fragments instead. */
   readonly sent: LogicalMessage[];
-  /** The error that the handler threw. A failed fragment has no writes and no messages. */
-  readonly failure: { readonly error: unknown } | undefined;
+  /** The clock readings and the draws, in order. */
+  readonly inputs: readonly RecordedInput[];
+  readonly failure: Failure | undefined;
   readonly durability: Durability;
+}
+
+/** The first error that no code of a step handled. */
+export interface Failure {
+  readonly error: unknown;
+  /** True unless a continuation threw. The step then has no writes, and no message but a rejection. */
+  readonly isRolledBack: boolean;
 }
 
 /** The fate of the durable state that a fragment accessed, and of its messages. */
@@ -234,7 +246,7 @@ export interface SimulatedRun {
   readonly hash: string;
 }
 
-/** The effects of one step. A failed step changes nothing and sends nothing. */
+/** The effects of one step. */
 export interface Step {
   readonly accesses: readonly Access[];
   /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
@@ -244,7 +256,8 @@ export interface Step {
   readonly deadLetters: readonly DeadLetter[];
   /** The handler's return value. */
   readonly returned: unknown;
-  readonly failure: { readonly error: unknown } | undefined;
+  readonly inputs: readonly RecordedInput[];
+  readonly failure: Failure | undefined;
   /**
    * The log position that must survive for the step to be durable: the end of the latest record of any durable field
    * that it read or wrote. It is undefined if the step accessed no durable state.

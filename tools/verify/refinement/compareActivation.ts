@@ -42,14 +42,16 @@ export function compareActivation(
 
 function compareMessages(activation: Activation, original: Step, sealed: SealedMessages): Difference | undefined {
   const rewritten = activation.fragments.flatMap(({ sent }) => sent);
-  const expected: Sent[] = original.sent.map(({ destination, handler, payload }) => ({
+  const expected: Sent[] = original.sent.map(({ destination, handler, payload, ask }) => ({
+    ask,
     to: destination,
     handler,
     payload,
   }));
   if (areIdentical(rewritten, expected)) return undefined;
   const print = (message: Sent): string =>
-    `${message.to.role}/${message.to.id}.${message.handler}(${sealed.print(activation, message)})`;
+    `${message.to.role}/${message.to.id}.${message.handler}(${sealed.print(activation, message)})` +
+    (message.ask === undefined ? "" : ` for request ${message.ask.id}`);
   const extra = rewritten.map((message) => ({ message, text: print(message) }));
   const missing: string[] = [];
   for (const message of expected) {
@@ -72,6 +74,7 @@ function areIdentical(a: readonly Sent[], b: readonly Sent[]): boolean {
       return (
         other !== undefined &&
         sent.handler === other.handler &&
+        sent.ask?.id === other.ask?.id &&
         sent.to.id === other.to.id &&
         sent.to.role === other.to.role &&
         Buffer.compare(sent.payload, other.payload) === 0

@@ -63,5 +63,9 @@ function digestOf({ number }: DeployedInstance, node: object): number {
 /** Ignores functions and topology references, which are constant and may not be serializable. */
 function textOf(value: unknown): string {
   if (typeof value === "function" || (typeof value === "object" && value !== null && isBound(value))) return "";
-  return canonicalText(value);
+  try {
+    return canonicalText(value);
+  } catch {
+    return ""; // The field holds promises, resolvers or timers. The count is then a lower bound.
+  }
 }

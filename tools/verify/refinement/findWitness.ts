@@ -115,6 +115,7 @@ class WitnessReplay {
   replay(actions: readonly ReplayAction[], observer: VerifierObserver | undefined): WitnessSearch {
     observer?.onReplay(actions);
     const replay: ReplayObserver = {
+      rewritten: this.#run.deployment,
       watch: this.#watch,
       payloadOf: (message) =>
         (this.#sealed.isSealed(message) ? this.#network.peek(this.#contentOf(message, message.sender)) : undefined) ??

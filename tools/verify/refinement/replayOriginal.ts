@@ -56,6 +56,7 @@ import {
   type LogicalMessage,
   type Command,
   type PendingTimer,
+  type RecordedInput,
   type SimulatedRun,
   type Step,
 } from "../../simulator/index.ts";
@@ -80,6 +81,8 @@ export interface NodeWatch {
 }
 
 export interface ReplayObserver {
+  /** The system whose run is replayed. */
+  readonly rewritten: Deployment;
   readonly watch?: NodeWatch | undefined;
   /** Returns the payload to deliver in the original, which may differ for a sealed message. */
   payloadOf(message: LogicalMessage): Uint8Array;
@@ -110,7 +113,10 @@ export interface QuiescentOriginal {
 export function replayOriginal(original: Deployment, actions: readonly ReplayAction[], observer: ReplayObserver): void {
   withoutHostCalls(() => {
     const internal = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
-    const cluster = new SimulatedCluster<Activation>(original, internal, { waitsForSync: false });
+    const cluster = new SimulatedCluster<Activation>(original, internal, {
+      waitsForSync: false,
+      replays: observer.rewritten,
+    });
     const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
     for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));
@@ -142,7 +148,7 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      const step = cluster.perform(instance, orderOf(activation, observer), activation);
+      const step = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
       const continues =
         action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
       if (continues) watch?.after(action, changesOf(step.accesses).length > 0 ? instance : undefined);
@@ -157,7 +163,7 @@ function perform(
       const instance = instanceOf(original, action.restart.node);
       const surviving = observer.onCrash(action.restart, cluster.storageOf(instance).ownersFrom(0));
       if (surviving === undefined) return false;
-      cluster.crash(instance, surviving);
+      cluster.crash(instance, surviving, action.restart.ended + 1);
       starts.begin(instance, cluster.startHandlers(instance));
       watch?.after(action, instance);
       return true;
@@ -165,13 +171,19 @@ function perform(
   }
 }
 
+/** Lists what an activation has read from the clock and drawn. A sliced handler draws upstream, so the order is the original's. */
+function inputsOf({ fragments, undone }: Activation): readonly RecordedInput[] {
+  return [...fragments, ...undone].sort((a, b) => a.at - b.at).flatMap(({ inputs }) => inputs);
+}
+
 function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Command {
   switch (cause.kind) {
     case "message": {
       const { message } = cause;
+      const ask = message.ask && { ...message.ask, component: 0, partition: 0 };
       return {
         kind: "deliver",
-        incoming: { handler: message.handler, from: message.from, payload: observer.payloadOf(message) },
+        incoming: { handler: message.handler, from: message.from, payload: observer.payloadOf(message), ask },
       };
     }
     case "timer":
@@ -207,13 +219,26 @@ export class ReplayedHistory {
 
   add({ cause, node, fragments }: Activation): void {
     if (cause.kind === "message" && this.#isExternal(cause.message.from)) {
-      const { from, handler, payload } = cause.message;
-      this.events.push({ kind: "sent", node: from, other: node, message: handler, payload: decodePayload(payload) });
+      const { from, handler, payload, ask } = cause.message;
+      const event = {
+        kind: "sent",
+        node: from,
+        other: node,
+        message: handler,
+        ...(ask && { request: ask.id }),
+      } as const;
+      this.events.push({ ...event, payload: decodePayload(payload) });
     }
     for (const message of fragments.flatMap(({ sent }) => sent)) {
-      const { id, to, handler } = message;
+      const { id, to, handler, ask } = message;
       if (!this.#isExternal(to) || !this.#arrived.has(id)) continue;
-      const event = { kind: "received", node: to, other: node, message: handler } as const;
+      const event = {
+        kind: "received",
+        node: to,
+        other: node,
+        message: handler,
+        ...(ask && { request: ask.id }),
+      } as const;
       this.events.push({ ...event, payload: decodePayload(this.sealed.payloadOf(message)) });
     }
   }

@@ -44,6 +44,7 @@ export function replayStrictly(
   let problem: Problem | undefined;
   observer?.onReplay(actions);
   const replay: ReplayObserver = {
+    rewritten: run.deployment,
     watch: states === undefined ? watch : both(watch, states.watch(original)),
     payloadOf: (message) => sealed.payloadOf(message),
     onActivation(activation, step) {

@@ -23,6 +23,7 @@ export interface Sent {
   readonly to: LogicalAddress;
   readonly handler: string;
   readonly payload: Uint8Array;
+  readonly ask?: { readonly id: string } | undefined;
 }
 
 export class SealedMessages {

@@ -81,6 +81,7 @@ function buildGraph(list: readonly Sketch[]): Scene {
       at: access.sequence,
       accesses: [access],
       sent: [],
+      inputs: [],
       failure: undefined,
       durability,
     }));

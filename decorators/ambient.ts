@@ -1,0 +1,24 @@
+/**
+ * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and the
+ * random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
+ */
+
+export interface Ambient {
+  /** The global object or, during an activation, the host's replacements for some of its members. */
+  scope: object;
+  /** True once a loader has bound a module. */
+  isLoaded?: true;
+}
+
+/** The loaders generate code that finds the object under this symbol, and that imports nothing. */
+const AMBIENT = Symbol.for("riven.ambient");
+
+export const ambient: Ambient = ((globalThis as { [AMBIENT]?: Ambient })[AMBIENT] ??= { scope: globalThis });
+
+/** Returns the globals as a bound module sees them. */
+export function boundGlobals(): Pick<typeof globalThis, "Promise" | "Math"> {
+  return ambient.scope as typeof globalThis;
+}
+
+/** Marks promises and timer handles. State may hold them, but only the host sees their content. */
+export const OPAQUE = Symbol.for("riven.opaque");

@@ -1,0 +1,327 @@
+/**
+ * Runs the promise reactions and timer callbacks of one host. An activation is one message, reply or timer, plus every
+ * reaction that follows, so the host drains the queue of reactions before it commits.
+ */
+import { ambient } from "../../decorators/ambient.ts";
+import { rawOf } from "../state/membraneViews.ts";
+import type { StateObserver } from "../state/stateObserver.ts";
+import type { HeldState, Holder } from "./heldState.ts";
+import type { Inputs } from "./inputs.ts";
+
+/** Fires one-shot timers, in real or simulated time. */
+export interface TimerClock {
+  /** Schedules one call of the host's `expire(handler, key)`, replacing any earlier setting of that timer. */
+  set(handler: string, key: string | undefined, milliseconds: number): void;
+  /** Cancels a timer if it is set. */
+  clear(handler: string, key: string | undefined): void;
+}
+
+/** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
+export class Origin implements Holder {
+  pending = 0;
+  held: WeakRef<object>[] = [];
+  /** Assigned once a later activation can reach the origin. */
+  name: string | undefined;
+  /** Restores what the host knew about the activation when it last ran. */
+  restore: (() => void) | undefined;
+  /** The last activations that touched the origin's promises, and that ran its code. */
+  visitedIn: number;
+  ranIn = 0;
+
+  constructor(
+    readonly handler: string,
+    readonly bornIn: number,
+  ) {
+    this.visitedIn = bornIn;
+  }
+}
+
+/** A timer or a deadline, which the clock knows by `handler` and `key`. */
+export interface Alarm {
+  readonly handler: string;
+  readonly key: string;
+  readonly origin: Origin;
+  readonly milliseconds: number;
+  readonly ring: () => void;
+}
+
+export interface ContinuationsOptions {
+  /** The replacements for the globals that loaders bind. */
+  readonly scope: object;
+  readonly inputs: Inputs;
+  readonly clock: TimerClock | undefined;
+  readonly observer: StateObserver | undefined;
+  /** Returns a function that makes the host treat the running code as that of the current activation again. */
+  readonly save: () => () => void;
+  /** Called when an activation leaves a continuation behind, or touches one. */
+  readonly onContinue: () => void;
+  /** Receives a misuse that happened outside any activation. */
+  readonly onStray: (error: Error) => void;
+}
+
+/** The name under which the observer sees continuations. No field can have it. */
+const CELLS = "#continuations";
+const NO_FAILURES: readonly unknown[] = [];
+
+let current: Continuations | undefined;
+
+/** @throws Error outside an activation. */
+export function running(): Continuations {
+  if (current !== undefined) return current;
+  throw new Error("A promise, a timer or an input of a node was used outside its handlers.");
+}
+
+/** Unbinds the modules after an activation was terminated in mid-call, which skips its `finally`. */
+export function resetAmbient(): void {
+  current = undefined;
+  ambient.scope = globalThis;
+}
+
+export class Continuations {
+  readonly inputs: Inputs;
+  /** Undefined during construction, and for a host without a membrane. */
+  held: HeldState | undefined;
+  /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
+  isUsed = false;
+  /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
+  hasResumed = false;
+
+  readonly #options: ContinuationsOptions;
+  readonly #alarms = new Map<string, Alarm>();
+  #outer: Continuations | undefined;
+  #activation = 0;
+  #handler = "";
+  #origin: Origin | undefined;
+  #ran: Origin[] = [];
+  #jobs: (readonly [Origin, () => void])[] = [];
+  #rejections: (() => { readonly error: unknown } | undefined)[] = [];
+  #failures: unknown[] = [];
+  #undo: (() => unknown)[] = [];
+  #clockChanges: ((clock: TimerClock) => void)[] = [];
+
+  constructor(options: ContinuationsOptions) {
+    this.#options = options;
+    this.inputs = options.inputs;
+  }
+
+  /** Binds the modules to this host, for an activation or the constructor. */
+  enter(handler: string): void {
+    this.#outer = current;
+    // oxlint-disable-next-line typescript/no-this-alias
+    current = this;
+    ambient.scope = this.#options.scope;
+    this.#activation++;
+    this.#handler = handler;
+    this.inputs.begin();
+  }
+
+  leave(): void {
+    current = this.#outer;
+    if (current === undefined) ambient.scope = globalThis;
+  }
+
+  get isRunning(): boolean {
+    return current === this;
+  }
+
+  /** The origin of the running code. */
+  get origin(): Origin {
+    if (this.#origin !== undefined) return this.#origin;
+    const origin = new Origin(this.#handler, this.#activation);
+    this.#noteRun(origin);
+    return (this.#origin = origin);
+  }
+
+  /**
+   * Records an access to the promises or the locals of an origin. The observer sees all of them as one cell.
+   *
+   * @returns true if they are older than the running activation, so that a rollback must restore them.
+   */
+  visit(origin: Origin): boolean {
+    if (origin.visitedIn !== this.#activation) {
+      origin.visitedIn = this.#activation;
+      this.#report(origin);
+    }
+    return origin.bornIn !== this.#activation;
+  }
+
+  /** Counts a reaction or an alarm that will run the code of `origin`. */
+  suspend(origin: Origin): void {
+    origin.pending++;
+  }
+
+  onRollback(undo: () => unknown): void {
+    if (!this.hasResumed) this.#undo.push(undo);
+  }
+
+  /** Queues a job that {@link suspend} has counted. */
+  enqueue(origin: Origin, job: () => void): void {
+    this.isUsed = true;
+    this.#jobs.push([origin, job]);
+  }
+
+  queueMicrotask(job: () => void): void {
+    this.suspend(this.origin);
+    this.enqueue(this.origin, job);
+  }
+
+  /** Registers a rejected promise, which counts as a failure unless it is handled before the activation ends. */
+  watchRejection(findUnhandled: () => { readonly error: unknown } | undefined): void {
+    this.isUsed = true;
+    this.#rejections.push(findUnhandled);
+  }
+
+  /** Counts an error that undoes nothing. */
+  fail(error: unknown): void {
+    this.isUsed = true;
+    this.#failures.push(error);
+  }
+
+  reportStray(error: Error): void {
+    this.#options.onStray(error);
+  }
+
+  /** Reads `then` without the membrane, for which it would be an access to an entry. */
+  thenOf(value: object): unknown {
+    return ((rawOf(value) ?? value) as { readonly then?: unknown }).then;
+  }
+
+  /** Announces a value that a reaction receives from a promise. */
+  receive(value: unknown): void {
+    if (typeof value === "object" && value !== null) this.held?.receive(value);
+  }
+
+  /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */
+  arm(alarm: Alarm): void {
+    this.#replace(alarm.key, alarm);
+    this.#clockChanges.push((clock) => clock.set(alarm.handler, alarm.key, alarm.milliseconds));
+  }
+
+  /** Cancels an alarm. The clock hears of it even if the alarm has rung, because the order of the two matters. */
+  disarm({ handler, key }: Pick<Alarm, "handler" | "key">): void {
+    this.#replace(key, undefined);
+    this.#clockChanges.push((clock) => clock.clear(handler, key));
+  }
+
+  find(key: string): Alarm | undefined {
+    return this.#alarms.get(key);
+  }
+
+  /** Runs the callback of an alarm as the start of an activation. */
+  ring(key: string): void {
+    const alarm = this.#alarms.get(key);
+    if (alarm === undefined) return;
+    this.#alarms.delete(key);
+    this.#run(alarm.origin, alarm.ring);
+  }
+
+  /** Runs the queued reactions, and those that they queue. */
+  drain(): void {
+    while (this.#jobs.length > 0) {
+      const jobs = this.#jobs;
+      this.#jobs = [];
+      for (const [origin, job] of jobs) this.#run(origin, job);
+    }
+  }
+
+  /** Decides what outlives the activation. Call it after {@link drain}, and before the membrane concludes. */
+  conclude(): void {
+    if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    for (const origin of this.#ran) if (origin.pending > 1 && origin.bornIn === this.#activation) this.#report(origin);
+  }
+
+  /**
+   * Makes the activation's timers and suspensions permanent. Call it before the membrane commits.
+   *
+   * @returns the errors that no code has handled.
+   */
+  commit(): readonly unknown[] {
+    for (const origin of this.#ran) origin.pending--;
+    if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
+    if (this.#clockChanges.length > 0) this.postponeTimers()();
+    for (const findUnhandled of this.#rejections) {
+      const unhandled = findUnhandled();
+      if (unhandled !== undefined) this.#failures.push(unhandled.error);
+    }
+    const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
+    this.#reset();
+    return failures;
+  }
+
+  /** Takes the timers out of the next commit, and returns the function that starts them. */
+  postponeTimers(): () => void {
+    const { clock } = this.#options;
+    const changes = this.#clockChanges.splice(0);
+    return () => {
+      for (const change of changes.splice(0)) {
+        if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
+        change(clock);
+      }
+    };
+  }
+
+  rollback(): void {
+    for (const origin of this.#ran) origin.pending--;
+    for (const undo of this.#undo.reverse()) undo();
+    this.#reset();
+  }
+
+  #reset(): void {
+    this.isUsed = this.hasResumed = false;
+    this.#origin = undefined;
+    [this.#ran, this.#jobs, this.#rejections, this.#failures] = [[], [], [], []];
+    [this.#undo, this.#clockChanges] = [[], []];
+  }
+
+  #run(origin: Origin, job: () => void): void {
+    origin.pending--;
+    if (origin !== this.#origin) this.#switchTo(origin);
+    try {
+      job();
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  #switchTo(origin: Origin): void {
+    if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    this.#origin = origin;
+    origin.restore?.();
+    if (origin.ranIn === this.#activation) return;
+    this.hasResumed = true;
+    this.#noteRun(origin);
+    this.visit(origin);
+    this.held?.resume(origin);
+  }
+
+  #noteRun(origin: Origin): void {
+    this.isUsed = true;
+    origin.ranIn = this.#activation;
+    origin.pending++; // its locals are alive until the activation ends
+    this.#ran.push(origin);
+  }
+
+  #replace(key: string, alarm: Alarm | undefined): void {
+    const previous = this.#alarms.get(key);
+    const put = (removed: Alarm | undefined, added: Alarm | undefined): void => {
+      if (removed !== undefined) removed.origin.pending--;
+      if (added === undefined) return void this.#alarms.delete(key);
+      added.origin.pending++;
+      this.#alarms.set(key, added);
+    };
+    this.isUsed = true;
+    this.#options.onContinue();
+    put(previous, alarm);
+    this.onRollback(() => put(alarm, previous));
+  }
+
+  #report(origin: Origin): void {
+    const { observer, onContinue } = this.#options;
+    this.isUsed = true;
+    onContinue();
+    if (observer === undefined) return;
+    const path = { field: CELLS, keys: [(origin.name ??= this.inputs.name())] };
+    observer.onRead(path, "value", "suspended");
+    observer.onWrite(path, "value", [], false);
+  }
+}

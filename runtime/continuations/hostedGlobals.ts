@@ -1,0 +1,147 @@
+/** The replacements for the globals and the members of Node's modules that Riven's loaders bind. */
+import { randomBytes } from "node:crypto";
+import { OPAQUE } from "../../decorators/ambient.ts";
+import { timerHandler } from "../wire/reservedHandlers.ts";
+import { running, type Alarm, type Continuations } from "./continuations.ts";
+import { HostedPromise } from "./hostedPromise.ts";
+
+type Callback = (...args: unknown[]) => unknown;
+
+/** Node replaces a longer delay, like one that is not positive, with 1 ms. */
+const LONGEST_DELAY = 2 ** 31 - 1;
+
+/** The handle of a timer, an interval or an immediate. */
+class Timeout {
+  readonly #host: Continuations = running();
+  readonly #alarm: Alarm;
+  #isCleared = false;
+  #hasRef = true;
+
+  constructor(callback: Callback, delay: unknown, args: readonly unknown[], repeats: boolean) {
+    if (typeof callback !== "function") throw new TypeError('The "callback" argument must be of type function.');
+    const host = this.#host;
+    const { origin } = host;
+    const milliseconds = Number(delay) >= 1 && Number(delay) <= LONGEST_DELAY ? Math.trunc(Number(delay)) : 1;
+    const ring = (): void => {
+      if (repeats) host.arm(this.#alarm);
+      callback.call(this, ...args);
+    };
+    this.#alarm = { handler: timerHandler(origin.handler), key: host.inputs.name(), origin, milliseconds, ring };
+    host.arm(this.#alarm);
+    Object.freeze(this);
+  }
+
+  close(): this {
+    const host = this.#requireHost();
+    if (!this.#isCleared) host.onRollback(() => (this.#isCleared = false));
+    this.#isCleared = true;
+    host.disarm(this.#alarm);
+    return this;
+  }
+
+  refresh(): this {
+    if (this.#isCleared) return this.close();
+    this.#requireHost().arm(this.#alarm);
+    return this;
+  }
+
+  ref(): this {
+    return this.#setRef(true);
+  }
+
+  /** A node runs until it is stopped, so only {@link hasRef} shows the effect. */
+  unref(): this {
+    return this.#setRef(false);
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  /** Names the timer where it is a member of a set. */
+  toString(): string {
+    return `timer ${this.#alarm.key}`;
+  }
+
+  get [Symbol.toStringTag](): string {
+    return "Timeout";
+  }
+
+  get [OPAQUE](): true {
+    return true;
+  }
+
+  #setRef(hasRef: boolean): this {
+    const before = this.#hasRef;
+    const host = this.#requireHost();
+    host.visit(this.#alarm.origin);
+    host.isUsed = true;
+    host.onRollback(() => (this.#hasRef = before));
+    this.#hasRef = hasRef;
+    return this;
+  }
+
+  #requireHost(): Continuations {
+    if (running() !== this.#host) throw new Error("A timer of a node was used by another node.");
+    return this.#host;
+  }
+}
+
+function clear(handle: unknown): void {
+  if (handle instanceof Timeout) handle.close();
+}
+
+const timers = {
+  setTimeout: (callback: Callback, delay?: number, ...args: unknown[]) => new Timeout(callback, delay, args, false),
+  setInterval: (callback: Callback, delay?: number, ...args: unknown[]) => new Timeout(callback, delay, args, true),
+  setImmediate: (callback: Callback, ...args: unknown[]) => new Timeout(callback, 0, args, false),
+  clearTimeout: clear,
+  clearInterval: clear,
+  clearImmediate: clear,
+};
+
+function sleep(delay?: number, value?: unknown, options?: { readonly signal?: unknown }): HostedPromise {
+  return new HostedPromise((resolve) => {
+    if (options?.signal !== undefined) throw new TypeError("A timer of a node cannot take an AbortSignal.");
+    timers.setTimeout(resolve, delay, value);
+  });
+}
+
+const now = (): number => running().inputs.now();
+
+/** Creates native dates, so `instanceof` holds in both directions. */
+const HostedDate = new Proxy(Date, {
+  apply: () => new Date(now()).toString(),
+  construct: (_, args: unknown[]) => Reflect.construct(Date, args.length === 0 ? [now()] : args) as object,
+  get: (target, name): unknown => (name === "now" ? now : Reflect.get(target, name)),
+});
+
+const crypto = {
+  randomUUID: (): string => running().inputs.draw("uuid"),
+  randomBytes(size: number, callback?: unknown): Buffer {
+    if (callback !== undefined) throw new TypeError("randomBytes cannot take a callback in a handler.");
+    // Node's function throws the error for an invalid size.
+    if (typeof size !== "number" || !(size >= 0 && size <= LONGEST_DELAY)) return randomBytes(size);
+    const bytes = running().inputs.draw("bytes", Math.trunc(size));
+    return Buffer.alloc(bytes.length, bytes); // a record of the draw must not change with the buffer
+  },
+};
+
+const performance = { now: (): number => running().inputs.elapsed() };
+
+/** tools/loader/bindModule.ts lists the same names. */
+export const HOSTED_GLOBALS: object = Object.freeze({
+  ...timers,
+  Promise: HostedPromise,
+  queueMicrotask: (callback: () => void): void => running().queueMicrotask(callback),
+  Date: HostedDate,
+  Math: { random: (): number => running().inputs.draw("random") },
+  crypto,
+  performance,
+  rivenModules: {
+    crypto,
+    timers,
+    "timers/promises": { setTimeout: sleep, setImmediate: (value?: unknown) => sleep(0, value) },
+    perf_hooks: { performance },
+  },
+});

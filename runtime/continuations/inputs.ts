@@ -1,0 +1,86 @@
+/** The inputs of an activation: the values that protocol code obtains from its host instead of from a message. */
+import { randomBytes, randomUUID } from "node:crypto";
+
+/** The type of each kind of input. */
+export interface InputValues {
+  /** `Date.now()` */
+  readonly clock: number;
+  /** `performance.now()` */
+  readonly elapsed: number;
+  readonly random: number;
+  readonly uuid: string;
+  readonly bytes: Uint8Array;
+  /** Identifies a timer, a request or a suspended activation among those of all incarnations of an instance. */
+  readonly name: string;
+}
+
+export type InputKind = keyof InputValues;
+
+/** Supplies inputs: the machine, or a simulator that records them for a replay. */
+export interface InputSource {
+  /** @param size The number of bytes, for that kind. */
+  draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind];
+  /** Removes the latest `count` random draws from the record. */
+  discard(count: number): void;
+}
+
+/** Creates the source of one host in a real process. */
+export function machineInputs(): InputSource {
+  // A client has no incarnation number, and must still not mistake a reply to its predecessor for its own.
+  let prefix: string | undefined;
+  let names = 0;
+  const sources: { readonly [Kind in InputKind]: (size: number) => InputValues[Kind] } = {
+    clock: () => Date.now(),
+    elapsed: () => performance.now(),
+    random: () => Math.random(),
+    uuid: () => randomUUID(),
+    bytes: (size) => randomBytes(size),
+    name: () => (prefix ??= randomBytes(6).toString("base64url")) + (names++).toString(36),
+  };
+  return { draw: (kind, size) => sources[kind](size), discard: () => undefined };
+}
+
+/** Gives the activations of one host their inputs. Each activation has one reading of each clock. */
+export class Inputs {
+  readonly #source: InputSource;
+  #clock: number | undefined;
+  #elapsed: number | undefined;
+  #draws = 0;
+
+  constructor(source: InputSource) {
+    this.#source = source;
+  }
+
+  begin(): void {
+    this.#clock = this.#elapsed = undefined;
+  }
+
+  now(): number {
+    return (this.#clock ??= this.#source.draw("clock", 0));
+  }
+
+  elapsed(): number {
+    return (this.#elapsed ??= this.#source.draw("elapsed", 0));
+  }
+
+  name(): string {
+    return this.#source.draw("name", 0);
+  }
+
+  /** Makes a random draw. Every draw of protocol code passes through here. */
+  draw<Kind extends "random" | "uuid" | "bytes">(kind: Kind, size = 0): InputValues[Kind] {
+    this.#draws++;
+    return this.#source.draw(kind, size);
+  }
+
+  /** Calls `draw` until `accepts` holds for its result. Only the draws of the last call are recorded. */
+  drawUntil<T>(draw: () => T, accepts: (value: T) => boolean): T {
+    for (;;) {
+      const before = this.#draws;
+      const value = draw();
+      if (accepts(value)) return value;
+      this.#source.discard(this.#draws - before);
+      this.#draws = before;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+/** Finds roles that cannot run because no loader has bound their modules to the host. */
+import { ambient } from "../../decorators/ambient.ts";
+import type { RoleClass } from "../../decorators/binding.ts";
+import { ancestorsOf } from "../../decorators/metadata.ts";
+
+/** Matches comments and literals, whose text is not code. */
+const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
+const NATIVE =
+  /(?<![.\w$])(?:await |async (?!\()|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
+const BOUND = /\b__async\d*\(|\.scope\.(?:Promise|set[A-Z]|queueMicrotask)/;
+
+interface Usage {
+  /** A construct that a loader would have replaced. */
+  readonly native: string | undefined;
+  readonly continues: boolean;
+}
+
+const usages = new WeakMap<RoleClass, Usage>();
+
+/**
+ * Checks a class before it is constructed. Only its own text is visible here. A native promise from elsewhere fails the
+ * activation that uses it, with the same advice.
+ *
+ * @param continues What the routing table says, if the compiler has analysed the role.
+ * @returns whether the class is known to create continuations.
+ * @throws Error when the class needs a loader and was loaded without one.
+ */
+export function requireLoader(role: string, target: RoleClass, continues: boolean): boolean {
+  const usage = usages.get(target) ?? usageOf(target);
+  usages.set(target, usage);
+  const construct = usage.native ?? (continues && ambient.isLoaded !== true ? "promises or timers" : undefined);
+  if (construct === undefined) return continues || usage.continues;
+  throw new Error(
+    `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
+      "node --import riven/register, or load it through the riven command, riven/jest or riven/unplugin.",
+  );
+}
+
+function usageOf(target: RoleClass): Usage {
+  const code = ancestorsOf(target)
+    .map(({ owner }) => (typeof owner === "function" ? Function.prototype.toString.call(owner) : ""))
+    .join("\n")
+    .replaceAll(NOT_CODE, '""');
+  // A class of a bound module may still call a local function that has the name of a timer.
+  const isBound = code.includes("$riven") || BOUND.test(code);
+  const native = isBound ? undefined : NATIVE.exec(code)?.[0].replace(/[ (]$/, "");
+  const isImport = native !== undefined && native.startsWith("set") && ambient.isLoaded === true;
+  return { native: isImport ? undefined : native, continues: isImport || BOUND.test(code) };
+}

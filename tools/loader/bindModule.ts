@@ -1,0 +1,135 @@
+/**
+ * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up `Promise`,
+ * the timers, the clock and the random sources at each use: in the host during an activation, and otherwise in Node.
+ * The result imports nothing from Riven. See decorators/ambient.ts and runtime/continuations/hostedGlobals.ts.
+ */
+import { basename, dirname, extname, join, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import type * as esbuild from "esbuild";
+
+export interface BoundModule {
+  readonly code: string;
+  /** A source map, as JSON. */
+  readonly map: string;
+}
+
+export interface BindOptions {
+  /** The caller supplies esbuild, because most programs that import the runtime never load it. */
+  readonly buildSync: typeof esbuild.buildSync;
+  /** The configuration with which a TypeScript module is compiled. */
+  readonly tsconfig?: string | undefined;
+}
+
+const GLOBALS = [
+  ...["Promise", "queueMicrotask", "Date", "Math.random", "performance.now", "crypto.randomUUID"],
+  ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
+];
+const DEFINE = Object.fromEntries(
+  GLOBALS.flatMap((name) => [name, `globalThis.${name}`].map((use) => [use, `$riven.scope.${name}`])),
+);
+
+/** A cheap test that spares most modules the compilation. */
+const MAY_NEED_BINDING =
+  /\b(?:async|Promise\s*[.(]|new Promise|queueMicrotask|Date|random\w*|performance|(?:set|clear)(?:Timeout|Interval|Immediate))\b|\bPromise\.\w/;
+
+/** `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. */
+const PRELUDE = [
+  'var $riven = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis }); $riven.isLoaded = true;',
+  "var $rivenModule = (module, ...path) => new Proxy(module, { get(_, name) { const member = module[name];",
+  'if (name === "default" && member) return $rivenModule(member, ...path);',
+  'if (name === "performance") return $rivenModule(member, ...path, name);',
+  'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
+  'return typeof member === "function" && path.length > 1 ? member.bind(module) : member;',
+  "return new Proxy(member, { apply: (_, self, args) =>",
+  "([...path, name].reduce((scope, step) => scope?.[step], $riven.scope.rivenModules) ?? member).apply(module, args) }); } });",
+].join(" ");
+
+const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks))"`;
+/** These match esbuild's output, whose form is fixed. */
+const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
+const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
+const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
+const NAME_HELPER = /^var __name\d* = \(target, value\) => /m;
+
+/** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
+const OWN = ["decorators", "runtime", "plugin", "tools"].map(
+  (folder) => join(dirname(fileURLToPath(import.meta.url)), "..", "..", folder) + sep,
+);
+
+/** Tests whether a file is code of the author's project, as opposed to an installed package or Riven itself. */
+export function isProjectModule(file: string): boolean {
+  const isInstalled = /[\\/]node_modules[\\/]/.test(file) || OWN.some((folder) => file.startsWith(folder));
+  return !isInstalled && /\.[cm]?[jt]sx?$/.test(file);
+}
+
+/**
+ * Binds a module. Types are removed, but the module format and standard decorators are kept.
+ *
+ * @param text JavaScript or TypeScript, which may end with an inline source map.
+ * @returns undefined for a module that needs no change, and for one with errors, which its own compiler reports better.
+ */
+export function bindModule(text: string, file: string, { buildSync, tsconfig }: BindOptions): BoundModule | undefined {
+  if (!MAY_NEED_BINDING.test(text) || text.includes('Symbol.for("riven.ambient")')) return undefined;
+  const loader = extname(file)
+    .replace(/^\.[cm]?/, "")
+    .replace(/^js$/, "jsx") as esbuild.Loader;
+  const isStrict = /^\s*(["'])use strict\1/m.test(text);
+  // esbuild cannot lower a module with a top-level `await`. Such a module is a script, and rarely declares a role.
+  for (const lowers of [true, false]) {
+    try {
+      const { outputFiles } = buildSync({
+        stdin: { contents: text, sourcefile: basename(file), resolveDir: dirname(file), loader },
+        ...(tsconfig !== undefined && { tsconfig }),
+        outfile: `${file}.js`,
+        write: false,
+        define: DEFINE,
+        supported: { "async-await": !lowers },
+        banner: { js: (isStrict ? '"use strict"; ' : "") + PRELUDE },
+        keepNames: true, // roles are identified by class name
+        jsx: "preserve",
+        sourcemap: "external",
+        legalComments: "inline",
+        logLevel: "silent",
+      });
+      const textOf = (end: string): string => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
+      const code = bindHelpers(bindImports(textOf(".js")));
+      return /\$riven(?:\.scope\.|Module\()/.test(code.replace(PRELUDE, ""))
+        ? { code, map: textOf(".map") }
+        : undefined;
+    } catch (error) {
+      if ((error as Partial<esbuild.BuildFailure>).errors === undefined) throw error;
+    }
+  }
+  return undefined;
+}
+
+/** Appends the source map, for a tool that reads it from the code. */
+export function withInlineMap({ code, map }: BoundModule): string {
+  return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
+}
+
+function bindHelpers(code: string): string {
+  return (
+    code
+      .replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`)
+      // Naming a closure costs more than creating it. Arrow functions have no prototype.
+      .replace(NAME_HELPER, "$&target.prototype === undefined ? target : ")
+  );
+}
+
+/** Replaces each import with as many lines, so that the source map stays valid. */
+function bindImports(code: string): string {
+  let count = 0;
+  return code
+    .replaceAll(REQUIRE, (call, _specifier, module: string) => `$rivenModule(${call}, "${module}")`)
+    .replaceAll(IMPORT, (_, clause: string, specifier: string, module: string) => {
+      const local = `$rivenImport${String(count++)}`;
+      const bound = `$rivenModule(${local}, "${module}")`;
+      const [, first, namespace, named] = /^([\w$]+)?,?\s*(?:\* as ([\w$]+)|(\{[^]*\}))?$/.exec(clause) ?? [];
+      const bindings = [
+        ...(first === undefined ? [] : [`${first} = ${bound}.default`]),
+        ...[namespace, named?.replaceAll(" as ", ": ")].flatMap((target) => (target ? [`${target} = ${bound}`] : [])),
+      ];
+      return `import * as ${local} from "${specifier}"; var ${bindings.join(", ")};`;
+    });
+}

@@ -9,7 +9,7 @@ const MODEL: Row = { class: "model" };
 const TIMERS = "setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate";
 
 export const CONTINUATION_ROWS: Entries = [
-  ...rows("", "Promise timers# node:timers# timers/promises# node:timers/promises#", { class: "namespace" }),
+  ...rows("", "Promise timers# timers/promises#", { class: "namespace" }),
   ...rows("", "$deferred Promise.withResolvers", { class: "continuation", primitive: "deferred" }),
   ...rows("", "$either", { class: "continuation", primitive: "either" }),
   ...rows("", "$timeout", { class: "continuation", primitive: "timeout" }),
@@ -18,8 +18,8 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("", `${TIMERS} queueMicrotask $later riven#quorum`, MODEL),
   ...rows("new ", "Promise", MODEL),
   ...rows("Promise.", "resolve reject all allSettled race any prototype.then prototype.catch prototype.finally", MODEL),
-  ...["timers#", "node:timers#"].flatMap((module) => rows(module, TIMERS, MODEL)),
-  ...["timers/promises#", "node:timers/promises#"].flatMap((module) => rows(module, "setTimeout", MODEL)),
+  ...rows("timers#", TIMERS, MODEL),
+  ...rows("timers/promises#", "setTimeout", MODEL),
 ];
 
 function timers(module: string): string {
@@ -41,14 +41,6 @@ function timers(module: string): string {
   },${["clearTimeout", "clearInterval", "clearImmediate"].map(clearing).join("")}`;
 }
 
-function sleeping(module: string): string {
-  return `
-  async "${module}setTimeout"(delay: unknown, value: unknown) {
-    $timeout(delay);
-    return await Promise.resolve(value);
-  },`;
-}
-
 /** Each combinator first considers every member alone, because an earlier one may never settle. */
 export const CONTINUATION_MODELS: string = `
 declare function $deferred(): { promise: Promise<unknown>; resolve(value: unknown): void; reject(reason: unknown): void };
@@ -57,7 +49,11 @@ declare function $timeout(delay: unknown): object;
 declare function $changeTimeout(this: unknown): unknown;
 declare function $later(f: Function, thisArg: unknown, args: unknown[]): void;
 
-const continuationModels = {${["", "timers#", "node:timers#"].map(timers).join("")}${["timers/promises#", "node:timers/promises#"].map(sleeping).join("")}
+const continuationModels = {${["", "timers#"].map(timers).join("")}
+  async "timers/promises#setTimeout"(delay: unknown, value: unknown) {
+    $timeout(delay);
+    return await Promise.resolve(value);
+  },
   "queueMicrotask"(f: Function) {
     $later(f, undefined, []);
   },

@@ -17,11 +17,12 @@ declare var process: {
   exit(code?: number): never; hrtime: { bigint(): bigint }; nextTick(f: () => void): void; stdout: { write(text: string): boolean };
 };
 declare var crypto: { randomUUID(): string; getRandomValues<T extends Uint8Array>(array: T): T };
-declare namespace NodeJS { interface Timeout { ref(): this; unref(): this; refresh(): this } }
+declare namespace NodeJS { interface Timeout { ref(): this; unref(): this; refresh(): this; close(): this } }
 declare function setTimeout<A extends unknown[]>(f: (...args: A) => void, milliseconds?: number, ...args: A): NodeJS.Timeout;
 declare function setInterval(f: () => void, milliseconds?: number): NodeJS.Timeout;
 declare function setImmediate(f: () => void): NodeJS.Timeout;
 declare function clearTimeout(timer: unknown): void;
+declare function clearImmediate(timer: unknown): void;
 declare function clearInterval(timer: unknown): void;
 declare function queueMicrotask(f: () => void): void;
 declare function structuredClone<T>(value: T): T;

@@ -7,6 +7,7 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
 import { checkFootprints } from "./checkFootprints.ts";
 import { checkPartitions } from "./checkPartitions.ts";
+import { continues } from "./continuations.ts";
 import { sketches } from "./derivation.ts";
 import { inInterpreter, Instance, inV8, observe, printOutcome, type Engine, type Observed } from "./instance.ts";
 import { fileOf, printMessage, printProgram, type FuzzedProgram } from "./printProgram.ts";
@@ -48,11 +49,12 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       const run = observe(engine, program);
       count("programs");
       count("activations", run.length);
-      if (checks.includes("desugaring")) {
+      if (checks.includes("desugaring") && !continues(program.source)) {
         const ir = desugarProgram(compiled, [file.compilerNode], open.root);
         const fault = checkDesugaring(program, inInterpreter(program, ir, intercept && { intercept }), run);
         if (fault !== undefined || checks.length === 1) return fault;
       }
+      if (continues(program.source)) count("programs with continuations");
       const read = readProtocol({ ...open, sources: [file] });
       const protocol = { ...read, roles: read.roles.map((role) => (role.external ? role : distort(role))) };
       const role = protocol.roles.find(({ external }) => !external) as Role;

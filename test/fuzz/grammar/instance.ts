@@ -6,6 +6,7 @@ import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from 
 import type { Program } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
 import { printGraph } from "../../support/printGraph.ts";
+import { compileWithContinuations, continues, runContinuations } from "./continuations.ts";
 import { CLIENTS, fileOf, type FuzzedProgram, type Message } from "./printProgram.ts";
 import type { Recorder } from "./recorder.ts";
 
@@ -53,12 +54,13 @@ export function compileFunction(parameters: readonly string[], body: string): (.
 
 export function inV8({ source }: FuzzedProgram): Engine {
   const script = source
+    .replace(/^(import .*)quorum, /m, "$1")
     .replace(/^import (.*), type Ref \} from "riven";/m, "const $1 } = riven;")
     .replace(/^import .*|@(Role|On|After)\(.*?\) /gm, "")
     .replace(/^export /gm, "")
     .replaceAll("/**/", "iterate();");
   const { code } = transformSync(script, { swcrc: false, jsc: { target: "esnext", parser: { syntax: "typescript" } } });
-  const evaluate = compileFunction(
+  const evaluate = (continues(source) ? compileWithContinuations : compileFunction)(
     ["riven", "console", "iterate", "randomUUID"],
     `${code}; return (name) => eval(name);`,
   );
@@ -140,12 +142,14 @@ export class Instance {
   declaration: (name: string) => unknown = () => undefined;
   readonly #engine: Engine;
   readonly #name: string;
+  readonly #continues: boolean;
   readonly #sends: Sent[] = [];
   readonly #committed: Message[] = [];
   #recorder: Recorder | undefined;
   #needsRollback = false;
 
-  constructor(engine: Engine, { name }: FuzzedProgram) {
+  constructor(engine: Engine, { name, source }: FuzzedProgram) {
+    this.#continues = continues(source);
     this.#engine = engine;
     this.#name = name;
     this.#start();
@@ -210,6 +214,7 @@ export class Instance {
       this.#recorder?.detach();
       thrown = printGraph(error);
     }
+    if (this.#continues) runContinuations();
     // The program may have caught the exception.
     if (iterations > MAX_ITERATIONS) throw new Exhausted();
     return { sends: this.#sends.splice(0), thrown };

@@ -40,7 +40,6 @@ const SUSPICIONS = new Set([2367, 2678, 2695, 2839, 2869, 2871, 2872, 2873]);
 /** The desugarer makes these opaque, or the parser never produces them. */
 const UNSUPPORTED_SYNTAX = [
   "TaggedTemplateExpression",
-  "AwaitExpression",
   "YieldExpression",
   "MetaProperty",
   "SyntheticExpression",
@@ -48,7 +47,13 @@ const UNSUPPORTED_SYNTAX = [
 ];
 
 /** No handler can use these rows, or they need a second role. The fixtures cover them. */
-const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "crypto#randomUUID"];
+const ROWS_WITHOUT_PRODUCTION = [
+  "riven#plan",
+  "riven#component",
+  "riven#peer",
+  "crypto#randomUUID",
+  "Promise.withResolvers",
+];
 
 describe("the grammar", () => {
   const open = openInMemory(Object.fromEntries(programs.map((one) => [fileOf(one), one.source])));
@@ -105,9 +110,9 @@ describe("the grammar", () => {
         return [node.getText(), ...ownersOf(node).map((owner) => `${owner}.prototype.${node.name.text}`)];
       }),
     );
-    // Only models call helpers, and a namespace has no behaviour of its own.
+    // Only models call helpers, the timer modules share the models of the globals, and a namespace has no behaviour of its own.
     const rows = [...ROWS]
-      .filter(([name, row]) => !name.startsWith("$") && row.class !== "namespace")
+      .filter(([name, row]) => !/^\$|timers.*#./.test(name) && row.class !== "namespace")
       .map(([name]) => name);
     expect(rows.filter((name) => !used.has(name)).sort()).toEqual(
       ROWS_WITHOUT_PRODUCTION.filter((name) => ROWS.has(name)).sort(),

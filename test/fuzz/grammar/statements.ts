@@ -43,6 +43,33 @@ const EXITS = [
   "continue @=label;",
 ];
 
+/** Wraps statements in an async function that nobody awaits, and that the handler's later statements race with. */
+const spawn = (body: string): string => `(async () => { ${body} })().catch(() => {}); @S`;
+const SLEEP = "await new Promise((done) => setTimeout(() => done(0), @i));";
+const LATER = `(async ($a: Entry) => { ${SLEEP} @S<void,a:e> return $a; })(@e)`;
+
+const CONTINUATIONS = [
+  "setTimeout(() => { @S<void> }, @i).unref().ref().refresh(); @S",
+  "let $x = @k; const $y = @e; setTimeout(() => { @S<void,x=k,y:e> }, @i); @S<x=k,y:e> @S<x=k,y:e>",
+  "const $t = setTimeout(($x: string) => { @S<void,x:k> }, @i, @k); @S if (@b) clearTimeout($t); else if (@b) $t.close();",
+  "let $i = 0; const $t = setInterval(() => { if ($i++ > 0) clearInterval($t); @S<void> }, 1); @S",
+  "const $t = setImmediate(() => { @S<void> }); @S if (@b) clearImmediate($t);",
+  "queueMicrotask(() => { @S<void> }); @S",
+  "Promise.resolve(@e).then(($x) => { @S<void,x:e> }).finally(() => { @S<void> }).catch(() => {}); @S",
+  "Promise.reject(@e).then(() => {}, ($x: Entry) => { @S<void,x:e> }).catch(() => {}); @S",
+  "let $r = (_: Entry): void => {}; new Promise<Entry>((done) => { $r = done; }).then(($x) => { @S<void,x:e> }).catch(() => {}); @S $r(@e);",
+  `const $y = @e; (async ($x: Entry) => { ${SLEEP} @S<void,x:e> })($y).catch(() => {}); @S<y:e>`,
+  ...[
+    `@S<void> ${SLEEP} @S<void>`,
+    "const $x = await (async ($y: string) => { await 0; return @k<y:k>; })(@k); @S<void,x:k>",
+    `let $x = @k; try { @S<void,x=k> ${SLEEP} if (@b) throw @e; @S<void,x=k> } catch { @S<void,x=k> }`,
+    `for await (const $x of [${LATER}]) { @S<void,x:e> }`,
+    ...each("Promise.all( quorum(1,", (call) => `for (const $x of await ${call}[${LATER}, @e])) { @S<void,x:e> }`),
+    ...each("race any", (name) => `const $x = await Promise.${name}([${LATER}, @e]); @S<void,x:e>`),
+    `const [$y] = await Promise.allSettled([${LATER}]); if ($y.status === "fulfilled") { const $x = $y.value; @S<void,x:e> }`,
+  ].map(spawn),
+];
+
 export const STATEMENTS: Alternatives = {
   leaf: [";", ...SENDS, ...SENDS, ...SENDS, ...WRITES],
   common: [
@@ -174,6 +201,8 @@ export const STATEMENTS: Alternatives = {
     "try { @S if (@b) throw @e; @S } catch ($y) { if (!($y instanceof Error)) { const $x = $y as Entry; @S<x:e> } }",
     "try { @S } finally { @S }",
     "try { @S } catch { @S } finally { @S }",
+
+    ...CONTINUATIONS,
 
     // Functions.
     "const $f = ($x: string): void => { @S<void,x:k> }; $f(@k); @S $f(@k);",

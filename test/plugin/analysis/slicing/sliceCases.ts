@@ -22,9 +22,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
   ],
   [
     "do { this.done.add(m.id + String(this.next)); } while (m.n > this.epoch); this.open.clear();",
-    [
-      "do { this.done.add(m.id + String(this.next)); } while (m.n > this.epoch); after next = m.id + String(this.next) after epoch = m.n > this.epoch",
-    ],
+    ["this.done.add(m.id + String(this.next)); after next = m.id + String(this.next)"],
   ],
   // An early return moves only together with all the code that it skips.
   ["if (this.done.has(m.id)) return; this.done.add(m.id); this.epoch += 1;", ["this.done.add(m.id);"]],

@@ -417,6 +417,13 @@ const entries = {
     label: "another component writes the same object",
     help: "move the handlers together, or keep the two parts in two durable fields.",
   },
+  RVN190: {
+    name: "random-key",
+    severity: "error",
+    group: "partitioning",
+    label: "this random key cannot be placed on its partition",
+    help: "Draw the id with `randomUUID()`, and use it unchanged as the key.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

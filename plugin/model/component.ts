@@ -103,8 +103,20 @@ export interface Partitioning {
   readonly owners?: { readonly [field: string]: RoutingKey };
   /** The fields for which no such function can be printed, as with a declared dependency. @defaultValue none */
   readonly unknownOwners?: readonly string[];
+  /** The handlers that create entries under random ids. @defaultValue none */
+  readonly draws?: { readonly [handler: string]: Draw };
   /** Absent if all state is partitioned. */
   readonly replication?: Replication;
+}
+
+/** A handler draws each id again until its routing key belongs to the handler's own partition. */
+export interface Draw {
+  /** The id is `randomBytes(n).toString(encoding)`. Without an encoding, it is `randomUUID()`. */
+  readonly encoding?: "hex" | "base64" | "base64url";
+  /** The routing key of an id, which is the only column. */
+  readonly key: KeySegment;
+  /** The handler has no routing key, and senders take the partitions in turn. */
+  readonly rotates: boolean;
 }
 
 /**

@@ -1,22 +1,34 @@
 import type { Handler, Role } from "../../model/protocol.ts";
-import { inferFootprint, type Footprint } from "../footprints/inferFootprints.ts";
+import { inferFootprint, type Footprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
+import { isDrawn } from "./drawnKeys.ts";
 
 /** The input of the search for routing keys: a component's handlers and their footprints. */
 export interface KeyProblem {
   readonly role: Role;
   readonly handlers: ReadonlyMap<string, Handler>;
   readonly footprints: ReadonlyMap<string, Footprint>;
+  /** The accesses under a random id. They constrain no routing key, so `footprints` omits them. See drawnKeys.ts. */
+  readonly drawn: readonly StateAccess[];
   /** If undefined, only columns and the sender may be routing keys. */
   readonly scope: KeyScope | undefined;
 }
 
 export function keyProblem(role: Role, handlers: readonly string[], scope?: KeyScope): KeyProblem {
   const selected = role.handlers.filter(({ name }) => handlers.includes(name));
+  const footprints = selected.map((handler) => ({ handler, footprint: inferFootprint(role, handler) }));
+  const drawn = footprints.flatMap(({ handler, footprint }) =>
+    scope !== undefined && handler.trigger.kind === "message" ? footprint.accesses.filter(isDrawn) : [],
+  );
+  const withoutDrawn = (footprint: Footprint): Footprint =>
+    drawn.length === 0
+      ? footprint
+      : { ...footprint, accesses: footprint.accesses.filter((access) => !drawn.includes(access)) };
   return {
     role,
+    drawn,
     handlers: new Map(selected.map((handler) => [handler.name, handler])),
-    footprints: new Map(selected.map((handler) => [handler.name, inferFootprint(role, handler)])),
+    footprints: new Map(footprints.map(({ handler, footprint }) => [handler.name, withoutDrawn(footprint)])),
     scope,
   };
 }

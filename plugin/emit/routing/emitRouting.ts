@@ -1,5 +1,5 @@
 import { ts } from "ts-morph";
-import type { Component, Forward, Rewrite } from "../../model/component.ts";
+import type { Component, Draw, Forward, Rewrite } from "../../model/component.ts";
 import {
   findColumn,
   findHandler,
@@ -33,6 +33,7 @@ import { printCoordinator, printReplicated, printReplication } from "./replicate
 import { RoutingNames } from "./routingNames.ts";
 import { printShares } from "./stateShares.ts";
 import type { ImportEnding } from "../text/specifiers.ts";
+import { printKeySegment } from "../../model/printKeySegment.ts";
 
 /**
  * Emits `routing.ts`, which maps each message of an internal role to a component and a partition key.
@@ -199,6 +200,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     const parks = lookUp(component.parks, name);
     return printRoute(name, component, reader, [
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
+      ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
       ...printReplicated(component, name, names),
     ]);
@@ -208,6 +210,13 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     return printRoute(shape.forward.name, component, reader, printInternal(shape, reader));
   });
   return [...direct, ...forwarded];
+}
+
+function printDraw(draw: Draw | undefined, { declared }: RoutingNames): readonly string[] {
+  if (draw === undefined) return [];
+  const encoding = draw.encoding === undefined ? "" : `encoding: ${JSON.stringify(draw.encoding)}, `;
+  const key = printKeySegment(draw.key, { column: () => "id", declared });
+  return [`draws: { ${encoding}key: (id: string) => ${key} }`, ...(draw.rotates ? ["rotates: true"] : [])];
 }
 
 function printVariant({ message, path, value }: Variant): string {

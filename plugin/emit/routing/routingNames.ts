@@ -22,6 +22,7 @@ const RESERVED = [
   "f",
   "from",
   "keys",
+  "id",
   "_",
 ];
 

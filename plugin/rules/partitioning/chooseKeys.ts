@@ -17,17 +17,19 @@ import { rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import type { Forward } from "../../model/component.ts";
+import type { Draw, Forward } from "../../model/component.ts";
 import { findHandler, findTimer, type Handler, type Protocol, type Role, startsEmpty } from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";
+import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 
 export interface ChosenKeys {
   /** The routing key of each handler and forward. An empty key selects the first partition. */
   readonly keys: { readonly [handlerOrForward: string]: readonly KeyTerm[] };
   /** For each segment of the routing key, the policy of each group of handlers. */
   readonly policies: readonly (readonly KeyPolicy[])[];
+  readonly draws: { readonly [handler: string]: Draw };
   readonly blockers: readonly Blocker[];
 }
 
@@ -35,7 +37,10 @@ export interface ChosenKeys {
  * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key.
  */
 export type Blocker =
-  KeyBlocker | RecoveryBlocker | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
+  | KeyBlocker
+  | RecoveryBlocker
+  | DrawBlocker
+  | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
 
 export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
@@ -55,12 +60,26 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
   );
   const policies = Array.from({ length: width }, (_, i) => solved.flatMap(({ policies: columns }) => columns[i] ?? []));
   const blockers = [...solved.flatMap((one) => one.blockers), ...outOfScope, ...free.flatMap((one) => one.blockers)];
+  const placed = placeDraws(problem, policies);
+  const rotating = stateless.filter(({ name, key }) => Object.hasOwn(placed.draws, name) && mayRotate(step, name, key));
+  const draws = Object.entries(placed.draws).map(
+    ([name, draw]) => [name, { ...draw, rotates: rotating.some((one) => one.name === name) }] as const,
+  );
+  const [first = [], ...others] = policies;
+  const ofDraws = { keys: {}, positions: placed.positions, through: {} };
   return {
-    keys: { ...groups, ...Object.fromEntries(free.map(({ name, key }) => [name, key])) },
-    policies,
-    // Recovery is checked against the chosen keys, so its blockers mean nothing until the keys are legal.
-    blockers: blockers.length > 0 ? blockers : recoveryBlockers(step, analysis, policies),
+    keys: { ...groups, ...Object.fromEntries(free.map((one) => [one.name, rotating.includes(one) ? [] : one.key])) },
+    policies: Object.keys(placed.positions).length === 0 ? policies : [[...first, ofDraws], ...others],
+    draws: Object.fromEntries(draws),
+    // Draws and recovery are checked against the chosen keys, so their blockers mean nothing until the keys are legal.
+    blockers: blockers.length > 0 ? blockers : [...placed.blockers, ...recoveryBlockers(step, analysis, policies)],
   };
+}
+
+/** Tests whether a handler that needs no key is free of one. Orders of messages and of forwards are argued by keys. */
+function mayRotate(step: PartitioningStep, name: string, key: readonly RouteTerm[]): boolean {
+  const isRequested = key.length > 0 && requestedFor(step, name) !== undefined;
+  return !isRequested && !isOrdered(findHandler(step.role, name)) && step.forwarding?.includes(name) !== true;
 }
 
 /** Combines the policies of the segments of a tuple into the key positions of each field. */

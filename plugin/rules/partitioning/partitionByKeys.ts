@@ -34,7 +34,9 @@ export function partitionByKeys(
   const refusals = [
     ...distinctDiagnostics([...chosen.blockers, ...owners.blockers].map((blocker) => refuseKey(step, blocker))),
     ...refusePartitionedFifo(step, chosen.keys),
-    ...(chosen.blockers.length === 0 && Object.values(chosen.keys).every((key) => key.length === 0)
+    ...(chosen.blockers.length === 0 &&
+    !Object.values(chosen.draws).some(({ rotates }) => rotates) &&
+    Object.values(chosen.keys).every((key) => key.length === 0)
       ? [refuseMissingKey(step)]
       : []),
   ];
@@ -45,6 +47,7 @@ export function partitionByKeys(
       keys: routesOf(chosen.keys),
       positions: positionsOf(chosen.policies),
       ...(Object.keys(owners.owners).length === 0 ? {} : { owners: owners.owners }),
+      ...(Object.keys(chosen.draws).length === 0 ? {} : { draws: chosen.draws }),
       ...(owners.unknown.length === 0 ? {} : { unknownOwners: owners.unknown }),
     },
   }));

@@ -24,20 +24,30 @@ export function proveKeys(
   component: string,
   rule: string,
   problem: KeyProblem,
-  { policies, keys }: ChosenKeys,
+  { policies, keys, draws }: ChosenKeys,
   { pinned, recovering }: KeyAnalysis,
 ): Proof {
   const positions = Object.entries(positionsOf(policies));
   const routed = Object.entries(keys).filter(([, key]) => key.length > 0 && key.every(isRouteTerm));
-  const stateful = new Set(policies.flat().flatMap((policy) => Object.keys(policy.keys)));
+  const stateful = new Set(
+    policies
+      .flat()
+      .flatMap((policy) => Object.keys(policy.keys))
+      .concat(Object.keys(draws)),
+  );
   const stateless = positions.length === 0 ? [] : routed.map(([name]) => name).filter((name) => !stateful.has(name));
-  const unrouted = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0);
-  const routes = merge(
-    routed.map(([subject, key]) => ({
+  const unrouted = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0 && !stateful.has(name));
+  const rotating = Object.keys(draws).filter((name) => lookUp(draws, name)?.rotates);
+  const routes = merge([
+    ...routed.map(([subject, key]): Fact => ({
       subject,
       word: (handlers, verb) => `${handlers} ${verb("is", "are")} routed by ${list(key.map(quoteKey))}`,
     })),
-  ).join("; ");
+    ...rotating.map((subject): Fact => ({
+      subject,
+      word: (handlers, verb) => `${handlers} ${verb("goes", "go")} to each partition in turn`,
+    })),
+  ]).join("; ");
   const about = (subjects: readonly string[], word: Fact["word"]): readonly Fact[] =>
     subjects.map((subject) => ({ subject, word }));
   return {
@@ -50,6 +60,11 @@ export function proveKeys(
       ...positions.flatMap(([field, places]) => fieldFacts(problem, policies.flat(), field, places)),
       ...policies.flat().flatMap((policy) => equationFacts(problem, policy)),
       ...policies.flat().flatMap(timerFacts),
+      ...about(
+        Object.keys(draws),
+        (handlers, verb) =>
+          `${handlers} ${verb("draws", "draw")} each random id again until it belongs to the partition that has drawn it.`,
+      ),
       ...about(
         stateless,
         (handlers, verb) => `${handlers} ${verb("uses", "use")} no mutable state, so any routing key is safe.`,

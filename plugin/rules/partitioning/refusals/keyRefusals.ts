@@ -6,7 +6,7 @@ import { list, names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
-import type { Term } from "../../../model/term.ts";
+import { cellsRead, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
@@ -21,6 +21,7 @@ import {
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { isQuotable, quoteByOption, quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
   return refuse(step, explain(step, blocker));
@@ -70,9 +71,11 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "timer":
       return explainMessageless(blocker);
     case "keyless":
-      return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(blocker.access);
+      return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(step, blocker.access);
     case "whole":
       return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(blocker);
+    case "drawn":
+      return explainDrawn(blocker);
     case "recovery":
       return explainRecovery(blocker);
     case "two-keys":
@@ -130,8 +133,41 @@ function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): R
   };
 }
 
-function explainKeyless(access: StateAccess): Refusal {
+function explainDrawn({ access, reason }: DrawBlocker): Refusal {
   const { field } = access.cell;
+  const { label, help } = {
+    weak: {
+      label: `this key is not one random id of at least ${String(MIN_BITS)} bits`,
+      help: 'draw the id with `randomUUID()`, or with `randomBytes(16).toString("hex")`.',
+    },
+    "not-the-key": {
+      label: `the partition of this entry is not decided by the id alone`,
+      help: `use the id unchanged as the key of \`${field}\`, and partition by that key alone.`,
+    },
+    "two-forms": {
+      label: "the handler also uses a random id in another form",
+      help: `use the id in one form for all entries that \`${access.handler}\` creates.`,
+    },
+  }[reason];
+  return {
+    code: "RVN190",
+    summary: `\`${field}\` has a random key that cannot be placed`,
+    span: access.span,
+    label,
+    scenario: [
+      `\`${access.handler}\` could store the entry on partition 0, while messages that name its key go to partition 1 and miss it.`,
+    ],
+    help,
+  };
+}
+
+function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusal {
+  const { field } = access.cell;
+  const isCounter = (findHandler(role, access.handler)?.body?.effects ?? []).some(
+    (effect) =>
+      effect.kind === "write" &&
+      effect.cell.keys.some((key) => cellsRead(key).some((cell) => cell.field === field && cell.keys.length === 0)),
+  );
   return {
     code: "RVN301",
     summary: `\`${field}\` has no key`,
@@ -140,7 +176,7 @@ function explainKeyless(access: StateAccess): Refusal {
     scenario: [
       `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${access.handler}\` on partition 1 would still see the old value.`,
     ],
-    help: `store \`${field}\` per key in a \`Map\`, or keep the handlers that use it in an unpartitioned component.`,
+    help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : `store \`${field}\` per key in a \`Map\``}, or keep the handlers that use ${isCounter ? `\`${field}\`` : "it"} in an unpartitioned component.`,
   };
 }
 

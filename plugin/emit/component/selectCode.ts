@@ -74,12 +74,14 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
       (name) => findHandler(role, name)?.variant !== undefined,
     );
   const isState = (name: string): boolean =>
-    role.fields.some((field) => field.name === name && field.is.kind === "state");
+    role.fields.some((field) => memberOfField(field.name) === name && field.is.kind === "state");
   const isElsewhere = (name: string): boolean =>
     hasDeadBranches &&
     isState(name) &&
     !work.some(({ forgetting }) => forgetting.has(name)) &&
-    rewritten.components.some((other) => workOf(role, rewritten, other).some(({ fields }) => fields.has(name)));
+    rewritten.components.some((other) =>
+      workOf(role, rewritten, other).some(({ fields }) => [...fields].map(memberOfField).includes(name)),
+    );
   const helpers = work.flatMap(({ fields }) =>
     [...fields].filter((name) => memberOfField(name) !== name).map(memberOfField),
   );

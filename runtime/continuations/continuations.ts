@@ -7,6 +7,7 @@ import { rawOf } from "../state/membraneViews.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { HeldState, Holder } from "./heldState.ts";
 import type { Inputs } from "./inputs.ts";
+import type { DrawTest } from "./drawnKeys.ts";
 
 /** Fires one-shot timers, in real or simulated time. */
 export interface TimerClock {
@@ -31,6 +32,7 @@ export class Origin implements Holder {
   constructor(
     readonly handler: string,
     readonly bornIn: number,
+    readonly drawTest?: DrawTest,
   ) {
     this.visitedIn = bornIn;
   }
@@ -91,6 +93,7 @@ export class Continuations {
   #outer: Continuations | undefined;
   #activation = 0;
   #handler = "";
+  #drawTest: DrawTest | undefined;
   #origin: Origin | undefined;
   #ran: Origin[] = [];
   #jobs: (readonly [Origin, () => void])[] = [];
@@ -105,13 +108,14 @@ export class Continuations {
   }
 
   /** Binds the modules to this host, for an activation or the constructor. */
-  enter(handler: string): void {
+  enter(handler: string, drawTest?: DrawTest): void {
     this.#outer = current;
     // oxlint-disable-next-line typescript/no-this-alias
     current = this;
     ambient.scope = this.#options.scope;
     this.#activation++;
     this.#handler = handler;
+    this.#drawTest = drawTest;
     this.inputs.begin();
   }
 
@@ -124,10 +128,15 @@ export class Continuations {
     return current === this;
   }
 
+  /** The test for the random ids of the running code. A continuation has that of its creator. */
+  get drawTest(): DrawTest | undefined {
+    return this.#origin === undefined ? this.#drawTest : this.#origin.drawTest;
+  }
+
   /** The origin of the running code. */
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
-    const origin = new Origin(this.#handler, this.#activation);
+    const origin = new Origin(this.#handler, this.#activation, this.#drawTest);
     this.#noteRun(origin);
     return (this.#origin = origin);
   }

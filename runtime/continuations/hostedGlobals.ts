@@ -117,12 +117,12 @@ const HostedDate = new Proxy(Date, {
 });
 
 const crypto = {
-  randomUUID: (): string => running().inputs.draw("uuid"),
+  randomUUID: (): string => running().inputs.draw("uuid", 0, running().drawTest),
   randomBytes(size: number, callback?: unknown): Buffer {
     if (callback !== undefined) throw new TypeError("randomBytes cannot take a callback in a handler.");
     // Node's function throws the error for an invalid size.
     if (typeof size !== "number" || !(size >= 0 && size <= LONGEST_DELAY)) return randomBytes(size);
-    const bytes = running().inputs.draw("bytes", Math.trunc(size));
+    const bytes = running().inputs.draw("bytes", Math.trunc(size), running().drawTest);
     return Buffer.alloc(bytes.length, bytes); // a record of the draw must not change with the buffer
   },
 };

@@ -20,8 +20,8 @@ export type InputKind = keyof InputValues;
 export interface InputSource {
   /** @param size The number of bytes, for that kind. */
   draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind];
-  /** Removes the latest `count` random draws from the record. */
-  discard(count: number): void;
+  /** Removes the latest draw from the record. */
+  discard(): void;
 }
 
 /** Creates the source of one host in a real process. */
@@ -45,7 +45,6 @@ export class Inputs {
   readonly #source: InputSource;
   #clock: number | undefined;
   #elapsed: number | undefined;
-  #draws = 0;
 
   constructor(source: InputSource) {
     this.#source = source;
@@ -67,20 +66,20 @@ export class Inputs {
     return this.#source.draw("name", 0);
   }
 
-  /** Makes a random draw. Every draw of protocol code passes through here. */
-  draw<Kind extends "random" | "uuid" | "bytes">(kind: Kind, size = 0): InputValues[Kind] {
-    this.#draws++;
-    return this.#source.draw(kind, size);
-  }
-
-  /** Calls `draw` until `accepts` holds for its result. Only the draws of the last call are recorded. */
-  drawUntil<T>(draw: () => T, accepts: (value: T) => boolean): T {
-    for (;;) {
-      const before = this.#draws;
-      const value = draw();
-      if (accepts(value)) return value;
-      this.#source.discard(this.#draws - before);
-      this.#draws = before;
+  /** Makes a random draw, and repeats it until `accepts` holds. Only the last is recorded. */
+  draw<Kind extends "random" | "uuid" | "bytes">(
+    kind: Kind,
+    size = 0,
+    accepts?: (value: InputValues[Kind]) => boolean,
+  ): InputValues[Kind] {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const value = this.#source.draw(kind, size);
+      if (accepts?.(value) !== false) return value;
+      this.#source.discard();
     }
+    throw new Error("No random id belongs to this partition. A function that is declared injective is not.");
   }
 }
+
+/** Each attempt succeeds with probability 1/n for n partitions. */
+const MAX_ATTEMPTS = 1_000_000;

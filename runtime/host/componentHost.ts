@@ -66,6 +66,7 @@ import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
 import { HostedPromise, NATIVE_PROMISE } from "../continuations/hostedPromise.ts";
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
 import { requireLoader } from "../continuations/requireLoader.ts";
+import { drawTestsOf, type DrawTest } from "../continuations/drawnKeys.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -94,6 +95,7 @@ interface HostedHandler {
   readonly decode: (payload: Uint8Array) => unknown;
   /** Undefined when ownership is not checked. */
   readonly scope: Scope | undefined;
+  readonly drawTest?: DrawTest | undefined;
 }
 
 /** The state of a host. See {@link ComponentHost.describe}. */
@@ -194,7 +196,8 @@ export class ComponentHost {
     const continuations = this.#createContinuations();
     this.#continuations = continuations;
 
-    const construct = (): object => constructComponent(deployed, role.configurations.get(instance.id) ?? [], role.external);
+    const construct = (): object =>
+      constructComponent(deployed, role.configurations.get(instance.id) ?? [], role.external);
     const object = withBinding(
       {
         selfId: instance.id,
@@ -268,12 +271,16 @@ export class ComponentHost {
           ? [...named, requestMethodOf(role.roleClass)]
           : named;
     const methods = [...findMethods(object, instance, names, deployment.table), ...(this.coordination?.methods ?? [])];
+    const drawTests = drawTestsOf(routes, instance);
     this.#handlers = new Map(
       methods.map(([name, method]) => {
         const decode = this.#decoderOf(name, forwarded.has(name));
         const message = messageOf(deployment.table, role.name, name);
         const ask = role.isProxy ? undefined : role.handlers.get(name)?.ask;
-        return [name, { name, message, ask, method, decode, scope: ownership?.scopeOf(name) }];
+        return [
+          name,
+          { name, message, ask, method, decode, scope: ownership?.scopeOf(name), drawTest: drawTests.get(name) },
+        ];
       }),
     );
   }
@@ -418,7 +425,7 @@ export class ComponentHost {
    * @param request Present if the sender waits for a reply.
    */
   #activate(
-    handler: Pick<HostedHandler, "name" | "message" | "decode" | "scope">,
+    handler: Pick<HostedHandler, "name" | "message" | "decode" | "scope" | "drawTest">,
     method: Method,
     from: NodeReference | undefined,
     argument: Uint8Array | number | string | undefined,
@@ -441,7 +448,7 @@ export class ComponentHost {
     }
     let result: unknown;
     let hasEnded = false;
-    continuations.enter(handler.message);
+    continuations.enter(handler.message, handler.drawTest);
     try {
       const payload = argument instanceof Uint8Array ? handler.decode(argument) : argument;
       if (handler.scope !== undefined) ownership?.begin(handler.scope, payload, from);

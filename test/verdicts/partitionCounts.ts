@@ -24,6 +24,8 @@ const PARTITIONS = [1, 2, 3];
 const ORDERS = [1, 2];
 /** Two orders can miss a race in the original, so these orders confirm a difference before it is reported. */
 const MORE_ORDERS = Array.from({ length: 40 }, (_, i) => ORDERS.length + 1 + i);
+/** A partition discards the draws that belong to others, so the ids depend on the number of partitions. */
+const RANDOM_ID = /[\da-f]{8}[\da-f-]{24,}/g;
 const CLIENTS = 2;
 const OPERATIONS = 3;
 
@@ -56,7 +58,9 @@ function repliesOf(deployment: Deployment, order: number): string {
   if (!isQuiescent) throw new Error("The run did not become quiescent.");
   return external
     .flatMap(({ event: { kind, node, other, message, payload } }) =>
-      kind === "received" ? [`${node.id} ${message} ${printInOrder(payload)} from ${other.id}`] : [],
+      kind === "received"
+        ? [`${node.id} ${message} ${printInOrder(payload).replace(RANDOM_ID, "an id")} from ${other.id}`]
+        : [],
     )
     .sort()
     .join("\n");

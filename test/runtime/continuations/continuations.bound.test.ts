@@ -158,10 +158,7 @@ describe("inputs", () => {
   it("record only the last of repeated draws", () => {
     const source = new SimulatedInputs(() => 0);
     const inputs = new Inputs(source);
-    const id = inputs.drawUntil(
-      () => inputs.draw("uuid"),
-      (uuid) => uuid.startsWith("00"),
-    );
+    const id = inputs.draw("uuid", 0, (uuid) => uuid.startsWith("00"));
     expect(source.drawn).toEqual([{ kind: "uuid", value: id }]);
   });
 });

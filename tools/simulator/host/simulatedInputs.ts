@@ -72,12 +72,8 @@ export class SimulatedInputs implements InputSource {
     return value as InputValues[Kind];
   }
 
-  discard(count: number): void {
-    for (let left = count; left > 0; left--)
-      this.#drawn.splice(
-        this.#drawn.findLastIndex(({ kind }) => kind === "random" || kind === "uuid" || kind === "bytes"),
-        1,
-      );
+  discard(): void {
+    this.#drawn.pop();
   }
 
   #create(kind: InputKind, size: number): RecordedInput["value"] {

@@ -54,7 +54,7 @@ const layers = {
     "schema",
   ],
   "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter"],
-  "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "slicing"],
+  "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "uniqueness", "slicing"],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],
   runtime: [

@@ -90,10 +90,12 @@ export interface FieldMarker {
  */
 export type ForgetCondition = (entry: never) => boolean;
 
-/** A functional dependency between two columns of a message: equal values of `from` imply equal values of `to`. */
+/** A functional dependency between the columns of messages: equal values of all of `from` imply equal values of `to`. */
 export interface Dependency {
-  readonly from: string;
+  readonly from: readonly string[];
   readonly to: string;
+  /** The handlers, in alphabetical order, whose messages obey one and the same function. */
+  readonly handlers: readonly string[];
 }
 
 /**
@@ -287,27 +289,39 @@ export function Forget(condition: ForgetCondition): FieldMarker {
 
 /**
  * Declares an assumption about the messages that one node receives at this handler: messages with equal values in
- * column `from` have equal values in column `to`. The compiler may rely on it to route messages, and every simulated
- * run checks it. A handler may declare several assumptions.
+ * the column or columns `from` have equal values in column `to`. The compiler may rely on it to route and reorder messages,
+ * and every simulated run checks it. A handler may declare several assumptions.
+ *
+ * Separate declarations never combine: two handlers may map one slot to different commands. To state that their messages
+ * also agree with each other, declare the assumption once and name the other handlers in `sharedWith`.
  *
  * Columns are named as in plans: `"slot"`, `"order.sku"`, `"from.id"`.
  *
- * @throws TypeError when a column name is empty or the two are equal.
+ * @throws TypeError when a column name is empty, or `to` is among `from`.
  * @example
  * ```ts
  * @Determines("slot", "command")
  * @On() accept(m: { slot: number; command: string }): void {
  *   this.log.set(m.slot, m.command);
  * }
+ *
+ * @Determines(["view", "seq"], "digest", { sharedWith: ["commit"] })
+ * @On() prepare(m: { view: number; seq: number; digest: string }): void {}
  * ```
  */
-export function Determines(from: string, to: string): MethodMarker {
-  if (from === "" || to === "" || from === to) {
+export function Determines(
+  from: string | readonly string[],
+  to: string,
+  { sharedWith = [] }: { readonly sharedWith?: readonly string[] } = {},
+): MethodMarker {
+  const columns = [from].flat();
+  if (columns.length === 0 || [...columns, to].includes("") || columns.includes(to)) {
     throw new TypeError('@Determines needs two different columns: @Determines("slot", "command").');
   }
-  return markMethod("@Determines", ({ dependencies }, name) =>
-    dependencies.set(name, [{ from, to }, ...(dependencies.get(name) ?? [])]),
-  );
+  return markMethod("@Determines", ({ dependencies }, name) => {
+    const handlers = [...new Set([name, ...sharedWith])].sort();
+    dependencies.set(name, [{ from: columns, to, handlers }, ...(dependencies.get(name) ?? [])]);
+  });
 }
 
 /**
@@ -368,8 +382,15 @@ export function describeForget(target: RoleClass): ReadonlyMap<string, ForgetCon
   return found;
 }
 
-/** Lists the `@Determines` assumptions of a handler. An override does not inherit them. */
+/** Lists the `@Determines` assumptions about a handler, including those that other handlers share with it. */
 export function describeDependencies(target: RoleClass, handler: string): readonly Dependency[] {
+  return [...describeHandlers(target).keys()]
+    .flatMap((name) => declaredDependencies(target, name))
+    .filter(({ handlers }) => handlers.includes(handler));
+}
+
+/** An override does not inherit the declarations of the method that it replaces. */
+function declaredDependencies(target: RoleClass, handler: string): readonly Dependency[] {
   const marks = declaringMarks(
     target,
     ({ triggers, dependencies }) => triggers.has(handler) || dependencies.has(handler),

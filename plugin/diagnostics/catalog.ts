@@ -620,6 +620,13 @@ const entries = {
     label: "messages to this handler would be parked",
     help: "add `hold: true` to the component in the plan, or remove `@Fifo`.",
   },
+  RVN241: {
+    name: "entry-in-flight",
+    severity: "error",
+    group: "decoupling",
+    label: "this could run before the entry has arrived",
+    help: "make the handler return without any effect if the entry is absent, or add `hold: true` to the component.",
+  },
   RVN301: {
     name: "state-without-key",
     severity: "error",

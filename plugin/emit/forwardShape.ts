@@ -9,6 +9,7 @@ import { lookUp } from "../model/lookUp.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printAccess, printPropertyName } from "./text/names.ts";
 import { parenthesise, propertiesOf, tidyType } from "./text/typeSyntax.ts";
+import { forwardedColumns, withForwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
 
 /** A local variable or parameter that a forward captures. */
 export interface CapturedValue {
@@ -44,6 +45,8 @@ export interface ForwardShape {
   readonly forward: Forward;
   readonly values: readonly CapturedValue[];
   readonly nodes: readonly CapturedNode[];
+  /** The name of the captured or hoisted value behind each column that the forward adds to its message. */
+  readonly added: ReadonlyMap<string, string>;
   /** The original sender, if the moved statement uses it. The runtime attaches it to every forward. */
   readonly sender: { readonly name: string; readonly type: string } | undefined;
 }
@@ -58,11 +61,15 @@ function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): Forw
   const uses = forward.live.filter(
     ({ binding, name }) => binding !== "sender" && !nodes.some((node) => node.name === name),
   );
-  const values = key.flatMap(columnsOf).reduce<readonly CapturedValue[]>(
-    (found, path) => withRoutingColumn(found, path, handler, forward),
-    uses.map((use) => captureValue(use, handler)),
-  );
-  return { forward, values, nodes, sender: senderOf(handler, forward) };
+  const added = new Map(forwardedColumns(handler, forward).map(({ column, carrier }) => [column.path.join(), carrier]));
+  const values = key
+    .flatMap(columnsOf)
+    .filter((path) => !added.has(path.join()))
+    .reduce<readonly CapturedValue[]>(
+      (found, path) => withRoutingColumn(found, path, handler, forward),
+      uses.map((use) => captureValue(use, handler)),
+    );
+  return { forward, values, nodes, added, sender: senderOf(handler, forward) };
 }
 
 function captureNodes(handler: Handler, forward: Forward): readonly CapturedNode[] {
@@ -162,7 +169,9 @@ function beginsWith(path: readonly string[], prefix: readonly string[]): boolean
 }
 
 /** Returns the path of a payload column within the forwarded object, such as `["m", "id"]`. */
-export function pathInForward({ values, forward }: ForwardShape, path: readonly string[]): readonly string[] {
+export function pathInForward({ values, forward, added }: ForwardShape, path: readonly string[]): readonly string[] {
+  const name = added.get(path.join());
+  if (name !== undefined) return [name];
   const carrier = values.find((value) => carries(value, path));
   if (carrier?.path === undefined) {
     throw new EmissionError(`forward \`${forward.name}\` does not capture \`${path.join(".")}\``, forward.region);
@@ -225,6 +234,9 @@ export function shapesOf(
     }
     const route = lookUp(component.partitioning?.keys, forward.name) ?? [];
     const awaited = forward.wakes?.flatMap(({ key }) => key) ?? [];
-    return { shape: shapeForward(handler, forward, [...route, ...awaited]), handler };
+    return {
+      shape: shapeForward(handler, forward, [...route, ...awaited]),
+      handler: withForwardedColumns(handler, forward),
+    };
   });
 }

@@ -36,6 +36,7 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN227: [delayOutputs, changeMoves],
   RVN228: [changeMoves],
   RVN240: [delayOutputs],
+  RVN241: [delayOutputs],
   RVN305: [nameKeys, addColumn],
 };
 

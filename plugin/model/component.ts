@@ -28,6 +28,8 @@ export type Channel =
   | "once"
   /** At least once while both ends are up, in any order. The effects must be commutative and idempotent. */
   | "repeatable"
+  /** Exactly once while both ends are up, in any order. The runtime provides it with an `ordered` channel. */
+  | "reliable"
   /** Exactly once, in the order in which the sending instance sent. A receiver that misses a forward stalls. */
   | "ordered"
   /** Like `ordered`, and the sender holds each output until the receiver has applied all earlier forwards. */

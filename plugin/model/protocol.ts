@@ -103,12 +103,14 @@ export interface Column {
 }
 
 /**
- * A functional dependency: messages that agree on the column `from` agree on the column `to`. Columns are named as in
+ * A functional dependency: messages that agree on the columns `from` agree on the column `to`. Columns are named as in
  * plans.
  */
 export interface DeclaredDependency {
-  readonly from: string;
+  readonly from: readonly string[];
   readonly to: string;
+  /** The handlers, in alphabetical order, whose messages obey one and the same function. */
+  readonly handlers: readonly string[];
 }
 
 /** The messages to the method `message` that have `value` in the column `path`. See variants.ts. */
@@ -130,6 +132,8 @@ export interface Handler {
   readonly from: (Parameter & { readonly roles: readonly string[] }) | undefined;
   /** The assumptions that the handler declares with `@Determines`. @defaultValue none */
   readonly determines?: readonly DeclaredDependency[];
+  /** For a forward, a term that has another value in each activation, and so determines all that the forward carries. */
+  readonly identifiedBy?: Term;
   /** Undefined for the handler of an external role, which is outside the system. */
   readonly body: HandlerBody | undefined;
 }
@@ -227,10 +231,16 @@ export function seesPayload({ body }: Handler, slice: Span): boolean {
   return body !== undefined && regionsIn(body.root, slice)[0]?.position?.seesPayload === true;
 }
 
+/** Finds a column. An element of a list of primitives, such as `stops.0`, counts as an optional column. */
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
-  return handler?.payload?.columns.find(
+  const declared = handler?.payload?.columns.find(
     (column) => column.path.length === path.length && column.path.every((segment, i) => segment === path[i]),
   );
+  if (declared !== undefined || !/^(0|[1-9]\d*)$/.test(path.at(-1) ?? "")) return declared;
+  const list = findColumn(handler, path.slice(0, -1))?.collection;
+  const gives =
+    list?.kind === "array" && list.value.kind === "scalar" && list.value.orNull !== true ? list.value.gives : undefined;
+  return gives && { path, type: gives, keyable: true, gives, optional: true };
 }
 
 /** Tests whether a message may lack a column, because the column or one of its ancestors is optional. */

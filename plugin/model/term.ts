@@ -18,7 +18,12 @@ export type Term =
       readonly value: string | number | boolean | null | undefined | { readonly bigint: string };
     }
   /** A column of the message that started the activation; the empty path is the whole payload. */
-  | { readonly kind: "payload"; readonly path: readonly string[] }
+  | {
+      readonly kind: "payload";
+      readonly path: readonly string[];
+      /** The column is a value that the upstream component computed and added to a forward. */
+      readonly forwarded?: true;
+    }
   /** `from.id`, the logical id of the sender. */
   | { readonly kind: "sender" }
   /** The key of the one-shot timer that started the activation. */
@@ -199,6 +204,34 @@ export function subterms(term: Term): readonly Term[] {
   }
 }
 
+/** Maps the direct subterms. Returns the same object if none of them changes. */
+export function mapSubterms(term: Term, map: (subterm: Term) => Term): Term {
+  const before = subterms(term);
+  const after = before.map((subterm) => map(subterm));
+  if (after.every((subterm, i) => subterm === before[i])) return term;
+  switch (term.kind) {
+    case "literal":
+    case "payload":
+    case "sender":
+    case "timerKey":
+    case "self":
+    case "configuration":
+      return term;
+    case "element":
+      return { ...term, of: after[0] as Term };
+    case "read":
+      return { ...term, cell: { ...term.cell, keys: after } };
+    case "pure":
+      return { ...term, args: after };
+    case "record": {
+      const fields = Object.keys(term.fields).map((name, i) => [name, after[term.spreads.length + i] as Term] as const);
+      return { ...term, spreads: after.slice(0, term.spreads.length), fields: Object.fromEntries(fields) };
+    }
+    case "opaque":
+      return { ...term, inputs: after };
+  }
+}
+
 /**
  * Caches a function of terms, or of other immutable objects, by identity. Terms share subterms, so a recursive function without a cache may take
  * exponential time.
@@ -276,7 +309,9 @@ function printExpression(term: Term, printing: Printing): Printed {
     case "literal":
       return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
     case "payload":
-      return tight([...(payloadName === "" ? [] : [payloadName]), ...term.path].join(".") || "m");
+      return tight(
+        [...(payloadName === "" || term.forwarded === true ? [] : [payloadName]), ...term.path].join(".") || "m",
+      );
     case "sender":
     case "self":
     case "configuration":

@@ -43,7 +43,8 @@ type Refused = Extract<Verdict<Separation>, { readonly kind: "refused" }>;
  * first refusal of each other rule goes into `otherRefusals`.
  */
 function selectRefusals(refused: readonly Refused[]): readonly Diagnostic[] {
-  const selected = refused.find(({ nearMiss }) => nearMiss === true) ?? refused.at(-1);
+  const selected =
+    refused.findLast(({ nearMiss }) => nearMiss === true) ?? refused.findLast(({ refusals }) => refusals.length > 0);
   const [main, ...more] = selected?.refusals ?? [];
   if (main === undefined) return [];
   const others = refused.flatMap(({ refusals: [first] }) =>

@@ -7,6 +7,7 @@ import { findColumn, findHandler, type Handler, type Role } from "../model/proto
 import type { Forward } from "../model/component.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import { headline } from "../rules/wording.ts";
+import { withForwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
 
 export function validateKeys(
   role: Role,
@@ -17,7 +18,10 @@ export function validateKeys(
   if (by === undefined) return [];
   const routed = [...new Set([...handlers, ...forwards.map(({ handler }) => handler)])]
     .flatMap((handler) => findHandler(role, handler) ?? [])
-    .filter(({ trigger }) => trigger.kind === "message");
+    .filter(({ trigger }) => trigger.kind === "message")
+    .map((handler) =>
+      forwards.filter((forward) => forward.handler === handler.name).reduce(withForwardedColumns, handler),
+    );
   switch (by.kind) {
     case "everywhere":
       return validateColumns(name, by.key, routed, by.span);

@@ -12,6 +12,7 @@ import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
+import { handOver } from "./decoupling/handOver.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
@@ -19,6 +20,7 @@ export const decouplingRules: readonly DecouplingRule[] = [
   functional,
   monotonic,
   stateMachine,
+  handOver,
   asymmetric,
 ];
 

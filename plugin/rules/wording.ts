@@ -40,7 +40,7 @@ export function verbOf(access: StateAccess): "reads" | "writes" {
 /** Prints a column of a message with the parameter names of `handler`. */
 export function printColumn(handler: Handler | undefined, term: Term): string {
   const name = handler?.payload?.name;
-  if (term.kind !== "payload" || name === undefined) return printTerm(term);
+  if (term.kind !== "payload" || term.forwarded === true || name === undefined) return printTerm(term);
   const isDestructured = name.startsWith("{");
   return [...(isDestructured ? [] : [name]), ...term.path].join(".");
 }

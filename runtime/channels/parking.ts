@@ -13,6 +13,11 @@ export class Parking<M> {
   /** Maps each message to the id of its queue, in arrival order. */
   readonly #messages = new Map<M, string>();
 
+  /** The entries that were handed over most recently, oldest first. */
+  readonly #arrived = new Set<string>();
+  /** Resumes at the oldest of them. A new iterator would first have to skip every deleted one. */
+  readonly #oldest = this.#arrived.values();
+
   constructor(limit = PARKING_LIMIT) {
     this.#limit = limit;
   }
@@ -46,8 +51,19 @@ export class Parking<M> {
     return woken;
   }
 
+  /** Remembers that an entry was handed over, so that late messages do not wait for it after it has been deleted. */
+  recordArrival(field: string, key: KeyValue): void {
+    this.#arrived.add(entryId(field, key));
+    if (this.#arrived.size > this.#limit) this.#arrived.delete(this.#oldest.next().value as string);
+  }
+
+  hasArrived(field: string, key: KeyValue): boolean {
+    return this.#arrived.size > 0 && this.#arrived.has(entryId(field, key));
+  }
+
   describe(describeMessage: (message: M) => string): Description {
-    return [...this.#messages].map(([message, queue]) => [queue, describeMessage(message)]);
+    const waiting = [...this.#messages].map(([message, queue]) => [queue, describeMessage(message)]);
+    return [...waiting, ...[...this.#arrived].sort()];
   }
 
   /** Evicts the oldest message, which is necessarily the head of its queue. */

@@ -145,7 +145,7 @@ export class HostChannels {
     const found = tryKeyOf(parks.key, message);
     if (found === undefined) return true; // the activation will fail and report the error
     const { key } = found;
-    if (hasEntry(peek(parks.field), key)) return true;
+    if (hasEntry(peek(parks.field), key) || this.#parking.hasArrived(parks.field, key)) return true;
     counters.parked++;
     const dropped = this.#parking.park(parks.field, key, keep?.(message) ?? message);
     if (dropped !== undefined) {
@@ -257,13 +257,17 @@ export class HostChannels {
 
   /** Unparks the messages whose entries the successful activation of `message` created. */
   wake(message: Incoming): void {
-    if (this.#parking.size === 0) return;
+    // Only an entry that arrives exactly once may be deleted afterwards.
+    const isHandedOver = message.stamp?.channel === "ordered";
+    if (this.#parking.size === 0 && !isHandedOver) return;
     const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
     if (wakes === undefined) return;
     const payload = decodePayload(message.payload);
     for (const { field, key } of wakes) {
       const value = keyOf(key, payload, message);
-      if (hasEntry(this.#options.peek(field), value)) this.#woken.push(...this.#parking.wake(field, value));
+      if (!hasEntry(this.#options.peek(field), value)) continue;
+      if (isHandedOver) this.#parking.recordArrival(field, value);
+      this.#woken.push(...this.#parking.wake(field, value));
     }
   }
 }

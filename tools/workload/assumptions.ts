@@ -6,29 +6,30 @@ const SENDER = "from.id";
 
 /**
  * Overwrites each determined column of `payload` with a function of its determinant. The function is the same in every
- * client, so clients need not communicate, and it differs between handlers, because each declaration binds one handler.
+ * client, so clients need not communicate, and it differs between declarations that name different handlers.
  *
- * @param payloadFor Generates a payload for the same handler, as a pure function of a text.
+ * @param payloadFor Generates a payload for the first of some handlers, as a pure function of a text.
  */
 export function satisfyAssumptions(
   payload: unknown,
   sender: string,
   dependencies: readonly Dependency[],
-  payloadFor: (text: string) => unknown,
+  payloadFor: (text: string, handlers: readonly string[]) => unknown,
 ): void {
   const settled = new Set([SENDER]);
   const settle = (column: string, dependents: readonly string[]): void => {
-    const determinants = dependencies.filter(({ to }) => to === column).map(({ from }) => from);
-    const [only] = determinants;
+    const [only, second] = dependencies.filter(({ to }) => to === column);
     if (settled.has(column) || only === undefined) return;
     settled.add(column);
-    // A constant is a function of anything, so it satisfies several determinants at once, and cycles.
-    const isConstant = determinants.length > 1 || dependents.includes(only);
-    if (!isConstant) settle(only, [...dependents, column]);
-    const argument = isConstant ? "" : printDeterminant(only === SENDER ? sender : read(payload, only.split(".")));
+    // A constant is a function of anything, so it satisfies several declarations at once, and cycles.
+    const determinants = second !== undefined || only.from.some((one) => dependents.includes(one)) ? [] : only.from;
+    for (const one of determinants) settle(one, [...dependents, column]);
+    const argument = determinants
+      .map((one) => printDeterminant(one === SENDER ? sender : read(payload, one.split("."))))
+      .join("\n");
     const path = column.split(".");
     const parent = read(payload, path.slice(0, -1));
-    const value = read(payloadFor(`${column}\n${argument}`), path);
+    const value = read(payloadFor(`${column}\n${argument}`, only.handlers), path);
     if (isObject(parent)) parent[path.at(-1) ?? ""] = value;
   };
   for (const { to } of dependencies) settle(to, []);

@@ -102,7 +102,10 @@ export function generateDriver(
     };
     const payload = schema && generateValue(schema, { choose, definitions, recall, ...scalars(choose, options) });
     if (schema !== undefined && dependencies.length > 0) {
-      const payloadFor = (text: string): unknown => generateValue(schema, sharedSource(`${handler}\n${text}`, spec));
+      const payloadFor = (text: string, handlers: readonly string[]): unknown => {
+        const first = roles[roleOf(role).name]?.handlers[handlers[0] ?? handler]?.payload ?? schema;
+        return generateValue(first, sharedSource(`${handlers.join()}\n${text}`, spec));
+      };
       satisfyAssumptions(payload, rivenSelf.id, dependencies, payloadFor);
       if (findMismatch(schema, payload, definitions) !== undefined) return undefined;
     }

@@ -152,7 +152,7 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   const form = pureForm(term.name, term.args.length);
   const [first, separator] = term.args;
   if (form?.kind === "language" && form.name === "String" && first !== undefined)
-    return appendHole(EMPTY_TEMPLATE, first, "");
+    return appendHole(handler, EMPTY_TEMPLATE, first, "");
   if (form?.kind === "method" && form.name === "join" && first !== undefined) {
     return separator?.kind === "literal" && typeof separator.value === "string"
       ? joinPieces(handler, tupleOf(first) ?? [], separator.value)
@@ -160,7 +160,7 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   }
   if (form?.kind === "template") {
     const texts = form.texts.map(unescapeTemplate);
-    return term.args.reduce<Pieces>((before, arg, i) => appendHole(before, arg, texts[i + 1] ?? ""), {
+    return term.args.reduce<Pieces>((before, arg, i) => appendHole(handler, before, arg, texts[i + 1] ?? ""), {
       texts: [texts[0] ?? ""],
       values: [],
     });
@@ -168,19 +168,27 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
   const [left, right] = term.args;
   if (form?.kind !== "binary" || form.operator !== "+" || left === undefined || right === undefined) return undefined;
   if (![left, right].some((side) => primitiveOfTerm(handler, side) === "string")) return undefined;
-  const begun = piecesOf(handler, left) ?? appendHole(EMPTY_TEMPLATE, left, "");
-  return appendHole(begun, right, "");
+  const begun = appendHole(handler, EMPTY_TEMPLATE, left, "");
+  return appendHole(handler, begun, right, "");
 }
 
 function joinPieces(handler: Handler | undefined, values: readonly Term[], separator: string): Pieces | undefined {
   if (values.length === 0 || values.some((value) => primitiveOfTerm(handler, value) === "unknown")) return undefined;
   return values.reduce(
-    (before, value, i) => appendHole(before, value, i === values.length - 1 ? "" : separator),
+    (before, value, i) => appendHole(handler, before, value, i === values.length - 1 ? "" : separator),
     EMPTY_TEMPLATE,
   );
 }
 
-function appendHole({ texts, values }: Pieces, value: Term, text: string): Pieces {
+function appendHole(handler: Handler | undefined, { texts, values }: Pieces, value: Term, text: string): Pieces {
+  // A key that is built from another key has that key's segments.
+  const inner = piecesOf(handler, value);
+  if (inner !== undefined) {
+    const joined = inner.texts.map(
+      (one, i) => `${i === 0 ? (texts.at(-1) ?? "") : ""}${one}${i === inner.values.length ? text : ""}`,
+    );
+    return { texts: [...texts.slice(0, -1), ...joined], values: [...values, ...inner.values] };
+  }
   if (value.kind !== "literal") return { texts: [...texts, text], values: [...values, value] };
   const written = typeof value.value === "object" && value.value !== null ? value.value.bigint : String(value.value);
   return { texts: [...texts.slice(0, -1), `${texts.at(-1) ?? ""}${written}${text}`], values };

@@ -1,6 +1,6 @@
 /**
  * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with equal `a` have equal `b`,
- * so `b` is an unknown function of `a`, specific to that handler. State that only this handler accesses may then be
+ * so `b` is an unknown function of `a`, specific to the handlers that the declaration names. State that only they access may then be
  * keyed by `a` although its messages are routed by `b`.
  *
  * The senders guarantee the assumption. However, they may be able to do so only because the component gives all of them
@@ -12,27 +12,30 @@
 import { exactly } from "../../model/exact.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import type { Term } from "../../model/term.ts";
 import { inferMessageFlow, type FlowEdge } from "../footprints/inferMessageFlow.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../footprints/inferFootprints.ts";
 import { findPath, type Causes } from "../footprints/inferStaleReads.ts";
 import type { Equation } from "./equations.ts";
+import { requestedColumn } from "../../model/requestedPlan.ts";
+import { handlersNamed } from "../../model/variants.ts";
 
 export interface DeclaredEquation extends Equation {
   /** The declared columns, named as in plans. */
   readonly from: string;
   readonly to: string;
+  readonly handlers: readonly string[];
 }
 
 export function declaredDependencies(handler: Handler): readonly DeclaredEquation[] {
-  return (handler.determines ?? []).map(({ from, to }) => ({
-    from,
+  return (handler.determines ?? []).map(({ from, to, handlers }) => ({
+    from: from.join(", "),
     to,
-    of: columnNamed(to),
+    handlers,
+    of: requestedColumn(to),
     is: {
       kind: "pure",
-      name: `${DECLARED}${to} of ${handler.role}.${handler.name} for`,
-      args: [columnNamed(from)],
+      name: `${DECLARED}${to} of ${handler.role}.${handlers.join("|")} for ${from.join()}`,
+      args: from.map(requestedColumn),
       display: to,
       injective: false,
     },
@@ -50,10 +53,6 @@ export function isDeclared(name: string): boolean {
   return name.startsWith(DECLARED);
 }
 
-function columnNamed(path: string): Term {
-  return path === "from.id" ? { kind: "sender" } : { kind: "payload", path: path.split(".") };
-}
-
 export interface ComponentSends {
   readonly protocol: Protocol;
   /** The role, projected onto the component. */
@@ -63,10 +62,13 @@ export interface ComponentSends {
 }
 
 /**
- * Finds a message-flow path to `handler` from a send that depends on the component's state. The send may run in another
+ * Finds a message-flow path to one of `targets` from a send that depends on the component's state. The send may run in another
  * component, which received the value in a forward and may have stored it.
  */
-export function findStateDependentPath(component: ComponentSends, handler: string): readonly FlowEdge[] | undefined {
+export function findStateDependentPath(
+  component: ComponentSends,
+  targets: readonly string[],
+): readonly FlowEdge[] | undefined {
   const { protocol, role, original, handlers } = component;
   const own = role.handlers
     .filter(({ name }) => handlers.includes(name))
@@ -76,7 +78,12 @@ export function findStateDependentPath(component: ComponentSends, handler: strin
     handler: one.name,
     effects: effectsBy(original, one, fields).map(({ id }) => id),
   }));
-  return findPath(inferMessageFlow(protocol), original, causes, [handler]);
+  return findPath(
+    inferMessageFlow(protocol),
+    original,
+    causes,
+    targets.flatMap((name) => handlersNamed(original, name)).map(({ name }) => name),
+  );
 }
 
 /** Returns the transitive closure of `fields` under "is written depending on". */

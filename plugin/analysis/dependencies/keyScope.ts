@@ -41,7 +41,13 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
     if (handler?.trigger.kind !== "message") return { name, established: [], unreliable: [] };
     const inferred = dependencies.get(messageName(original.name, handler.name)) ?? { established: [], refuted: [] };
     const declared = declaredDependencies(handler);
-    const path = declared.length === 0 ? undefined : findStateDependentPath(component, handler.name);
+    const path =
+      declared.length === 0
+        ? undefined
+        : findStateDependentPath(
+            component,
+            declared.flatMap((one) => one.handlers),
+          );
     return {
       name,
       established: [...inferred.established, ...(path === undefined ? declared : [])],
@@ -52,8 +58,9 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
         })),
         ...(path === undefined
           ? []
-          : declared.map(({ from, to, ...equation }): UnreliableEquation => ({
-              ...equation,
+          : declared.map(({ from, to, of, is }): UnreliableEquation => ({
+              of,
+              is,
               why: { kind: "circular", from, to, path },
             }))),
       ],

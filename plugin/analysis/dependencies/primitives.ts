@@ -1,6 +1,6 @@
 import { findColumn, type Handler, mayBeMissing } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Primitive as KnownPrimitive, Term } from "../../model/term.ts";
+import { type Primitive as KnownPrimitive, type Term, mapSubterms, memoise } from "../../model/term.ts";
 
 export type Primitive = KnownPrimitive | "unknown";
 
@@ -100,3 +100,10 @@ function isTuple(term: Term | undefined): boolean {
 function common(one: Primitive | undefined, other: Primitive | undefined): Primitive {
   return one !== undefined && one === other ? one : "unknown";
 }
+
+/** Wraps each read of a number in `Number`, so that the term has a type. A missing value then counts as NaN. */
+export const withNumericReads = memoise((term): Term => {
+  if (term.kind === "pure") return mapSubterms(term, withNumericReads);
+  const isNumber = term.kind === "read" && term.gives === "number";
+  return isNumber ? { kind: "pure", name: "Number", args: [term], injective: false } : term;
+});

@@ -1,5 +1,5 @@
 import type { Forward } from "../../model/component.ts";
-import { seesPayload, type Handler } from "../../model/protocol.ts";
+import { seesPayload, type Handler, findColumn } from "../../model/protocol.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import type { RouteTerm } from "./keyTerms.ts";
 
@@ -17,5 +17,6 @@ function columnReaches(handler: Handler, forward: Forward, path: readonly string
     const prefix = term?.kind === "payload" ? term.path : binding === "payload" ? [] : undefined;
     return prefix?.every((segment, i) => segment === path[i]) ?? false;
   });
-  return isCaptured || seesPayload(handler, forward.region);
+  // A column that the message lacks is one that the forward adds.
+  return isCaptured || findColumn(handler, path.slice(0, 1)) === undefined || seesPayload(handler, forward.region);
 }

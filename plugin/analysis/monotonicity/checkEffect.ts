@@ -2,7 +2,7 @@ import type { Effect } from "../../model/effect.ts";
 import { cellsRead, printCell, type Cell, type Term } from "../../model/term.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { termsIn } from "./terms/formula.ts";
-import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
+import { isInside, locationOf } from "./terms/locations.ts";
 import { isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
@@ -89,7 +89,7 @@ function withoutReads(term: Term): readonly Term[] {
 
 function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker | undefined {
   for (const operand of operandsOf(component, rule.effect)) {
-    const cell = cellsRead(operand.term).find((one) => !isSettled(component, rule, one));
+    const [cell] = cellsRead(operand.term);
     if (cell === undefined) continue;
     const access =
       rule.effect.reads.find((one) => one.cell === cell) ??
@@ -98,43 +98,6 @@ function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker 
     return { kind: "state-in-output", handler: nameOf(rule), span: rule.effect.span, cell, in: operand.in, other };
   }
   return undefined;
-}
-
-/**
- * Tests whether a cell is present when it is read and always holds the same function of its key, initial values
- * included.
- */
-function isSettled(component: ComponentView, { guards, handler }: Rule, cell: Cell): boolean {
-  if (cell.aspect !== "value" || cell.keys.some(readsState)) return false;
-  const { role } = component;
-  const here = locationOf(role, cell);
-  const around = component.writes.filter(({ effect }) => {
-    const at = locationOf(role, effect.cell);
-    return isInside(here, at) || isInside(at, here);
-  });
-  const [first] = around;
-  if (first === undefined) return false;
-  const entry = locationOf(role, first.effect.cell);
-  const isWritten = around.every(
-    ({ update, effect }) =>
-      (update.kind === "value" ? !update.replacesInitial : ["create", "nothing"].includes(update.kind)) &&
-      sameLocation(locationOf(role, effect.cell), entry),
-  );
-  const depth = entry.length - 1;
-  const isPresent = (keys: readonly Term[], field: string): boolean =>
-    isSamePlace({ field, keys }, { field: cell.field, keys: cell.keys.slice(0, depth) });
-  const { parking } = handler;
-  return (
-    isWritten &&
-    ((parking !== undefined && isPresent([parking.key], parking.field)) ||
-      guards.some(
-        ({ formula }) =>
-          formula.kind === "test" &&
-          formula.test.kind === "present" &&
-          !formula.test.negated &&
-          isPresent(formula.test.cell.keys, formula.test.cell.field),
-      ))
-  );
 }
 
 /** Refuses a deletion unless a tombstone guards every access to the deleted entry. */
@@ -186,31 +149,13 @@ function checkOperandsOfKey(component: ComponentView, rule: Rule): OrderBlocker 
   const decided = once === undefined ? cells.map(({ keys }) => keys) : [once.keys];
   for (const key of decided) {
     for (const operand of operandsOf(component, rule.effect)) {
-      const term = findNotOfKey(rule.handler.handler, withoutState(operand.term), key, once?.mark.effect.iterations);
+      const term = findNotOfKey(rule.handler.handler, operand.term, key, once?.mark.effect.iterations);
       if (term === undefined) continue;
       const other = once?.mark.effect.span ?? placeOf(rule.guards, rule.effect.span);
       return { kind: "not-of-key", ...place, key, term, in: operand.in, other };
     }
   }
   return undefined;
-}
-
-/** Replaces each read by a pure function of its keys. This is valid only for settled entries. */
-function withoutState(term: Term): Term {
-  switch (term.kind) {
-    case "read":
-      return { kind: "pure", name: "entry", args: term.cell.keys, injective: false };
-    case "pure":
-      return { ...term, args: term.args.map(withoutState) };
-    case "record":
-      return {
-        ...term,
-        spreads: term.spreads.map(withoutState),
-        fields: Object.fromEntries(Object.entries(term.fields).map(([name, value]) => [name, withoutState(value)])),
-      };
-    default:
-      return term;
-  }
 }
 
 function checkEdgeTriggered(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {

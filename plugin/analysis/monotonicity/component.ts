@@ -2,16 +2,17 @@
 import { lookUp } from "../../model/lookUp.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
-import { isFixed } from "./terms/normaliseTerms.ts";
+import { cellsRead, type Cell, type Term, sameTerm } from "../../model/term.ts";
 import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
 import { monotoneStateOf } from "./monotoneState.ts";
 import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { Parking } from "./orderBlocker.ts";
-import { sameTerm, writtenKey } from "../../model/term.ts";
+import { writtenKey } from "../../model/term.ts";
 import { cellsTested, type MonotoneState } from "./monotoneGuards.ts";
-import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView } from "./views.ts";
+import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView, isAmong } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
+import { isRanging } from "./terms/ranges.ts";
+import { isSamePlace } from "./terms/normaliseTerms.ts";
 
 export interface ComponentView {
   readonly role: Role;
@@ -34,9 +35,29 @@ export function viewComponent(
     }),
   );
   const writes = handlers.flatMap(({ effects }) =>
-    effects.filter(isWrite).map((view) => classifyWrite(role, view, meaning)),
+    effects
+      .filter(isWrite)
+      .map((view) => classifyWrite(role, view, meaning))
+      .map(withoutRepeatedCreation),
   );
   return { role, handlers, writes, monotoneState: monotoneStateOf(role, writes, meaning) };
+}
+
+/** Reclassifies a write that creates an entry if it is absent, when the activation has certainly done so already. */
+function withoutRepeatedCreation(write: ClassifiedWrite, i: number, all: readonly ClassifiedWrite[]): ClassifiedWrite {
+  const earlier = all.slice(0, i).filter(({ effect }) => effect.cell.field === write.effect.cell.field);
+  const isRepeated =
+    write.effect.operation === "putIfAbsent" &&
+    earlier.every(({ update }) => update.kind !== "delete" && update.kind !== "blocker") &&
+    earlier.some(
+      ({ effect, update }) =>
+        update.kind === "create" &&
+        effect.operation === "putIfAbsent" &&
+        isSamePlace(effect.cell, write.effect.cell) &&
+        effect.guard.every((one) => isAmong(one, write.effect.guard)) &&
+        (effect.iterations ?? []).every((loop) => write.effect.iterations?.includes(loop) === true),
+    );
+  return isRepeated ? { ...write, update: { kind: "nothing" } } : write;
 }
 
 /** Lists the cells that an effect depends on through parking, guards or operands. */
@@ -100,11 +121,15 @@ function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
   });
 }
 
-/** Tests whether the tested keys cover the written keys in this activation, up to the length of the shorter list. */
-export function isTestedAt(tested: readonly Term[], written: readonly Term[]): boolean {
+/**
+ * Tests whether the tested keys cover the written keys in this activation, up to the length of the shorter list.
+ *
+ * @param coversAll Tests whether a key takes every value that matters.
+ */
+export function isTestedAt(tested: readonly Term[], written: readonly Term[], coversAll = isRanging): boolean {
   return tested.every((key, i) => {
     const other = written[i];
-    return other === undefined || sameTerm(key, other) || (key.kind === "element" && isFixed(key));
+    return other === undefined || sameTerm(key, other) || coversAll(key);
   });
 }
 

@@ -9,7 +9,7 @@ import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
-import { isOfKey, withoutAssumptions } from "./keyDetermined.ts";
+import { isOfKey, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { exactSize, isMonotoneGuard, type MonotoneState } from "./monotoneGuards.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
@@ -173,7 +173,7 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
       ];
       // `@Determines` relates the two keys only in the messages of one handler.
       const isOwn = view.handler.handler.nameSpan === item.handler.handler.nameSpan;
-      const known = (handler: Handler): Handler => (isOwn ? handler : withoutAssumptions(handler));
+      const known = (handler: Handler): Handler => (isOwn ? withoutIdentity : withoutAssumptions)(handler);
       const positions = positionsIn(known(item.handler.handler));
       return found.every((one) =>
         view.guards.some(({ formula }) => {

@@ -20,6 +20,7 @@ import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts"
 import { findParkings } from "./parking.ts";
 import { findConflictingMarks, type Rule } from "./rules.ts";
 import { controlDependenceOf } from "./controlDependence.ts";
+import { substituteReads } from "./substitution/substituteReads.ts";
 
 /**
  * Finds the blockers that make a component sensitive to order or repetition, parking messages where that helps.
@@ -32,8 +33,9 @@ import { controlDependenceOf } from "./controlDependence.ts";
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
   if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
-  const exact = exactly(role);
-  if ("why" in exact) return { blockers: [{ kind: "opaque", ...exact, other: undefined }], parks: {}, facts: [] };
+  const written = exactly(role);
+  if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
+  const exact = substituteReads(viewComponent(written, input.forwarded, {}));
   const plain = analyse(exact, input.forwarded, {});
   if (plain.blockers.length === 0) return plain;
   const blocked = new Set(plain.blockers.map(({ handler }) => handler));

@@ -2,6 +2,7 @@ import type { WriteEffect } from "../../model/effect.ts";
 import { writtenKey, type Cell } from "../../model/term.ts";
 import { areMutuallyExclusive } from "../footprints/mutualExclusion.ts";
 import type { HandlerView } from "./views.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
 
 /**
  * Tests whether a read may be stale at `write`, because the same activation may have written the cell or an enclosing
@@ -17,6 +18,7 @@ export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: W
       effect.id < write.id &&
       effect.id >= after(seen) &&
       mayEnclose(effect.cell, seen) &&
+      !addsEmptyContainer(effect, seen) &&
       !areMutuallyExclusive(effect.guard, write.guard),
   );
 }
@@ -31,4 +33,10 @@ function mayEnclose(written: Cell, seen: Cell): boolean {
       return one === undefined || other === undefined || one === other;
     })
   );
+}
+
+/** A new, empty container around a cell leaves the cell absent. */
+function addsEmptyContainer({ operation, cell, value }: WriteEffect, seen: Cell): boolean {
+  const isEmpty = value !== undefined && comprehensionOf(value)?.items.length === 0;
+  return operation === "putIfAbsent" && isEmpty && cell.keys.length < seen.keys.length;
 }

@@ -271,7 +271,7 @@ export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): r
 
 function nameUpdate({ update, effect, handler }: ClassifiedWrite): string | undefined {
   const { keys } = effect.cell;
-  const bindings = bindKeys(keys).filter(({ term }) => term.kind !== "literal");
+  const bindings = bindKeys(handler.handler, keys).filter(({ term }) => term.kind !== "literal");
   switch (update.kind) {
     case "create":
     case "value":

@@ -2,6 +2,8 @@ import type { Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
+import { compoundOf } from "../dependencies/compoundKeys.ts";
+import { requestedColumn } from "../../model/requestedPlan.ts";
 
 /** Tests whether a term reads no state and has the same value in all activations of the handler with these keys. */
 export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], iterations?: readonly number[]): boolean {
@@ -21,7 +23,9 @@ export function findNotOfKey(
   keys: readonly Term[],
   iterations: readonly number[] = [],
 ): Term | undefined {
-  const known = bindKeys(keys);
+  const known = bindKeys(handler, keys);
+  const { identifiedBy } = handler;
+  const isIdentified = identifiedBy !== undefined && isOfKey(withoutIdentity(handler), identifiedBy, keys, iterations);
   const variesByIteration = (one: Term): boolean =>
     one.kind === "element" && iterations.some((iteration) => one.loop < iteration);
   /** The columns being visited. Two columns may determine each other. */
@@ -29,6 +33,7 @@ export function findNotOfKey(
   const determined = new Set<Term>();
   const find = (one: Term): Term | undefined => {
     if (determined.has(one) || known.some((key) => sameTerm(key.term, one))) return undefined;
+    if (isIdentified && (one.kind === "payload" || one.kind === "sender" || isForwardedValue(one))) return undefined;
     if (isForwardedValue(one) || variesByIteration(one)) return one;
     switch (one.kind) {
       case "payload": {
@@ -61,40 +66,56 @@ export function findNotOfKey(
   return find(term);
 }
 
-/** Names keys by position. A key built by an injective function determines its arguments, which are named after it. */
-export function bindKeys(keys: readonly Term[], prefix = "key"): readonly Binding[] {
-  const own = keys.map((term, i) => ({ term, name: `${prefix}${String(i)}` }));
-  const inside = own.flatMap(({ term, name }) =>
-    term.kind === "pure" && term.injective ? bindKeys(term.args, `${name} as ${term.name} of `) : [],
-  );
-  return [...own, ...inside];
+/** Names keys by position. A compound key determines the segments that can be recovered from it, which are named after it. */
+export function bindKeys(handler: Handler, keys: readonly Term[]): readonly Binding[] {
+  const bindings: Binding[] = keys.map((term, i) => ({ term, name: `key${String(i)}` }));
+  // The loop also visits the segments that it adds.
+  for (const { term, name } of bindings) {
+    const compound = compoundOf(handler, term);
+    for (const [i, segment] of compound?.segments.entries() ?? [])
+      if (segment.reason === undefined)
+        bindings.push({ term: segment.term, name: `${name} as ${compound?.id ?? ""} at ${String(i)}` });
+  }
+  return bindings;
 }
 
-/** Returns the handler as if it had no `@Determines`. */
+/** Returns the handler as if nothing were known about its messages. */
 export function withoutAssumptions(handler: Handler): Handler {
-  return { ...handler, determines: [] };
+  return { ...withoutIdentity(handler), determines: [] };
+}
+
+export function withoutIdentity({ identifiedBy: _, ...handler }: Handler): Handler {
+  return handler;
 }
 
 /**
- * Names the uses of `@Determines` that make these terms functions of these keys, or returns "" if there are none. The
- * assumed function may differ for each handler and source column, so equal terms denote equal values only if this name
- * is also equal.
+ * Names what makes these terms functions of these keys, or returns "" if they are so in any case. The function may differ for
+ * each declaration of `@Determines` and each unique key, so equal terms denote equal values only if this name is also equal.
  */
 export function nameAssumptions(
   handler: Handler,
   terms: readonly Term[],
   keySets: readonly (readonly Term[])[],
 ): string {
-  if (handler.determines === undefined) return "";
+  const { determines = [], identifiedBy, nameSpan } = handler;
+  if (determines.length === 0 && identifiedBy === undefined) return "";
   const bare = withoutAssumptions(handler);
-  const relying = keySets.filter((keys) =>
-    terms.some((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys)),
-  );
-  // Fragments of one handler have different names but the same source position.
-  const { file, start } = handler.nameSpan;
-  const names = relying.map(
-    (keys) => ` assumed at ${file}:${String(start)} for ${keys.map((key) => nameTerm(key, [])).join()}`,
-  );
+  const scopes = determines
+    .map(({ handlers }) => handlers)
+    .toSorted((a, b) => b.length - a.length)
+    .map(String);
+  const names = keySets.flatMap((keys) => {
+    const relying = terms.filter((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys));
+    if (relying.length === 0) return [];
+    const scope = scopes.find((one) => {
+      const declared = { ...bare, determines: determines.filter(({ handlers }) => String(handlers) === one) };
+      return relying.every((term) => isOfKey(declared, term, keys));
+    });
+    // Fragments of one handler have different names but the same source position.
+    const own =
+      identifiedBy === undefined ? `${nameSpan.file}:${String(nameSpan.start)}` : `the forward ${handler.name}`;
+    return ` assumed of ${scope ?? own} for ${keys.map((key) => nameTerm(key, [])).join()}`;
+  });
   return [...new Set(names)].sort().join("");
 }
 
@@ -106,7 +127,7 @@ function isDetermined(handler: Handler, path: readonly string[], find: (term: Te
   const name = path.join(".");
   const columns = handler.payload?.columns ?? [];
   const assumptions = (handler.determines ?? []).filter(({ to }) => to === name);
-  if (assumptions.some(({ from }) => find({ kind: "payload", path: from.split(".") }) === undefined)) return true;
+  if (assumptions.some(({ from }) => from.every((column) => find(requestedColumn(column)) === undefined))) return true;
   const inside = columns.filter(
     (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
   );

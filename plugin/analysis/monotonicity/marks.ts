@@ -2,7 +2,7 @@
  * A mark is a write that is guarded by its own absence. It records that an effect has happened, so the effect fires
  * once.
  */
-import type { Cell, Term } from "../../model/term.ts";
+import { type Cell, type Term, termsWithin } from "../../model/term.ts";
 import { writtenGuards, type ComponentView } from "./component.ts";
 import { termsIn, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
@@ -10,6 +10,8 @@ import type { ClassifiedWrite } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
 import { isOfKey } from "./keyDetermined.ts";
 import { impliedBy, type EffectView, type Guard } from "./views.ts";
+import { termsOf } from "../footprints/inferFootprints.ts";
+import { isMember } from "./terms/ranges.ts";
 
 /** Evidence that an effect happens once per key. */
 export interface Once {
@@ -71,7 +73,9 @@ export function isMarkFor(
         ({ term, span }) => !readsState(term) && !mark.effect.guard.some((one) => one.span === span),
       )
     : [];
+  const isPerMember = isInOtherLoop && termsOf(item.effect).some((term) => termsWithin(term).some(isMember));
   return (
+    !isPerMember &&
     loops.every(({ term }) => isOfMark(term)) &&
     others
       .filter(({ name }) => !mark.guards.some((guard) => guard.name === name))

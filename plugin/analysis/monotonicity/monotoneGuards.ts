@@ -34,7 +34,7 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
         isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState)
       );
     case "each":
-      return isFixed(test.over) && isMonotoneGuard(test.of, monotoneState);
+      return isMonotoneGuard(test.of, monotoneState);
     case "truth":
       return !readsState(test.term);
   }

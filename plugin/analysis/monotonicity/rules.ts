@@ -3,8 +3,8 @@
  * appear in every handler that can make its conditions true, so this module compares rules across handlers, up to
  * renaming of the key.
  */
-import { termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { isTestedAt, mayChange, writtenGuards, type ComponentView } from "./component.ts";
+import { termsWithin, type Cell, type Term, sameTerm } from "../../model/term.ts";
+import { mayChange, writtenGuards, type ComponentView, isTestedAt } from "./component.ts";
 import { nameFormula, termsIn } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { locationOf, sameLocation } from "./terms/locations.ts";
@@ -14,6 +14,7 @@ import type { ControlDependence } from "./controlDependence.ts";
 import { cellsTested, type TestedCell } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
+import { isRanging } from "./terms/ranges.ts";
 
 export interface Rule extends EffectView {
   readonly control: ControlDependence;
@@ -34,7 +35,8 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
     return (left ?? "") < (right ?? "") ? -1 : 1;
   });
   const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
-  return bindKeys(keys.filter((key) => !isFixed(key))).filter(({ term }) => !isFixed(term));
+  const distinct = keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
+  return bindKeys(rule.handler.handler, distinct).filter(({ term }) => !isFixed(term));
 }
 
 /** A canonical form of a rule, comparable across handlers. */
@@ -59,16 +61,23 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
   const conditions = [...monotone, ...exact, ...ofKey];
   const keySets = [...(once === undefined ? [] : [once.keys]), ...cellsOfRule(component, rule).map(({ keys }) => keys)];
   const terms = [...termsOf({ ...rule.effect, guard: [] }), ...conditions.flatMap(({ formula }) => termsIn(formula))];
-  const assumed = nameAssumptions(rule.handler.handler, [...terms, ...keySets.flat()].flatMap(columnsIn), keySets);
+  const { effect } = rule;
+  const replied: readonly Term[] =
+    effect.kind === "send" && effect.destination.kind === "reply" ? [{ kind: "sender" }] : [];
+  const assumed = nameAssumptions(
+    rule.handler.handler,
+    [...terms, ...keySets.flat(), ...replied].flatMap(columnsIn),
+    keySets,
+  );
   return {
     effect: `${nameEffect(rule, bindings)} once(${key.join(",")})${assumed}`,
     conditions: conditions.map(({ formula }) => nameFormula(formula, bindings)),
-    facts: put.map(({ effect }) => nameTerm({ kind: "read", cell: { ...effect.cell, aspect: "has" } }, bindings)),
+    facts: put.map((write) => nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings)),
   };
 }
 
 function columnsIn(term: Term): readonly Term[] {
-  return termsWithin(term).filter(({ kind }) => kind === "payload");
+  return termsWithin(term).filter(({ kind }) => kind === "payload" || kind === "sender");
 }
 
 /**
@@ -132,20 +141,27 @@ function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, 
   const others = rule.control.filters.filter((filter) => !isOfRule(component, rule, filter));
   if (!impliedBy(others, writtenGuards(write))) return false;
   const matching = cellsOfRule(component, rule).filter((cell) => nameTerm({ kind: "read", cell }, bindings) === tested);
+  // A write in the rule's own loop comes too late for the earlier iterations, so it may concern only the current one.
+  const isInLoop = write.effect.iterations?.some((loop) => rule.effect.iterations?.includes(loop) === true) === true;
+  const ranging = isInLoop ? keysOf(component, rule).filter(isRanging) : [];
+  const covers = ({ keys }: Cell): boolean =>
+    ranging.every((one) => keys.some((key) => sameTerm(key, one))) &&
+    isTestedAt(keys, write.effect.cell.keys, isInLoop ? () => false : isRanging);
   if (matching.length > 0)
-    return matching.every(
-      (cell) =>
-        isTestedAt(cell.keys, write.effect.cell.keys) && write.handler.after(cell.observed ?? cell) > write.effect.id,
-    );
+    return matching.every((cell) => covers(cell) && write.handler.after(cell.observed ?? cell) > write.effect.id);
   return (
     impliedBy(write.guards, writtenGuards(rule)) &&
     nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings) === tested
   );
 }
 
+function keysOf(component: ComponentView, rule: Rule): readonly Term[] {
+  return [...(rule.control.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
+}
+
 /** Tests whether a condition on the message has the same value in all activations with the rule's keys. */
 function isOfRule(component: ComponentView, rule: Rule, filter: ControlDependence["filters"][number]): boolean {
-  const keys = [...(rule.control.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
+  const keys = keysOf(component, rule);
   return !filter.readsState && termsIn(filter.formula).every((term) => isOfKey(rule.handler.handler, term, keys));
 }
 

@@ -129,7 +129,7 @@ interface Stored {
   readonly by: WriteEffect;
 }
 
-function isAmong(condition: Condition, others: readonly Condition[]): boolean {
+export function isAmong(condition: Condition, others: readonly Condition[]): boolean {
   return (
     others.includes(condition) ||
     others.some((one) => one.negated === condition.negated && isSameCondition(one, condition))

@@ -13,6 +13,7 @@ import {
   type ExactState,
   type PartitionedState,
 } from "./partitionedState.ts";
+import { shapeAt } from "../monotonicity/terms/locations.ts";
 
 /** An item with exactly one loop over partitioned entries. */
 export interface EntryItem extends Item {
@@ -109,18 +110,25 @@ export function isOwnKey(term: Term, source: Term, state: ExactState): boolean {
 }
 
 /** Lists the places in an item's element that hold the key of its entry, with the term at each. */
-export function keysIn(
-  { element, source }: EntryItem,
-  state: ExactState,
-): readonly { readonly path: readonly string[]; readonly term: Term }[] {
+export function keysIn({ element, source }: EntryItem, state: ExactState): readonly Place[] {
+  return placesIn(element, (term) => isOwnKey(term, source, state), state);
+}
+
+interface Place {
+  readonly path: readonly string[];
+  readonly term: Term;
+}
+
+/** Lists the places in an element that hold a wanted value. */
+export function placesIn(element: Term, isWanted: (term: Term) => boolean, { role }: ExactState): readonly Place[] {
   const columnsOf = (term: Term): readonly string[] => {
     if (term.kind === "record") return [...new Set([...Object.keys(term.fields), ...term.spreads.flatMap(columnsOf)])];
-    const isEntry = term.kind === "read" && term.cell.keys.length === 1 && term.cell.aspect === "value";
-    return isEntry ? identifyingColumns(state.role, term.cell.field) : [];
+    const shape = term.kind === "read" && term.cell.aspect === "value" ? shapeAt(role, term.cell) : undefined;
+    return shape?.kind === "record" ? Object.keys(shape.fields) : [];
   };
-  const search = (term: Term | undefined, path: readonly string[]): ReturnType<typeof keysIn> => {
+  const search = (term: Term | undefined, path: readonly string[]): readonly Place[] => {
     if (term === undefined) return [];
-    if (isOwnKey(term, source, state)) return [{ path, term }];
+    if (isWanted(term)) return [{ path, term }];
     return (
       tupleOf(term)?.flatMap((part, i) => search(part, [...path, String(i)])) ??
       columnsOf(term).flatMap((name) => search(columnOf(term, name), [...path, name]))

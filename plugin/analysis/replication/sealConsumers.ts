@@ -5,22 +5,24 @@
  * The order is unobservable if every use of the column is a loop with independent iterations. Each iteration writes
  * either under a key that is unique to its element or by a join (a maximum, or insertion into a set), and reads nothing
  * that other iterations write. Sizes, membership tests, `some`, `every` and maxima over the whole column are
- * order-independent too. A map or set that such a loop fills inherits the order, so the same condition applies to every
- * handler of the role that reads that whole field.
+ * order-independent too, and so are a lookup by key and a list that is sorted again by a total order. A map or set that such a
+ * loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same condition then
+ * applies to every handler of the role that reads that place.
  */
-import { comprehensionOf, loopOf } from "../../model/comprehension.ts";
+import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Condition, Effect } from "../../model/effect.ts";
-import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, memoise, subterms, termsWithin, type Term } from "../../model/term.ts";
+import { cellsRead, memoise, subterms, termsWithin, type Term, writtenKey, type Cell } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { isElementOf } from "./entryLists.ts";
 import type { Seal } from "./seals.ts";
-import { isWhole } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 import { fifoTargets } from "../footprints/inferMessageFlow.ts";
+import { sortOrder } from "./totalOrder.ts";
+import { isUndefined } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface OrderDependence {
   readonly handler: string;
@@ -33,17 +35,25 @@ export interface OrderDependence {
 
 /** A collection whose order the rewrite changes: the column, or a field that inherited its order. */
 type Source =
-  | ({ readonly kind: "column"; readonly path: readonly string[] } & Pick<Seal, "isKey">)
-  | { readonly kind: "field"; readonly field: string };
+  ({ readonly kind: "column"; readonly path: readonly string[] } & Pick<Seal, "isKey" | "isList">) | StoredSource;
+
+interface StoredSource {
+  readonly kind: "field";
+  readonly field: string;
+  /** The keys that lead from the field to the collection. Null stands for any key. */
+  readonly keys: readonly (string | null)[];
+  readonly isList: boolean;
+}
 
 /** Finds a place where the receiving role can observe the order of a sealed column. */
 export function findOrderDependence(
   protocol: Protocol,
   role: Role,
   handler: Handler,
-  { column: { path }, isKey }: Seal,
+  { column: { path }, isKey, isList }: Seal,
 ): OrderDependence | undefined {
-  const fields = new Set<string>();
+  const stored = new Map<string, StoredSource>();
+  const inherit = (source: StoredSource): void => void stored.set(JSON.stringify(source), source);
   const check = (one: Handler, source: Source): OrderDependence | undefined => {
     const field = source.kind === "field" ? source.field : undefined;
     // An opaque handler may observe any order.
@@ -51,14 +61,15 @@ export function findOrderDependence(
     if (opaque !== undefined) return { handler: one.name, span: opaque.span, field };
     const exact = exactly(one);
     if ("why" in exact) return { handler: one.name, span: exact.span, field, why: exact.why };
-    const span = findOrderUse(protocol, exact, orderOf(source), fields);
+    const span = findOrderUse(protocol, exact, orderOf(role, one, source), inherit);
     return span === undefined ? undefined : { handler: one.name, span, field };
   };
-  const first = check(handler, { kind: "column", path, isKey });
+  const first = check(handler, { kind: "column", path, isKey, isList });
   if (first !== undefined) return first;
-  for (const field of fields) {
+  // The loop also visits the sources that it adds.
+  for (const source of stored.values()) {
     for (const other of role.handlers) {
-      const found = check(other, { kind: "field", field });
+      const found = check(other, source);
       if (found !== undefined) return found;
     }
   }
@@ -66,21 +77,31 @@ export function findOrderDependence(
 }
 
 /**
- * Finds a place where a handler observes the order. Adds the fields that inherit the order to
- * `orderedFields`.
+ * Finds a place where a handler observes the order. Reports the places that inherit the order to `inherit`.
  */
 function findOrderUse(
   protocol: Protocol,
   { body }: Exact<Handler>,
   order: Order,
-  orderedFields: Set<string>,
+  inherit: (source: StoredSource) => void,
 ): Span | undefined {
   if (body === undefined) return undefined;
   const iterations: LoopEffect[] = [];
   for (const effect of body.effects) {
     const loops = effect.guard.filter(({ term, negated, ofLoop }) => ofLoop === true && !negated && order.isList(term));
     const [loop, inner] = loops;
-    const isSafe = loop === undefined ? termsOf(effect).every(order.isFree) : inner === undefined;
+    const isStore = effect.kind === "write" && (effect.operation === "set" || effect.operation === "putIfAbsent");
+    const kept = isStore && loop === undefined && effect.value !== undefined ? order.keptIn(effect.value) : undefined;
+    const operands = termsOf({ ...effect, guard: [], ...(kept && { value: undefined }) });
+    const isFree =
+      operands.every(order.isFree) &&
+      effect.guard.every(({ term, ofLoop }) => (ofLoop === true ? order.isFree : order.isFreeTest)(term));
+    const isSafe = loop === undefined ? isFree : inner === undefined;
+    if (isStore) {
+      const keys = effect.cell.keys.map((key) => writtenKey(key) ?? null);
+      for (const { path, isList } of kept ?? [])
+        inherit({ kind: "field", field: effect.cell.field, keys: [...keys, ...path], isList });
+    }
     if (!isSafe) return effect.span;
     if (loop !== undefined) iterations.push({ effect, loop });
   }
@@ -91,7 +112,8 @@ function findOrderUse(
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
-    if (writes !== undefined && writes.keys.length > 0) orderedFields.add(writes.field);
+    if (writes !== undefined && writes.keys.length > 0)
+      inherit({ kind: "field", field: writes.field, keys: [], isList: false });
   }
   return undefined;
 }
@@ -143,7 +165,7 @@ function checkIterations(iterations: readonly LoopEffect[], order: Order): Span 
 }
 
 /** Tests whether a term uses an element of the source that another loop selected. */
-function hasOtherElement(term: Term, source: Term, { isFree, isList }: Order): boolean {
+function hasOtherElement(term: Term, source: Term, { isFree, isList }: Pick<Order, "isFree" | "isList">): boolean {
   const isElement = (one: Term): boolean => one.kind === "element" && isList(one.of);
   return termsWithin(term, (one) => (isFree(one) || isElement(one) ? [] : subterms(one))).some(
     (one) => isElement(one) && !isElementOf(one, source),
@@ -178,6 +200,12 @@ interface Order {
   readonly isList: (term: Term) => boolean;
   /** Tests whether a value is independent of the order. */
   readonly isFree: (term: Term) => boolean;
+  /** Tests whether the truthiness of a value is independent of the order. */
+  readonly isFreeTest: (term: Term) => boolean;
+  /** Lists the paths at which a value holds the source or a copy. Returns undefined if it depends on the order in another way. */
+  readonly keptIn: (
+    value: Term,
+  ) => readonly { readonly path: readonly string[]; readonly isList: boolean }[] | undefined;
   /** Tests whether a value depends on the order only through the current element of a loop. */
   readonly isOfIteration: (term: Term) => boolean;
   /** Tests whether a value differs for each element of the source. */
@@ -186,7 +214,7 @@ interface Order {
 
 const FOLDS: ReadonlySet<string> = new Set([".some", ".has", ".get", ".includes", ".size", ".length"]);
 
-function orderOf(source: Source): Order {
+function orderOf(role: Role, handler: Handler, source: Source): Order {
   const mentions = memoise((term): boolean => touches(term, source) || subterms(term).some(mentions));
   const isList = memoise((term): boolean => {
     const list = comprehensionOf(term);
@@ -203,7 +231,10 @@ function orderOf(source: Source): Order {
     if (!mentions(term)) return true;
     switch (term.kind) {
       case "read":
-        return (!touches(term, source) || term.cell.aspect === "size") && term.cell.keys.every(holds);
+        return (
+          (!touches(term, source) || (["size", "has"].includes(term.cell.aspect) && !isInList(term.cell, source))) &&
+          term.cell.keys.every(holds)
+        );
       case "element":
       case "record":
         return subterms(term).every(holds);
@@ -211,6 +242,11 @@ function orderOf(source: Source): Order {
         const loop = loopOf(term);
         if (loop !== undefined) return holds(loop.of);
         const [first, ...others] = term.args;
+        if (isSortedAgain(term)) return true;
+        if (term.name === "[]" && first !== undefined && isSource(first, source) && !source.isList)
+          return others.every(holds);
+        if (term.name === "?:" && first !== undefined && isFreeTest(first)) return others.every(holds);
+        if (isPresenceTest(term)) return term.args.every((one) => isFreeTest(one) || holds(one));
         // A second argument, as in `includes(value, 1)`, skips elements by position.
         if (FOLDS.has(term.name) && first !== undefined && isList(first))
           return others.length <= 1 && others.every(isOfIteration);
@@ -221,24 +257,97 @@ function orderOf(source: Source): Order {
         return false;
     }
   };
+  /** Tests for a list that a total order has sorted, or that is derived from such a list element by element. */
+  const isSortedAgain = (term: Term): boolean => {
+    const sort = sortOf(term);
+    const [item, second] = comprehensionOf(sort?.list ?? term)?.items ?? [];
+    const [loop, inner] = item?.loops ?? [];
+    if (sort !== undefined) {
+      const isPlain =
+        isSource(sort.list, source) || (isList(sort.list) && loop !== undefined && (second ?? inner) === undefined);
+      const order = isPlain ? sortOrder(role, sort, (column) => isUnique(column, [], source), handler) : undefined;
+      return order?.every((column) => isOfIteration(column.term)) === true;
+    }
+    const [sorted, again] = item?.sorted ?? [];
+    if (item === undefined || sorted === undefined || loop === undefined || (second ?? inner ?? again) !== undefined)
+      return false;
+    const isOwn = (one: Term): boolean => isOfIteration(one) && !hasOtherElement(one, loop.of, { isFree, isList });
+    const listed = sortOf(sorted)?.list ?? sorted;
+    const origin = comprehensionOf(listed)?.items[0]?.loops[0]?.of ?? listed;
+    return isSortedAgain(sorted) && isElementOf(loop, origin) && [item.element, ...item.conditions].every(isOwn);
+  };
+  const isFreeTest = (term: Term): boolean =>
+    (term.kind === "read"
+      ? term.cell.aspect === "value" && !isInList(term.cell, source) && term.cell.keys.every(isFree)
+      : isSource(term, source)) || isFree(term);
+  const keptIn: Order["keptIn"] = (value) => {
+    if (isFree(value)) return [];
+    if (value.kind === "payload" && source.kind === "column" && value.path.length <= source.path.length)
+      return [{ path: source.path.slice(value.path.length), isList: source.isList }];
+    if (value.kind === "record" && value.spreads.every(isFree)) {
+      const parts = Object.entries(value.fields).map(([name, part]) =>
+        keptIn(part)?.map((one) => ({ ...one, path: [name, ...one.path] })),
+      );
+      return parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
+    }
+    if (isList(value)) return [{ path: [], isList: true }];
+    const [only, other] = value.kind === "record" && Object.keys(value.fields).length === 0 ? value.spreads : [];
+    if (only !== undefined && other === undefined && isSource(only, source))
+      return [{ path: [], isList: source.isList }];
+    // In a map or record, the last of two equal keys wins, so each element must have its own.
+    const { kind, items: [item, second] = [] } = comprehensionOf(value) ?? {};
+    const [loop, inner] = item?.loops ?? [];
+    if (
+      kind === "array" ||
+      item === undefined ||
+      loop === undefined ||
+      (second ?? inner) !== undefined ||
+      !isList(loop.of)
+    )
+      return undefined;
+    const [key] = tupleOf(item.element) ?? [];
+    const isCopy =
+      (kind === "set" || (key !== undefined && isUnique(key, [], source))) &&
+      [item.element, ...item.conditions, ...item.sorted].every(isOfIteration);
+    return isCopy ? [{ path: [], isList: false }] : undefined;
+  };
   const isFree: Order["isFree"] = memoise((term) => isIndependent(term, isFree));
   const isOfIteration: Order["isOfIteration"] = memoise((term) => {
     if (term.kind === "element" && isList(term.of)) return true;
     // An opaque term may depend on earlier iterations.
     return term.kind !== "opaque" && isIndependent(term, isOfIteration);
   });
-  return { isList, isFree, isOfIteration, isIdentifying: (term) => isUnique(term, [], source) };
+  return { isList, isFree, isFreeTest, keptIn, isOfIteration, isIdentifying: (term) => isUnique(term, [], source) };
 }
 
 function isSource(term: Term, source: Source): boolean {
   if (term.kind === "payload") return source.kind === "column" && isPath(term.path, source.path);
-  return term.kind === "read" && touches(term, source) && ["order", "entries"].includes(term.cell.aspect);
+  if (term.kind !== "read" || source.kind !== "field" || source.isList || term.cell.keys.length !== source.keys.length)
+    return false;
+  return touches(term, source) && ["order", "entries"].includes(term.cell.aspect);
+}
+
+/** Tests whether an operator uses only the truthiness or the presence of its operand. */
+function isPresenceTest({ name, args }: Extract<Term, { readonly kind: "pure" }>): boolean {
+  return name === "!" || (["===", "!==", "==", "!="].includes(name) && args.some(isUndefined));
+}
+
+/** Tests whether a cell is selected by its position in a stored list. */
+function isInList({ field, keys }: Cell, source: Source): boolean {
+  return source.kind === "field" && source.isList && field === source.field && keys.length > source.keys.length;
 }
 
 /** Tests whether a term itself, apart from its subterms, involves the source or an object that contains it. */
 function touches(term: Term, source: Source): boolean {
   if (term.kind === "opaque") return term.inputs === undefined;
-  if (source.kind === "field") return term.kind === "read" && term.cell.field === source.field && isWhole(term.cell);
+  if (source.kind === "field") {
+    if (term.kind !== "read" || term.cell.field !== source.field) return false;
+    const { keys } = term.cell;
+    const isOnPath = keys.every(
+      (key, i) => (source.keys[i] ?? undefined) === undefined || [undefined, source.keys[i]].includes(writtenKey(key)),
+    );
+    return isOnPath && (keys.length <= source.keys.length || source.isList);
+  }
   if (term.kind !== "payload") return false;
   const length = Math.min(term.path.length, source.path.length);
   return isPath(term.path.slice(0, length), source.path.slice(0, length));

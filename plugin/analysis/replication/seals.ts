@@ -4,9 +4,11 @@
  */
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
-import { cellsRead, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { entryItems, isOwnKey, keysIn, type EntryItem } from "./entryLists.ts";
+import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { dependsOnPartitioned, isWhole, shapeOf, type ExactState } from "./partitionedState.ts";
+import { sortOrder } from "./totalOrder.ts";
+import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
   readonly column: SealedColumn;
@@ -92,27 +94,42 @@ function wholeField(cell: Cell, { role }: ExactState): Omit<Seal, "column"> | un
 }
 
 /**
- * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it
- * must subtract the numeric keys of entries, as in `(a, b) => a.slot - b.slot` or its reverse, and the elements must
- * still hold these keys.
+ * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it must be a
+ * total order, which ends with the key of an entry, and the elements must still hold the values that it compares.
  */
 function orderOf(term: Term, item: EntryItem, state: ExactState): string | undefined {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
-  const comparison = again === undefined ? sortOf(sorted)?.comparison : undefined;
-  if (comparison?.kind !== "pure" || comparison.name !== "-") return undefined;
-  const [a, b] = comparison.args.map((side) =>
-    isOwnKey(side, item.source, state) ? termsWithin(side).find((one) => one.kind === "element")?.loop : undefined,
-  );
-  const keys = keysIn(item, state);
-  const { path } = keys.find((key) => key.term.kind === comparison.args[0]?.kind) ?? keys[0] ?? {};
-  if (a === undefined || b === undefined || a === b || path === undefined) return undefined;
-  const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
-  const parameters = `(a: ${typeText(path)}, b: ${typeText(path)})`;
-  return a < b ? `${parameters} => a${access} - b${access}` : `${parameters} => b${access} - a${access}`;
+  const sort = again === undefined ? sortOf(sorted) : undefined;
+  if (sort === undefined) return undefined;
+  const isKey = (column: Term): boolean => isOwnKey(column, item.source, state);
+  const order = sortOrder(state.role, sort, isKey);
+  const columns = (order ?? []).flatMap((column) => {
+    const name = nameTerm(column.term, []);
+    const same = placesIn(item.element, (one) => nameTerm(one, []) === name, state);
+    const [place] = same.length === 0 && isKey(column.term) ? keysIn(item, state) : same;
+    return place === undefined ? [] : [{ ...column, path: place.path }];
+  });
+  if (order === undefined || columns.length < order.length) return undefined;
+  const tests = columns.map(({ path, isSubtracted, isDescending }, i) => {
+    const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
+    const [low, high] = isDescending ? [`b${access}`, `a${access}`] : [`a${access}`, `b${access}`];
+    if (isSubtracted) return `${low} - ${high}`;
+    return i === columns.length - 1
+      ? `(${low} < ${high} ? -1 : 1)`
+      : `(${low} < ${high} ? -1 : Number(${low} > ${high}))`;
+  });
+  const type = typeText(columns);
+  return `(a: ${type}, b: ${type}) => ${tests.join(" || ")}`;
 }
 
-function typeText([name, ...rest]: readonly string[]): string {
-  return name === undefined ? "number" : `{ readonly ${propertyText(name)}: ${typeText(rest)} }`;
+function typeText(columns: readonly { readonly path: readonly string[]; readonly type: string }[]): string {
+  const whole = columns.find(({ path }) => path.length === 0);
+  if (whole !== undefined) return whole.type;
+  const properties = [...new Set(columns.flatMap(({ path }) => path.slice(0, 1)))].map((name) => {
+    const inside = columns.filter(({ path }) => path[0] === name).map((one) => ({ ...one, path: one.path.slice(1) }));
+    return `readonly ${propertyText(name)}: ${typeText(inside)}`;
+  });
+  return `{ ${properties.join("; ")} }`;
 }
 
 function propertyText(name: string): string {

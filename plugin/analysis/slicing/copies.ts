@@ -8,6 +8,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
 import { carriedValues } from "./captures.ts";
+import { exactly } from "../../model/exact.ts";
 
 /** Tests whether serialization may duplicate an object that these values share. */
 export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Operand[]): boolean {
@@ -53,6 +54,10 @@ export function findMisusedCopy(
     const step = steps.find(({ effects }) => effects.includes(effect.id));
     if (effect.kind !== "write" || step === undefined || !mayStoreObject(context.role, effect)) continue;
     if (hoisted.some(({ effects }) => effects?.includes(effect.id) === true)) continue;
+    const sources = [...uses.flatMap(carriedValues), ...hoisted.map(({ value }) => value)].flatMap(
+      ({ state = [] }) => state,
+    );
+    if (sources.length === 0 && isNeverChanged(context.role, effect)) continue;
     const name = mentions(step);
     if (name !== undefined) return { kind: "stored-copy", name, effect, region };
   }
@@ -64,6 +69,27 @@ export function findMisusedCopy(
     if (isChanged) return { kind: "changed-copy", span, region };
   }
   return undefined;
+}
+
+/**
+ * Tests whether a frozen copy at a cell is as good as the object that the handler made: no handler writes inside it or compares
+ * objects by identity. In exact code, an object that is changed has one path, so no write elsewhere can reach it.
+ */
+function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
+  const { field } = cell;
+  const keys = operation === "append" ? [...cell.keys, { kind: "literal", value: 0 } as const] : cell.keys;
+  return (
+    // Every change of a record names a property. A collection can also change as a whole.
+    shapeAt(role, { field, keys })?.kind === "record" &&
+    !("why" in exactly(role)) &&
+    role.handlers.every(
+      ({ body }) =>
+        body?.root.comparisons.length === 0 &&
+        body.effects.every(
+          (one) => one.kind !== "write" || one.cell.field !== field || one.cell.keys.length <= keys.length,
+        ),
+    )
+  );
 }
 
 function carriesMutable(use: LocalUse): boolean {

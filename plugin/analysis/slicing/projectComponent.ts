@@ -7,13 +7,15 @@
  * and forwards appears in terms as an uninterpreted function of the message.
  */
 import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
-import type { Access, Condition, Destination, Effect, HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
+import type { Access, Condition, Effect, HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { memoise, termsWithin, type Cell, type Term, mapSubterms } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
 import { findReads, spansOf } from "../footprints/regionReads.ts";
 import { FORWARDED } from "../footprints/forwardedValue.ts";
+import { mapEffect } from "../footprints/mapEffect.ts";
+import { forwardedColumns, withForwardedColumns, type ForwardedColumn } from "./forwardedColumns.ts";
 
 /** A slice of the named handler. */
 export interface PlacedSlice {
@@ -128,7 +130,7 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   const reads = findReads(body, slice);
   const done = withForgetting(body, slice.effects);
   const here = body.reads.filter((read) => reads.all.has(read) || isInForgetCondition(body, done, read));
-  const view = forwardedView(body, slice, here);
+  const view = forwardedView(body, slice, here, forwardedColumns(handler, slice));
   const places = spansOf(region);
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
   const effects = body.effects
@@ -137,7 +139,7 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
       translateEffect(effect, view, (span) => isInside(span) || isInForgetCondition(body, done, { span })),
     );
   return {
-    ...handler,
+    ...withForwardedColumns(handler, slice),
     name,
     trigger,
     body: {
@@ -170,7 +172,12 @@ interface View {
   readonly nodes: ReadonlyMap<string, Term>;
 }
 
-function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: readonly Access[]): View {
+function forwardedView(
+  body: HandlerBody,
+  slice: PlacedSlice["slice"],
+  here: readonly Access[],
+  columns: readonly ForwardedColumn[],
+): View {
   const retained = new Set(here);
   const elsewhere = new Map<Cell, number>();
   body.reads.forEach((read, i) => {
@@ -182,6 +189,10 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
   const accesses = new Map<Access, Access>();
   const cell = (one: Cell): Cell => memo(cells, one, () => mapCell(one, term));
   const term = memoise((one): Term => {
+    const carried = columns.find(({ term: value }) =>
+      value.kind === "read" && one.kind === "read" ? value.cell === one.cell : value === one,
+    );
+    if (carried !== undefined) return { kind: "payload", path: carried.column.path, forwarded: true };
     if (one.kind === "read") {
       const position = elsewhere.get(one.cell);
       if (position !== undefined) return forwardedTerm(one.cell.field, position);
@@ -190,7 +201,8 @@ function forwardedView(body: HandlerBody, slice: PlacedSlice["slice"], here: rea
     }
     if (one.kind === "opaque" && one.input !== undefined) return forwardedTerm(`${one.input.name}()`, one.id);
     if (one.kind === "element" && outer.has(one.loop)) return element(one.loop);
-    return mapTerm(one, term);
+    // A forward is another handler, and shares no opaque term with its original.
+    return mapSubterms(one.kind === "opaque" ? { ...one } : one, term);
   });
   return {
     term,
@@ -237,77 +249,15 @@ function translateEffect(effect: Effect, view: View, isInside: (span: Span) => b
   const guard = effect.guard
     .filter(({ span }) => isInside(span))
     .map((condition): Condition => ({ ...condition, term: view.term(condition.term) }));
-  const base = { guard, reads: effect.reads.filter(view.isHere).map(view.access) };
-  const seen = (term: Term | undefined): Term | undefined => (term === undefined ? undefined : view.term(term));
-  switch (effect.kind) {
-    case "write":
-      return { ...effect, ...base, cell: view.cell(effect.cell), value: seen(effect.value) };
-    case "send":
-      return {
-        ...effect,
-        ...base,
-        destination: translateDestination(effect.destination, view),
-        payload: seen(effect.payload),
-      };
-    case "append":
-      return { ...effect, ...base, value: seen(effect.value) };
-    case "timer":
-      return { ...effect, ...base, key: seen(effect.key), milliseconds: seen(effect.milliseconds) };
-  }
-}
-
-function translateDestination(destination: Destination, view: View): Destination {
-  switch (destination.kind) {
-    case "one":
-      return { ...destination, id: view.term(destination.id) };
-    case "all": {
-      const node = view.nodes.get(destination.field);
-      return node === undefined ? destination : { kind: "one", field: destination.field, id: node };
-    }
-    case "only":
-    case "reply":
-      return destination;
-  }
-}
-
-/** Maps the direct subterms of a term. A read is returned unchanged. */
-function mapTerm(term: Term, map: (term: Term) => Term): Term {
-  switch (term.kind) {
-    case "literal":
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "self":
-    case "configuration":
-    case "read":
-      return term;
-    case "element":
-      return sameOr(term, [term.of], map, ([of]) => ({ ...term, of: of as Term }));
-    case "pure":
-      return sameOr(term, term.args, map, (args) => ({ ...term, args }));
-    case "record": {
-      const names = Object.keys(term.fields);
-      const inner = [...term.spreads, ...Object.values(term.fields)];
-      return sameOr(term, inner, map, (mapped) => ({
-        ...term,
-        spreads: mapped.slice(0, term.spreads.length),
-        fields: Object.fromEntries(names.map((name, i) => [name, mapped[term.spreads.length + i] as Term])),
-      }));
-    }
-    case "opaque":
-      // Always a copy: a forward is another handler, and shares no opaque term with its original.
-      return { ...term, inputs: term.inputs?.map(map) };
-  }
-}
-
-function sameOr(
-  term: Term,
-  inner: readonly Term[],
-  map: (term: Term) => Term,
-  make: (inner: readonly Term[]) => Term,
-): Term {
-  const mapped = inner.map(map);
-  return mapped.every((subterm, i) => subterm === inner[i]) ? term : make(mapped);
+  const mapped = {
+    ...mapEffect(effect, view.term, view.cell),
+    guard,
+    reads: effect.reads.filter(view.isHere).map(view.access),
+  };
+  if (mapped.kind !== "send" || mapped.destination.kind !== "all") return mapped;
+  const { field } = mapped.destination;
+  const id = view.nodes.get(field);
+  return id === undefined ? mapped : { ...mapped, destination: { kind: "one", field, id } };
 }
 
 function mapCell(cell: Cell, map: (term: Term) => Term): Cell {

@@ -228,7 +228,8 @@ function printVariant({ message, path, value }: Variant): string {
  * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
  */
 function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[] {
-  const { channel, above, wakes } = shape.forward;
+  const { above, wakes } = shape.forward;
+  const channel = shape.forward.channel === "reliable" ? "ordered" : shape.forward.channel;
   const waiting = wakes?.map((one) => printAwaitedEntry(one, reader)) ?? [];
   return [
     "internal: true",

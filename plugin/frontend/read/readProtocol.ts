@@ -1,6 +1,6 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
-import { Node, type MethodDeclaration } from "ts-morph";
 import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { Node } from "ts-morph";
 import type { Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -18,6 +18,7 @@ import { durableFields, everyFieldDeclaration, fieldDeclarations, type FieldDecl
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
+import { readDependency } from "./readDependency.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject): Protocol {
@@ -74,6 +75,8 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     };
   }
 
+  const methods = handlerMethods(declaration, root);
+
   function readHandler(
     { method, trigger }: HandlerMethod,
     { name, variant }: Pick<Handler, "name" | "variant">,
@@ -96,7 +99,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
             : columnsOf(payload.getType(), payload, variant),
       },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
-      ...assumptionsOf(method),
+      ...assumptionsOf(method.getName(), methods),
       body: result && { ...analysis.body(owner, method, result), members: closeOverMembers(members, used) },
     };
   }
@@ -109,7 +112,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
     fields: fieldDeclarations(owner).flatMap((field) => readFields(field)),
-    handlers: handlerMethods(declaration, root).flatMap((handler) =>
+    handlers: methods.flatMap((handler) =>
       analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
     ),
     members,
@@ -123,10 +126,12 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
   };
 }
 
-/** Reads the literal arguments of `@Determines`. Validation rejects any others. */
-function assumptionsOf(method: MethodDeclaration): Pick<Handler, "determines"> {
-  const determines = rivenDecorators(method).flatMap(({ name, arguments: [from, to] }) =>
-    name === "Determines" && typeof from === "string" && typeof to === "string" ? [{ from, to }] : [],
-  );
+/** Lists the assumptions about a handler, which it or another handler of its class declares. */
+function assumptionsOf(name: string, all: readonly HandlerMethod[]): Pick<Handler, "determines"> {
+  const determines = all
+    .flatMap(({ method }) =>
+      rivenDecorators(method).flatMap((decorator) => readDependency(decorator, method.getName()) ?? []),
+    )
+    .filter(({ handlers }) => handlers.includes(name));
   return determines.length === 0 ? {} : { determines };
 }

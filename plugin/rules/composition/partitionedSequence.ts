@@ -113,6 +113,7 @@ function preservesOrder(
     case undefined:
     case "once":
     case "repeatable":
+    case "reliable":
       return true;
     case "ordered":
     case "acknowledged":

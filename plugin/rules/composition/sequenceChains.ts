@@ -54,6 +54,7 @@ function witnessesOf(edges: readonly Edge[], { from, to, forward }: Edge): reado
   switch (channel) {
     case "once":
     case "repeatable":
+    case "reliable":
       return [];
     case "ordered": {
       const elsewhere = edges.filter((edge) => edge.from !== to.name && edge.to !== to);

@@ -20,9 +20,17 @@
  * - an initial value counts as a write, and must agree with the writes that can replace it;
  * - a loop variable is not a function of the key, even over a constant list: the activation decides which iteration
  *   writes last;
- * - `@Determines` gives a function of the key for one handler only, and two handlers may have different functions.
+ * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have different
+ *   functions;
+ * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that forward
+ *   is a function of the key. Its retransmissions store the same value.
  *
  * Otherwise two writes to the cell would not commute, and a reader could observe them against the order of τ.
+ *
+ * Once it is present, such a cell is a constant, so it may also supply a threshold or the list of a quantifier. A loop over a
+ * growing set counts as the condition that its variable is a member. Every handler that adds a member, or makes the other
+ * conditions true, then runs the loop again, and an effect that fires once per member is a function of that member. The order
+ * of the iterations decides only the order of messages that leave one activation, which the network does not keep.
  *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
  * instant at which the message was finally handled.
@@ -55,7 +63,7 @@ import { names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
-import { wakesOf, resolveParking } from "./parking.ts";
+import { wakesOf, resolveParking, uniqueKeysOf } from "./parking.ts";
 import { refuseOrders } from "./refusals/orderRefusals.ts";
 import { statefulFragments, type DecouplingStep, type DecouplingRule } from "../rule.ts";
 import type { Split } from "../split.ts";
@@ -75,7 +83,15 @@ export const monotonic: DecouplingRule = {
     const durable = refuseDurableInAnyOrder(step, split);
     if (durable.length > 0) return { kind: "refused", refusals: durable };
     const forwarded = split.slices.map(({ name }) => name);
-    const { blockers, parks, facts } = inferOrderSensitivity(split.receiver.role, { forwarded });
+    const unique = uniqueKeysOf(step, split);
+    const handlers = split.receiver.role.handlers.map((handler) => {
+      const key = unique.get(handler.name)?.key;
+      return key === undefined ? handler : { ...handler, identifiedBy: key };
+    });
+    const { blockers, parks, facts } = inferOrderSensitivity({ ...split.receiver.role, handlers }, { forwarded });
+    const identities = [...unique.values()].map(
+      ({ field }) => `\`${field}\` ensures that no two activations forward the same key`,
+    );
     const parked = resolveParking(split, parks);
     const parkedInOrder = refuseParkedFifo(step, parked.parks);
     const sensitive = [...blockers, ...parked.blockers];
@@ -83,13 +99,14 @@ export const monotonic: DecouplingRule = {
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
     return {
       kind: "proved",
-      proof: prove(step, split, facts),
+      proof: prove(step, split, [...new Set(identities), ...facts]),
       outcome: {
-        slices: split.slices.map(({ handler, slice, name }) => {
-          const wakes = wakesOf(split, name, parked.parks);
-          const repeatable = { handler, slice, channel: "repeatable" as const };
-          return wakes.length === 0 ? repeatable : { ...repeatable, wakes };
-        }),
+        slices: split.slices.map(({ handler, slice, name }) => ({
+          handler,
+          slice,
+          channel: "repeatable",
+          ...wakesOf(split, name, parked.parks),
+        })),
         parks: parked.parks,
       },
     };

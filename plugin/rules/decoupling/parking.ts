@@ -1,52 +1,48 @@
-/** The messages that are parked until an entry exists. */
+/** Turns the entries that an analysis wants handlers to wait for into keys that the runtime can evaluate. */
+import { findRoutingProblem, isKeyTerm, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
-import { isColumn, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
-import type { RoutingKey, AwaitedEntry } from "../../model/component.ts";
+import { findUniqueKey, type UniqueKey } from "../../analysis/uniqueness/uniqueKeys.ts";
+import type { AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
+import { exactly } from "../../model/exact.ts";
 import { findHandler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, type Term } from "../../model/term.ts";
+import type { DecouplingStep, HandlerSlice } from "../rule.ts";
 import type { Split } from "../split.ts";
+import { runsOnce } from "./refusals/splitRefusals.ts";
 
+/** The messages that are parked until an entry exists. */
 export interface ParkedMessages {
   readonly parks: { readonly [handler: string]: AwaitedEntry };
   /**
-   * The handlers that cannot be parked. The runtime needs an entry that is keyed by a message column and created only
-   * by forwards.
+   * The handlers that cannot be parked. The runtime needs an entry whose key it can compute from the message, and which only
+   * forwards create.
    */
   readonly blockers: readonly OrderBlocker[];
 }
 
 export function resolveParking(split: Split, parks: { readonly [handler: string]: Parking }): ParkedMessages {
-  const found = Object.entries(parks).map(([handler, { field, key }]) => {
-    const columns = columnsOf(key);
+  const found = Object.entries(parks).map(([handler, parking]) => {
+    const { field } = parking;
     const creators = writesOf(split, field);
     const stray = creators.find(
-      ({ name, write }) => !isForward(split, name) || columnsOf(write.cell.keys[0]) === undefined,
+      ({ name, write }) =>
+        !split.slices.some((slice) => slice.name === name) || entryOf(split, name, write) === undefined,
     );
-    const place = testOf(split, handler, field) ?? split.receiver.role.nameSpan;
-    return { handler, field, columns, stray, place };
+    const entry = stray === undefined ? awaitedEntry(split, handler, parking) : undefined;
+    return { handler, field, entry, other: stray ?? creators[0] };
   });
   return {
     parks: Object.fromEntries(
-      found.flatMap(({ handler, field, columns, stray }) =>
-        columns === undefined || stray !== undefined ? [] : [[handler, { field, key: columns }] as const],
-      ),
+      found.flatMap(({ handler, entry }) => (entry === undefined ? [] : [[handler, entry] as const])),
     ),
-    blockers: found.flatMap(({ handler, field, columns, stray, place }): readonly OrderBlocker[] => {
-      if (columns !== undefined && stray === undefined) return [];
+    blockers: found.flatMap(({ handler, field, entry, other }): readonly OrderBlocker[] => {
+      if (entry !== undefined) return [];
+      const span = testOf(split, handler, field) ?? split.receiver.role.nameSpan;
       const cell = { field, keys: [], aspect: "has" } as const;
-      const [first] = writesOf(split, field);
-      const other = stray ?? first;
       return [
-        {
-          kind: "edge-triggered",
-          handler,
-          span: place,
-          cell,
-          by: other?.name ?? handler,
-          other: other?.write.span ?? place,
-        },
+        { kind: "edge-triggered", handler, span, cell, by: other?.name ?? handler, other: other?.write.span ?? span },
       ];
     }),
   };
@@ -58,38 +54,61 @@ function testOf({ receiver }: Split, handler: string, field: string): Span | und
   return conditions.find(({ term }) => cellsRead(term).some((cell) => cell.field === field))?.span;
 }
 
-/** Returns the entries that the forward `name` may create and for which messages may be parked. */
+/**
+ * Lists the entries that the forward `name` may create and for which messages may be parked. Returns undefined if the runtime
+ * cannot compute one of their keys.
+ */
 export function wakesOf(
   split: Split,
   name: string,
   parks: { readonly [handler: string]: AwaitedEntry },
-): readonly AwaitedEntry[] {
+): Pick<HandlerSlice, "wakes"> | undefined {
   const fields = [...new Set(Object.values(parks).map(({ field }) => field))];
-  return fields.flatMap((field) =>
-    writesOf(split, field)
-      .filter((one) => one.name === name)
-      .flatMap(({ write }): readonly AwaitedEntry[] => {
-        const key = columnsOf(write.cell.keys[0]);
-        return key === undefined ? [] : [{ field, key }];
-      }),
-  );
+  const writes = fields.flatMap((field) => writesOf(split, field)).filter((one) => one.name === name);
+  const wakes = writes.flatMap(({ write }) => entryOf(split, name, write) ?? []);
+  if (wakes.length < writes.length) return undefined;
+  return wakes.length === 0 ? {} : { wakes };
 }
 
-/** Returns the writes that may create an entry. A write to a nested cell only updates an existing entry. */
+/** Returns the writes that may create an entry. A write to a nested cell only updates an existing entry, except in a lattice. */
 function writesOf(split: Split, field: string): readonly { readonly name: string; readonly write: WriteEffect }[] {
-  return split.receiver.role.handlers.flatMap(({ name, body }) =>
+  const { role } = split.receiver;
+  const isLattice = role.fields.some(({ name, is }) => name === field && is.kind === "state" && "lattice" in is.shape);
+  return role.handlers.flatMap(({ name, body }) =>
     (body?.effects ?? []).flatMap((effect) =>
-      effect.kind === "write" && effect.cell.field === field && effect.cell.keys.length < 2
+      effect.kind === "write" && effect.cell.field === field && (effect.cell.keys.length < 2 || isLattice)
         ? [{ name, write: effect }]
         : [],
     ),
   );
 }
 
-function isForward({ slices }: Split, name: string): boolean {
-  return slices.some((slice) => slice.name === name);
+function entryOf(split: Split, name: string, { cell: { field, keys } }: WriteEffect): AwaitedEntry | undefined {
+  return keys[0] === undefined ? undefined : awaitedEntry(split, name, { field, key: keys[0] });
 }
 
-function columnsOf(key: Term | undefined): RoutingKey | undefined {
-  return key !== undefined && isColumn(key) && isRouteTerm(key) ? [toKeySegment(key)] : undefined;
+/** Returns undefined unless the runtime can compute the key from the message or forward `name`. */
+export function awaitedEntry({ receiver }: Split, name: string, { field, key }: Parking): AwaitedEntry | undefined {
+  const handler = findHandler(receiver.role, name);
+  if (handler === undefined || !isKeyTerm(key) || !isRouteTerm(key)) return undefined;
+  const isComputable = key.kind !== "pure" || findRoutingProblem(handler, key, receiver.role) === undefined;
+  return isComputable ? { field, key: [toKeySegment(key)] } : undefined;
+}
+
+/** Returns the key that identifies the activation, as the receiver sees it, for each forward that has one. */
+export function uniqueKeysOf(
+  step: DecouplingStep,
+  { slices, receiver }: Split,
+): ReadonlyMap<string, UniqueKey & { readonly key: Term }> {
+  const role = exactly(step.role);
+  if ("why" in role) return new Map();
+  return new Map(
+    slices.flatMap(({ name, handler, slice }) => {
+      const root = findHandler(role, handler)?.body?.root;
+      const unique = root && runsOnce(root, slice.region) ? findUniqueKey(role, handler, slice.effects) : undefined;
+      const write = findHandler(receiver.role, name)?.body?.effects.find(({ id }) => id === unique?.write);
+      const key = write?.kind === "write" ? write.cell.keys[0] : undefined;
+      return unique === undefined || key === undefined ? [] : [[name, { ...unique, key }] as const];
+    }),
+  );
 }

@@ -23,6 +23,7 @@ import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
+import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 
 export interface ChosenKeys {
   /** The routing key of each handler and forward. An empty key selects the first partition. */
@@ -216,7 +217,7 @@ function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
   if (requested === undefined) {
     return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
-  const free = freeKey(step.original, handler, requested);
+  const free = freeKey(step.original, withForwardedColumns(handler, forward), requested);
   return { ...free, blockers: [...free.blockers, ...findOutOfScope(step, forward, free.key)] };
 }
 

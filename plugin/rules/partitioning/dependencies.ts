@@ -7,8 +7,8 @@
  *   can evaluate (analysis/dependencies/routeFunctions.ts).
  * - Every field has a key position and a function φ, such that each access under the key k satisfies φ(k) = t. φ is the
  *   identity, extracts a recoverable segment of a compound key (compoundKeys.ts), or applies a function to either. It
- *   may also be the unknown function that a handler declares with `@Determines`, but only for fields that no other
- *   handler accesses.
+ *   may also be the unknown function that a handler declares with `@Determines`, but only for fields that only the
+ *   handlers of that declaration access.
  * - Two terms are equal if they apply the same function to the same columns, after rewriting by equations that hold for
  *   every message to the handler. Equations are inferred from all senders (inferDependencies.ts) or declared. A
  *   declared one is ignored if it could depend on the component that is being partitioned (declaredDependencies.ts).

@@ -152,10 +152,10 @@ function equationFacts(problem: KeyProblem, { keys }: KeyPolicy): readonly Fact[
 }
 
 function wordEquation({ of, is }: Equation): Fact["word"] {
-  const determinant = is.kind === "pure" && isDeclared(is.name) ? is.args[0] : undefined;
+  const determinant = is.kind === "pure" && isDeclared(is.name) ? is.args.map(quoteKey).join(" with ") : undefined;
   if (determinant !== undefined) {
     return (handlers, verb) =>
-      `${handlers} ${verb("assumes", "assume")} that ${quoteKey(determinant)} determines ${quoteKey(of)} (\`@Determines\`).`;
+      `${handlers} ${verb("assumes", "assume")} that ${determinant} determines ${quoteKey(of)} (\`@Determines\`).`;
   }
   // Equality is symmetric, so two equal columns are always named in the same order.
   const sides = [quoteKey(of), quoteKey(is)];

@@ -6,8 +6,8 @@
  *   are equal on all partitions.
  * - A sealed column is a union over entries: each element derives from one entry (analysis/replication/seals.ts). The
  *   fields start empty, so each entry is on one partition.
- * - The receiver cannot observe the merge order. Either the list is sorted by the keys of its entries, and the merge
- *   sorts it again, or the receiver's loops over it have independent iterations
+ * - The receiver cannot observe the merge order. Either the list is sorted by a total order that ends with the keys of its entries, and the merge
+ *   sorts it again, or the receiver's loops over it have independent iterations, or it looks entries up by key or sorts them itself, also after storing them
  *   (analysis/replication/sealConsumers.ts). An external receiver observes the iteration order of lists, maps, sets and
  *   records alike, so it receives only collections that were built from such a sorted list.
  *

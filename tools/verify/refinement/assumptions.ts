@@ -7,7 +7,7 @@ import { describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 
 /**
- * Finds the first two messages to one handler of one node that agree on a determinant but differ on its dependent
+ * Finds the first two messages to the handlers of one declaration, at one node, that agree on a determinant but differ on its dependent
  * column. Routing relies on the assumption, so this violation takes precedence over the differences that it causes.
  */
 export function findViolatedAssumption(run: SimulatedRun): Problem | undefined {
@@ -16,14 +16,14 @@ export function findViolatedAssumption(run: SimulatedRun): Problem | undefined {
     if (cause.kind !== "message") continue;
     const { message } = cause;
     for (const dependency of assumptionsAbout(run, message)) {
-      const { from, to } = dependency;
+      const { from, to, handlers } = dependency;
       const name = [
         message.to.role,
         message.to.id,
-        message.handler,
+        handlers,
         from,
         to,
-        printDeterminant(columnOf(message, from)),
+        ...from.map((column) => printDeterminant(columnOf(message, column))),
       ].join("\n");
       const earlier = first.get(name);
       if (earlier === undefined) first.set(name, message);
@@ -54,7 +54,7 @@ function describe({ from, to }: Dependency, earlier: LogicalMessage, later: Logi
   return {
     kind: "assumption",
     handler: `${later.to.role}.${later.handler}`,
-    summary: `@Determines("${from}", "${to}") on ${later.to.role}.${later.handler} is violated: two messages to ${later.to.id} have the same ${from} but a different ${to}.`,
+    summary: `@Determines(${JSON.stringify(from.length === 1 ? from[0] : from)}, "${to}") on ${later.to.role}.${later.handler} is violated: two messages to ${later.to.id} have the same ${from.join(" and ")} but a different ${to}.`,
     trace: [earlier, later].map((message) => `${node} handled ${describeMessage(message)} from ${message.from.id}`),
   };
 }

@@ -64,6 +64,8 @@ const RULES: { readonly [rule: string]: RuleColour } = {
   "mutually independent decoupling": "independent",
   "functional decoupling": "functional",
   "monotonic decoupling": "monotonic",
+  // Both rules forward without waiting, and park messages.
+  "hand-over decoupling": "monotonic",
   "state machine decoupling": "machine",
   "asymmetric decoupling": "asymmetric",
 };

@@ -13,6 +13,7 @@ export function isNeverNaN(term: Term): boolean {
     case "literal":
       return !Number.isNaN(term.value);
     case "payload":
+      return term.forwarded !== true;
     case "sender":
     case "timerKey":
     case "self":

@@ -1,9 +1,10 @@
-import { Node, type MethodDeclaration } from "ts-morph";
+import { SyntaxKind, type Node, type MethodDeclaration } from "ts-morph";
 import { nearestName } from "../../../diagnostics/nearestName.ts";
 import { columnsOf } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage } from "../roleCode.ts";
+import { readDependency } from "../../read/readDependency.ts";
 
 const SENDER = "from.id";
 
@@ -11,10 +12,8 @@ const SENDER = "from.id";
 export const validateAssumptions: Validator = (check) => {
   for (const { classes, entries } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
-      const trigger = entries.find((entry) => entry.method.getName() === method.getName())?.trigger.name;
-      for (const decorator of rivenDecorators(method)) {
-        if (decorator.name === "Determines") checkAssumption(decorator, method, isMessage(trigger), check);
-      }
+      const handlers = entries.filter(({ trigger }) => isMessage(trigger.name)).map((entry) => entry.method);
+      for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, handlers, check);
     }
   }
 };
@@ -22,28 +21,45 @@ export const validateAssumptions: Validator = (check) => {
 function checkAssumption(
   assumption: RivenDecorator,
   method: MethodDeclaration,
-  isHandler: boolean,
+  handlers: readonly MethodDeclaration[],
   { report }: Check,
 ): void {
-  if (assumption.computed !== undefined) return; // reported as RVN119
-  if (!isHandler) {
+  const dependency = readDependency(assumption, method.getName());
+  if (dependency === undefined) return; // computed arguments are reported as RVN119
+  const { from, to } = dependency;
+  const known = handlers.map((handler) => handler.getName());
+  const placeOf = (name: string): Node =>
+    assumption.node.getDescendantsOfKind(SyntaxKind.StringLiteral).find((one) => one.getLiteralText() === name) ??
+    assumption.node;
+  const suggest = (name: string, names: readonly string[]): { readonly help?: string } => {
+    const meant = nearestName(name, names);
+    return meant === undefined ? {} : { help: `did you mean \`${meant}\`?` };
+  };
+  if (!known.includes(method.getName())) {
     const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;
     report("RVN147", message, assumption.node, { help: "add `@On()`, or remove `@Determines`." });
     return;
   }
-  const [from, to] = assumption.arguments;
-  if (from === to) {
-    report("RVN147", "`@Determines` names the same column twice", assumption.node);
+  if (from.length === 0 || from.includes(to)) {
+    const problem = from.length === 0 ? "no determining column" : "the same column twice";
+    report("RVN147", `\`@Determines\` names ${problem}`, assumption.node);
     return;
   }
-  const [payload] = method.getParameters();
-  const columns = payload === undefined ? [] : columnsOf(payload.getType(), payload).map(({ path }) => path.join("."));
-  assumption.arguments.forEach((name, i) => {
-    if (typeof name !== "string" || name === SENDER || columns.includes(name)) return;
-    const meant = nearestName(name, [...columns, SENDER]);
-    const help = meant === undefined ? {} : { help: `did you mean \`${meant}\`?` };
-    const message = `the payload of \`${method.getName()}\` has no column \`${name}\``;
-    const place = assumption.node.getArguments()[i];
-    report("RVN147", message, Node.isNode(place) ? place : assumption.node, { label: "unknown column", ...help });
-  });
+  for (const name of dependency.handlers) {
+    const handler = name === method.getName() ? method : handlers.find((one) => one.getName() === name);
+    if (handler === undefined) {
+      report("RVN147", `\`${name}\` is not a message handler of this role`, placeOf(name), {
+        label: "unknown handler",
+        ...suggest(name, known),
+      });
+      continue;
+    }
+    const [payload] = handler.getParameters();
+    const columns =
+      payload === undefined ? [] : columnsOf(payload.getType(), payload).map(({ path }) => path.join("."));
+    for (const column of [...from, to].filter((one) => one !== SENDER && !columns.includes(one))) {
+      const message = `the payload of \`${name}\` has no column \`${column}\``;
+      report("RVN147", message, placeOf(column), { label: "unknown column", ...suggest(column, [...columns, SENDER]) });
+    }
+  }
 }

@@ -131,7 +131,7 @@ function refuseInterleaving({ receiver }: Split, slice: SplitSlice, other: Split
 }
 
 /** Tests whether `target` is outside every loop in `region`. A helper's body counts as part of its call site. */
-function runsOnce(region: Region, target: Region): boolean {
+export function runsOnce(region: Region, target: Region): boolean {
   return region.children.some(
     // A slice of several statements is a synthetic region, so it is located by its first child.
     (child) => child === target || child === target.children[0] || (child.kind !== "loop" && runsOnce(child, target)),

@@ -16,7 +16,7 @@ function circular(body: string, handlers: readonly string[]): boolean {
   ${body}
 }`);
   const role = roleOf(protocol, "Node");
-  return findStateDependentPath({ protocol, role, original: role, handlers }, "ask") !== undefined;
+  return findStateDependentPath({ protocol, role, original: role, handlers }, ["ask"]) !== undefined;
 }
 
 const SEND = "for (const client of this.clients) client.told(m);";

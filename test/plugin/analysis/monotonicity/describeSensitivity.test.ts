@@ -10,7 +10,9 @@ const COLLECT = `private readonly votes = new Map<string, Set<string>>(); privat
 
 /** Adds a `@Determines` assumption to one handler of the role. */
 function promising(role: Role, handler: string, from: string, to: string): Role {
-  const handlers = role.handlers.map((one) => (one.name === handler ? { ...one, determines: [{ from, to }] } : one));
+  const handlers = role.handlers.map((one) =>
+    one.name === handler ? { ...one, determines: [{ from: [from], to, handlers: [handler] }] } : one,
+  );
   return { ...role, handlers };
 }
 

@@ -27,10 +27,10 @@ const ask = {
     ],
   }),
   determines: [
-    { from: "id", to: "client" },
-    { from: "order.id", to: "item.id" },
-    { from: "region", to: "zone" },
-    { from: "zone", to: "region" },
+    { from: ["id"], to: "client", handlers: ["ask"] },
+    { from: ["order.id"], to: "item.id", handlers: ["ask"] },
+    { from: ["region"], to: "zone", handlers: ["ask"] },
+    { from: ["zone"], to: "region", handlers: ["ask"] },
   ],
 };
 

@@ -1,0 +1,212 @@
+/**
+ * Decides whether a comparator sorts by a list of columns, each ascending or descending. Authors write this in many ways:
+ * subtraction, `?:`, `||` between tie-breakers, early returns. A comparator observes only the relative order of its operands, so
+ * it is evaluated for every combination of less, equal and greater.
+ */
+import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { mapSubterms, termsWithin, type Primitive, type Term } from "../../model/term.ts";
+import { primitiveOfTerm } from "../dependencies/primitives.ts";
+import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
+import { isEmpty } from "./partitionedState.ts";
+import { isOptional } from "../monotonicity/terms/locations.ts";
+import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
+import { isNeverNaN } from "../monotonicity/terms/notANumber.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
+
+interface SortColumn {
+  /** The value of the column in the comparator's first argument. */
+  readonly term: Term;
+  readonly isDescending: boolean;
+  /** The comparator subtracts the column, so it is a number. */
+  readonly isSubtracted: boolean;
+}
+
+const MAX_COLUMNS = 4;
+
+/**
+ * Returns the columns by which a list is sorted, or undefined unless their order is total.
+ *
+ * @param isUnique Tests whether a column differs between any two elements.
+ * @param handler The handler that sorts, if the list may come from its message.
+ */
+export function sortOrder(
+  role: Role,
+  { list, comparison }: { readonly list: Term; readonly comparison: Term | undefined },
+  isUnique: (column: Term) => boolean,
+  handler?: Handler,
+): readonly (SortColumn & { readonly type: Primitive })[] | undefined {
+  const typeOf = (term: Term): Primitive | undefined =>
+    ORDERED.find((type) => handler !== undefined && isPresentColumn(handler, term, type)) ?? orderedTypeOf(role, term);
+  if (comparison === undefined) {
+    // Without a comparator, `sort` compares the elements as strings.
+    const [item, second] = comprehensionOf(list)?.items ?? [];
+    const term = list.kind === "payload" ? ({ kind: "element", loop: 0, of: list } as const) : item?.element;
+    const isText = term !== undefined && second === undefined && isUnique(term) && typeOf(term) === "string";
+    return isText ? [{ term, isDescending: false, isSubtracted: false, type: "string" }] : undefined;
+  }
+  const order = findTotalOrder(comparison, isUnique);
+  const typed = (order ?? []).flatMap((column) => {
+    const type = column.isSubtracted && isUnique(column.term) ? "number" : typeOf(column.term);
+    return type === undefined || (column.isSubtracted && type !== "number") ? [] : [{ ...column, type }];
+  });
+  return typed.length === order?.length ? typed : undefined;
+}
+
+/**
+ * Returns the columns by which a comparator sorts, most significant first. The last one differs between any two elements, so
+ * the order is total. The result for two equal elements does not matter.
+ */
+function findTotalOrder(comparison: Term, isUnique: (column: Term) => boolean): readonly SortColumn[] | undefined {
+  const pairs = termsWithin(comparison, (term) =>
+    pairOf(term) === undefined && term.kind === "pure" ? term.args : [],
+  );
+  const loops = new Set(termsWithin(comparison).flatMap((one) => (one.kind === "element" ? [one.loop] : [])));
+  const found = pairs.flatMap((term) => pairOf(term) ?? []);
+  const columns = [...new Map(found.map((pair) => [pair.name, pair.first])).entries()];
+  if (loops.size !== 2 || columns.length > MAX_COLUMNS) return undefined;
+  const names = columns.map(([name]) => name);
+  const unique = columns.filter(([, term]) => isUnique(term)).map(([name]) => name);
+  const cases = names
+    .reduce<readonly Relations[]>(
+      (all, name) => all.flatMap((one) => [-1, 0, 1].map((sign) => ({ ...one, [name]: sign }))),
+      [{}],
+    )
+    .filter((relations) => unique.every((name) => relations[name] !== 0));
+  const order: SortColumn[] = [];
+  for (let open = cases; open.length > 0;) {
+    const decides = (name: string, direction: number): boolean =>
+      open.some((one) => one[name] !== 0) &&
+      open.every(
+        (one) => one[name] === 0 || resultsOf(comparison, one).every((sign) => sign === direction * (one[name] ?? 0)),
+      );
+    const [name, term] = columns.find(([one]) => decides(one, 1) || decides(one, -1)) ?? [];
+    if (name === undefined || term === undefined) return undefined;
+    const isSubtracted = found.some((pair) => pair.name === name && pair.operator === "-");
+    order.push({ term, isDescending: decides(name, -1), isSubtracted });
+    open = open.filter((one) => one[name] === 0);
+  }
+  return order;
+}
+
+/** For each column, the sign of the first argument's value minus the second's. */
+type Relations = { readonly [column: string]: number };
+
+/** An operator that is applied to the same column of both arguments. */
+interface Pair {
+  readonly operator: string;
+  readonly name: string;
+  readonly first: Term;
+  /** The second argument is on the left. */
+  readonly isSwapped: boolean;
+}
+
+function pairOf(term: Term): Pair | undefined {
+  const [left, right] = term.kind === "pure" && Object.hasOwn(OPERATORS, term.name) ? term.args : [];
+  if (term.kind !== "pure" || left === undefined || right === undefined) return undefined;
+  const [[a, moreA], [b, moreB]] = [loopsIn(left), loopsIn(right)];
+  const name = nameTerm(left, []);
+  if (a === undefined || b === undefined || a === b || (moreA ?? moreB) !== undefined || name !== nameTerm(right, []))
+    return undefined;
+  return { operator: term.name, name, first: a < b ? left : right, isSwapped: b < a };
+}
+
+function loopsIn(term: Term): readonly number[] {
+  return [...new Set(termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : [])))];
+}
+
+const OPERATORS: { readonly [operator: string]: (difference: number) => number | boolean } = {
+  "-": (difference) => difference,
+  "<": (difference) => difference < 0,
+  "<=": (difference) => difference <= 0,
+  ">": (difference) => difference > 0,
+  ">=": (difference) => difference >= 0,
+  "===": (difference) => difference === 0,
+  "!==": (difference) => difference !== 0,
+};
+
+/** Returns the possible signs of the result. Equal values subtract to 0, or to NaN if they are infinite. */
+function resultsOf(comparison: Term, relations: Relations): readonly number[] {
+  const evaluate = (term: Term | undefined): readonly (number | boolean | undefined)[] => {
+    if (term?.kind === "literal") return [typeof term.value === "number" ? term.value : undefined];
+    if (term?.kind !== "pure") return [undefined];
+    const pair = pairOf(term);
+    if (pair !== undefined) {
+      const difference = (relations[pair.name] ?? 0) * (pair.isSwapped ? -1 : 1);
+      return pair.operator === "-" && difference === 0 ? [0, NaN] : [OPERATORS[pair.operator]?.(difference)];
+    }
+    const [first, second, third] = term.args;
+    return evaluate(first).flatMap((value) => {
+      if (value === undefined) return [undefined];
+      const isTrue = Boolean(value);
+      if (term.name === "?:") return evaluate(isTrue ? second : third);
+      if (term.name === "||" || term.name === "&&") return isTrue === (term.name === "||") ? [value] : evaluate(second);
+      if (second === undefined) return [term.name === "-" ? -Number(value) : term.name === "!" ? !isTrue : undefined];
+      // Only the sign of a difference is known, so it can be compared with zero alone.
+      const isTest = second.kind === "literal" && second.value === 0 && Object.hasOwn(OPERATORS, term.name);
+      return [isTest && typeof value === "number" ? OPERATORS[term.name]?.(value) : undefined];
+    });
+  };
+  return evaluate(comparison).map((result) => (typeof result === "number" ? Math.sign(result) : NaN));
+}
+
+/**
+ * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all numbers other
+ * than NaN. The column is the key of the entry, or a value in it.
+ */
+function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
+  const read = column.kind === "element" ? column.of : column;
+  if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;
+  const { field, keys } = read.cell;
+  const writes = role.handlers.flatMap((handler) =>
+    (handler.body?.effects ?? []).flatMap((effect) =>
+      effect.kind === "write" &&
+      effect.cell.field === field &&
+      effect.operation !== "delete" &&
+      effect.operation !== "clear"
+        ? [{ handler, ...effect }]
+        : [],
+    ),
+  );
+  const initial = findStateField(role, field)?.initial;
+  if (initial?.kind !== "record" || Object.keys(initial.fields).length > 0) return undefined;
+  if (column.kind === "element") {
+    const isOwn = (key: Term): boolean =>
+      key.kind === "element" && key.of.kind === "read" && key.of.cell.field === field && key.of.cell.keys.length === 0;
+    return ORDERED.find((type) =>
+      writes.every(
+        ({
+          handler,
+          cell: {
+            keys: [key],
+          },
+          value,
+        }) => {
+          if (key === undefined) return value !== undefined && isEmpty(value);
+          const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
+          return isOwn(key) || (isTyped && (type === "string" || isNeverNaN(key)));
+        },
+      ),
+    );
+  }
+  if (read.cell.aspect !== "value" || isOptional(role, read.cell)) return undefined;
+  if (read.gives !== "number") return read.gives === "string" ? "string" : undefined;
+  // By induction over the writes, a value that is read from the field is not NaN either, unless it is missing.
+  const assumed = (term: Term): Term => {
+    const [first, fallback] = term.kind === "pure" && term.name === "??" ? term.args : [];
+    const isOwn = first?.kind === "read" && first.cell.field === field && first.cell.keys.length === keys.length;
+    return isOwn && fallback !== undefined && isNeverNaN(fallback) ? { kind: "self" } : mapSubterms(term, assumed);
+  };
+  const isSafe = writes.every(({ operation, cell, value }) =>
+    operation === "increment"
+      ? cell.keys.length > 1 && value?.kind === "literal" && Number.isFinite(value.value)
+      : value === undefined || isNeverNaN(assumed(value)),
+  );
+  return isSafe ? "number" : undefined;
+}
+
+const ORDERED: readonly Primitive[] = ["string", "number"];
+
+function isPresentColumn({ payload }: Handler, term: Term, type: Primitive): boolean {
+  const shape = payloadShapeOf(payload?.columns ?? [], term);
+  return shape.kind === "scalar" && shape.gives === type && shape.optional !== true;
+}

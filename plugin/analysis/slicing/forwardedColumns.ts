@@ -1,0 +1,62 @@
+/**
+ * A primitive that the upstream component computes and forwards is a column of the forward, like those of the original
+ * message. A forward can therefore be routed by it, and can wake the messages that are parked under it.
+ */
+import type { Forward } from "../../model/component.ts";
+import type { ValueFacts } from "../../model/effect.ts";
+import type { Column, Handler } from "../../model/protocol.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
+import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
+import { termsOf } from "../footprints/inferFootprints.ts";
+import { freshName } from "./freshNames.ts";
+
+type Carried = Pick<Forward, "live" | "hoisted">;
+
+export interface ForwardedColumn {
+  readonly column: Column;
+  /** The name under which the forward carries the value. */
+  readonly carrier: string;
+  /** The value in the original handler. */
+  readonly term: Term;
+}
+
+export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): readonly ForwardedColumn[] {
+  const fields = hoisted.flatMap(({ name, operand: { form, reads, effects, value, type } }) => {
+    const [read, second] = reads;
+    const isField = form?.kind === "field" && form.path.length === 0 && effects === undefined;
+    if (!isField || read === undefined || second !== undefined) return [];
+    const term = termsIn(handler).find((one) => one.kind === "read" && one.cell === read.cell);
+    return [{ name, term, value, type }];
+  });
+  const computed = [...live, ...fields].filter(({ term, value }) => isComputed(term, value));
+  if (computed.length === 0) return [];
+  // A payload with an index signature has properties that are not declared as columns.
+  const paths = termsIn(handler).flatMap((one) => (one.kind === "payload" ? [one] : []));
+  const taken = new Set([...(handler.payload?.columns ?? []), ...paths].flatMap(({ path }) => path.slice(0, 1)));
+  return computed.flatMap(({ name: carrier, term, value, type }) => {
+    if (term === undefined) return [];
+    const name = freshName(carrier, taken);
+    taken.add(name);
+    const gives = term.kind === "read" ? (term.gives ?? "unknown") : primitiveOfTerm(handler, withNumericReads(term));
+    const typed = gives === "unknown" ? { type } : { type: gives, gives };
+    return [
+      { column: { path: [name], keyable: true, optional: value.mayBeMissing === true, ...typed }, carrier, term },
+    ];
+  });
+}
+
+/** Returns the handler with the columns of one of its forwards. */
+export function withForwardedColumns(handler: Handler, carried: Carried): Handler {
+  const added = forwardedColumns(handler, carried).map(({ column }) => column);
+  if (added.length === 0) return handler;
+  const payload = handler.payload ?? { name: "m", type: "unknown", span: handler.nameSpan, columns: [] };
+  return { ...handler, payload: { ...payload, columns: [...payload.columns, ...added] } };
+}
+
+function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean {
+  return primitive && term !== undefined && termsWithin(term).some(({ kind }) => kind === "read" || kind === "opaque");
+}
+
+function termsIn({ body }: Handler): readonly Term[] {
+  return (body?.effects ?? []).flatMap(termsOf).flatMap((term) => termsWithin(term));
+}

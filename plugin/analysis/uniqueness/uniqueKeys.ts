@@ -1,0 +1,168 @@
+/**
+ * Finds keys that identify an activation: no two activations of a node run a slice under the same key, within one
+ * incarnation. Whatever the slice stores under that key is written once. A key is unique for one of three reasons.
+ *
+ * - **A counter.** The key determines a value of a counter that never decreases. An activation that starts with the value
+ *   s uses s + `offset` and leaves at least s + 1 behind, so no later activation uses the same value.
+ * - **A mark.** The slice runs only if a cell that the key determines is absent. The same activation makes that cell present,
+ *   and nothing makes it absent again.
+ * - **A random id.** The key is one draw with at least the bits of a UUID. A collision is then far less likely than a fault of the
+ *   hardware, and the original protocol does not survive one either.
+ *
+ * An activation that throws is rolled back together with its forwards, so it uses no key.
+ */
+import type { Effect, WriteEffect } from "../../model/effect.ts";
+import type { Exact } from "../../model/exact.ts";
+import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { memoise, type Cell, type Term } from "../../model/term.ts";
+import { compoundOf } from "../dependencies/compoundKeys.ts";
+import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
+import { viewComponent, type ComponentView } from "../monotonicity/component.ts";
+import { bindKeys, isOfKey, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
+import { absentCell } from "../monotonicity/marks.ts";
+import { shapeAt } from "../monotonicity/terms/locations.ts";
+import { isSamePlace, nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
+import { isAmong, type EffectView } from "../monotonicity/views.ts";
+
+export interface UniqueKey {
+  /** The id of a write whose first key is the unique one. */
+  readonly write: number;
+  /** The counter, the field of the mark, or the random function. */
+  readonly field: string;
+  /** Slices with equal sources, also of different handlers, never use the same key in two activations. */
+  readonly source: string;
+}
+
+/** @param ids The effects of a slice that runs at most once per activation. */
+export function findUniqueKey(role: Exact<Role>, name: string, ids: readonly number[]): UniqueKey | undefined {
+  const component = viewOf(role);
+  const view = component.handlers.find(({ handler }) => handler.name === name);
+  const effects = view?.effects.filter(({ effect }) => ids.includes(effect.id)) ?? [];
+  for (const { effect, handler } of effects) {
+    const [key] = effect.kind === "write" ? effect.cell.keys : [];
+    if (key === undefined) continue;
+    const found =
+      fromDraw(key) ?? fromCounter(component, handler.handler, effects, key) ?? fromMark(component, effects, key);
+    if (found !== undefined) return { write: effect.id, ...found };
+  }
+  return undefined;
+}
+
+const viewOf = memoise((role: Exact<Role>) => viewComponent(role, [], {}));
+
+type Reason = Omit<UniqueKey, "write">;
+
+const MIN_RANDOM_BITS = 122;
+
+function fromDraw(key: Term): Reason | undefined {
+  const input = key.kind === "opaque" ? key.input : undefined;
+  return input !== undefined && input.bits >= MIN_RANDOM_BITS ? { field: input.name, source: "chance" } : undefined;
+}
+
+function fromCounter(
+  { role, writes }: ComponentView,
+  handler: Handler,
+  effects: readonly EffectView[],
+  key: Term,
+): Reason | undefined {
+  for (const { cell, offset, form } of countersIn(handler, withNumericReads(key))) {
+    const all = writes.filter(({ effect }) => effect.cell.field === cell.field);
+    const [own, second] = all.filter((write) => write.handler.handler === handler).map(({ effect }) => effect);
+    const start = findStateField(role, cell.field)?.initial;
+    const after = handler.body?.reads.find((read) => read.cell === cell)?.after;
+    if (own === undefined || second !== undefined || after === undefined || !isSmallInteger(start)) continue;
+    if (!all.every(({ effect }) => stepOf(effect) > 0) || !accompanies(own, effects)) continue;
+    const drawn = offset + (after > own.id ? stepOf(own) : 0);
+    return { field: cell.field, source: `${cell.field} + ${String(drawn)} as ${form}` };
+  }
+  return undefined;
+}
+
+interface Drawn {
+  readonly cell: Cell;
+  readonly offset: number;
+  /** Says how the key is built around the value. */
+  readonly form: string;
+}
+
+/** Lists the reads of numeric fields that can be recovered from a key. */
+function countersIn(handler: Handler, key: Term): readonly Drawn[] {
+  const drawn = offsetOf(key);
+  if (drawn !== undefined) return [{ ...drawn, form: "itself" }];
+  const compound = compoundOf(handler, key);
+  return (compound?.segments ?? []).flatMap(({ term, reason }, i) =>
+    // JSON confuses only infinite numbers, which a counter never reaches.
+    (reason === undefined || reason === "number-in-json" ? countersIn(handler, term) : []).map((one) => ({
+      ...one,
+      form: `${one.form} in segment ${String(i)} of ${compound?.id ?? ""}`,
+    })),
+  );
+}
+
+/** Matches a field, and a field plus or minus a constant. */
+function offsetOf(term: Term): Omit<Drawn, "form"> | undefined {
+  if (term.kind === "read")
+    return term.cell.keys.length === 0 && term.cell.aspect === "value" ? { cell: term.cell, offset: 0 } : undefined;
+  const [first, second] = term.kind === "pure" ? term.args : [];
+  const inner = first === undefined ? undefined : offsetOf(first);
+  if (term.kind !== "pure" || inner === undefined) return undefined;
+  if (term.name === "Number" && second === undefined) return inner;
+  if ((term.name !== "+" && term.name !== "-") || !isSmallInteger(second)) return undefined;
+  return { ...inner, offset: inner.offset + (term.name === "+" ? second.value : -second.value) };
+}
+
+/** Returns the constant that a write adds to its field, or 0 if it does something else. */
+function stepOf({ operation, cell, value }: WriteEffect): number {
+  if (cell.keys.length > 0 || value === undefined) return 0;
+  const sum = operation === "set" ? offsetOf(value) : undefined;
+  const added = operation === "increment" && isSmallInteger(value) ? value.value : 0;
+  const step = sum?.cell.field === cell.field ? sum.offset : added;
+  return step <= MAX_STEP ? step : 0;
+}
+
+/** With these bounds, a counter stays exact for more than a hundred years at a hundred thousand steps per second. */
+const [MAX_STEP, MAX_START] = [16, 2 ** 40];
+
+function isSmallInteger(term: Term | undefined): term is Term & { readonly value: number } {
+  const value = term?.kind === "literal" ? term.value : undefined;
+  return typeof value === "number" && Number.isInteger(value) && Math.abs(value) <= MAX_START;
+}
+
+/** Tests whether a write happens exactly once whenever one of the effects does. */
+function accompanies({ guard, iterations = [] }: Effect, effects: readonly EffectView[]): boolean {
+  return iterations.length === 0 && effects.every(({ effect }) => guard.every((one) => isAmong(one, effect.guard)));
+}
+
+function fromMark(component: ComponentView, effects: readonly EffectView[], key: Term): Reason | undefined {
+  const [first] = effects;
+  if (first === undefined) return undefined;
+  const handler = withoutAssumptions(first.handler.handler);
+  // A record converts its keys to strings, so keys of two types could name one entry and two marks.
+  const type = primitiveOfTerm(handler, key);
+  const isMark = (cell: Cell): boolean =>
+    effects.every(({ guards }) => guards.some(({ formula }) => isSamePlace(absentCell(formula) ?? NOWHERE, cell))) &&
+    cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity])) &&
+    staysPresent(component, cell) &&
+    component.writes.some(
+      ({ handler: view, effect }) =>
+        view === first.handler && isSamePlace(effect.cell, cell) && accompanies(effect, effects),
+    );
+  const mark = first.guards.flatMap(({ formula }) => absentCell(formula) ?? []).find(isMark);
+  if (mark === undefined || type === "unknown") return undefined;
+  const keys = mark.keys.map((one) => nameTerm(one, bindKeys(handler, [key])));
+  return { field: mark.field, source: `${mark.field} at ${keys.join()} of a ${type}` };
+}
+
+const NOWHERE = { field: "", keys: [] };
+
+/** Tests whether every write to a cell makes it present, and no write to its field can make it absent. */
+function staysPresent({ role, writes }: ComponentView, cell: Cell): boolean {
+  const shape = shapeAt(role, cell);
+  if (cell.aspect !== "has" && (shape === undefined || shape.kind === "opaque" || shape.optional === true))
+    return false;
+  return writes.every(({ effect, update }) => {
+    if (effect.cell.field !== cell.field) return true;
+    const isWithin = effect.cell.keys.length >= cell.keys.length;
+    return isWithin ? update.kind !== "delete" : update.kind === "create";
+  });
+}

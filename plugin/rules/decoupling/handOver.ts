@@ -1,0 +1,144 @@
+import { inferGates, type GateBlocker } from "../../analysis/uniqueness/inferGates.ts";
+import { names } from "../../analysis/quote.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { exactly } from "../../model/exact.ts";
+import { printTerm } from "../../model/term.ts";
+import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
+import type { Split } from "../split.ts";
+import { addHold, cannotMove, describeSplit, requestedAt } from "../wording.ts";
+import { awaitedEntry, uniqueKeysOf, wakesOf } from "./parking.ts";
+import { originalOf } from "./refusals/dependentComponents.ts";
+import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
+import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
+import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
+import { prepareForwards } from "./splitCode.ts";
+
+/**
+ * Hand-over decoupling moves a table of pending requests to a new component C2. A handler in C1 creates each entry under a key
+ * that it never uses again, and hands the entry over. From then on only C2 accesses it, so the code in C2 need not be monotone:
+ * it may count, overwrite, delete, arm timers, and answer with whichever message came first. (The rule extends the parking of
+ * Chu et al., appendix A.2, to a cell with a single upstream write.)
+ *
+ * Precondition:
+ * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
+ *   computed before it is forwarded.
+ * - Each activation forwards at most one fragment, and no two forwards have the same key (`analysis/uniqueness/uniqueKeys.ts`).
+ *   A fragment accesses state only under its key. The fields that it accesses are called fed.
+ * - A message handler of C2 that accesses fed state has no effect unless one entry exists, and accesses fed state only under
+ *   that entry's key. The field starts empty, and only forwards add keys to it. A timer handler accesses fed state only under
+ *   its timer's key, and its timer counts as fed. No other handler accesses fed state (`analysis/uniqueness/inferGates.ts`).
+ * - No output of C2 leads to a message for another component that follows the same handlers in order.
+ * - A forwarded fragment cannot throw, and writes nothing durable.
+ * - No `@Fifo` order spans the components, no `@Fifo` handler is parked, and the role contains only exact code.
+ *
+ * C2 parks a message until its entry has been created. τ(a) is the instant at which a ran in the component where its message
+ * entered. For a parked message, it is the instant at which the message was finally handled.
+ * - Conflict order: the cells of C1 are accessed at τ, and so are the cells of C2 that are not fed. Consider the fed cells under
+ *   one key k. Only one activation a forwards under k. Every other access to them is by an activation d of C2 that ran after
+ *   the entry was created or the timer was armed, and hence after a's fragment. So that fragment comes first and finds the
+ *   initial values, τ(a) < τ(d), and the others follow one at a time, each at its τ.
+ * - Causal order: a fragment sends or arms a timer after its activation took effect, and the consumer runs later. Parking only
+ *   delays a consumer further.
+ * - External order: no output leaves before its activation took effect, and no activation takes effect before its message was
+ *   sent.
+ * - Channel order: no forwarded fragment sends to a `@Fifo` handler, all `@Fifo` handlers enter at one component, and none of
+ *   them is parked.
+ *
+ * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed since.
+ * A message that is still parked waits for an entry that was never created, or that was deleted and cannot return. The
+ * original handler has no effect without it.
+ *
+ * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries are
+ * volatile too, and C2 rejects forwards of earlier incarnations.
+ */
+export const handOver: DecouplingRule = {
+  name: "hand-over decoupling",
+  mechanism:
+    "The handler forwards each new entry exactly once. The new component parks the messages for an entry until it has arrived.",
+  obligation: "forwarded state",
+  concerns: (step) => statefulFragments(step).length > 0 && step.handlers.length > 0,
+  decide: (step) => {
+    // Without unique keys, the other rules give the better reason.
+    const silent = { kind: "refused", refusals: [] } as const;
+    const [prepared, role] = [prepareForwards(step), exactly(step.role)];
+    if ("refusals" in prepared || "why" in role) return silent;
+    const { split } = prepared;
+    const unique = uniqueKeysOf(step, split);
+    const [first, ...others] = unique.values();
+    if (first === undefined || unique.size < split.slices.length) return silent;
+    if (others.some(({ source }) => source !== first.source)) return silent;
+    if ([...refuseSeveralFragments(step, split), ...refuseDurableInAnyOrder(step, split)].length > 0) return silent;
+
+    const gates = inferGates(split.receiver.role, role, new Map([...unique].map(([name, { key }]) => [name, key])));
+    if ("blocker" in gates) return { kind: "refused", refusals: [refuse(step, split, gates.blocker)], nearMiss: true };
+    const waiting = Object.entries(gates.parks);
+    const parks = Object.fromEntries(
+      waiting.flatMap(([name, gate]) => {
+        const entry = awaitedEntry(split, name, gate);
+        return entry === undefined ? [] : [[name, entry] as const];
+      }),
+    );
+    const slices = split.slices.flatMap(({ handler, slice, name }) => {
+      const wakes = wakesOf(split, name, parks);
+      return wakes === undefined ? [] : [{ handler, slice, channel: "reliable" as const, ...wakes }];
+    });
+    if (Object.keys(parks).length < waiting.length || slices.length < split.slices.length) return silent;
+    const ordered = refuseParkedFifo(step, parks);
+    if (ordered.length > 0) return { kind: "refused", refusals: ordered, nearMiss: true };
+
+    const creators = names([...new Set(split.slices.map(({ handler }) => handler))]);
+    const proof = {
+      rule: handOver.name,
+      statement: `\`${first.field}\` ensures that ${creators} never hands the same key to \`${step.component}\` twice.`,
+      facts: [
+        ...describeSplit(step, split),
+        ...waiting.map(
+          ([name, { field, key }]) =>
+            `\`${name}\` has no effect without \`${field}[${printTerm(key)}]\`, so its message is parked until that entry has arrived.`,
+        ),
+      ],
+    };
+    return { kind: "proved", proof, outcome: { slices, parks } };
+  },
+};
+
+function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span }: GateBlocker): Diagnostic {
+  const { component } = step;
+  const name = originalOf(split, handler);
+  const [slice] = split.slices;
+  const late = `an entry of \`${field}\` could still be in flight from \`${slice?.handler ?? name}\` to \`${component}\`.`;
+  const { summary, label, note, help } = {
+    ungated: {
+      summary: `\`${name}\` cannot wait for its entry`,
+      label: `this also happens if \`${field}\` has no entry`,
+      note: `\`${name}\` would then act as if the entry did not exist, although the original node already has it.`,
+      help: `make \`${name}\` return without any effect if the entry is absent`,
+    },
+    "other-entry": {
+      summary: `\`${name}\` uses entries that may not have arrived`,
+      label: `this uses more of \`${field}\` than the entry for one key`,
+      note: `\`${name}\` would miss that entry, although the original node already has it.`,
+      help: `use only one entry of \`${field}\` in \`${name}\``,
+    },
+    creates: {
+      summary: "a wake-up could be lost",
+      label: `this may create an entry of \`${field}\``,
+      note: `only a forward wakes the messages that are parked for an entry, so those that wait for this one would never run.`,
+      help: `create the entries of \`${field}\` in one handler`,
+    },
+  }[kind];
+  return createDiagnostic("RVN241", cannotMove(field, component, summary), span, {
+    label,
+    related: [
+      ...(slice === undefined
+        ? []
+        : [{ message: `this is forwarded to \`${component}\``, span: slice.slice.region.span }]),
+      ...requestedAt(slice?.fragment.request, `\`${component}\``),
+    ],
+    scenario: [kind === "creates" ? note : `${late} ${note}`],
+    help: step.hold === undefined ? `${help}, or ${addHold(component)}.` : `${help}.`,
+  });
+}

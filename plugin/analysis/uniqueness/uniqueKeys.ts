@@ -23,6 +23,7 @@ import { absentCell } from "../monotonicity/marks.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { isSamePlace, nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { isAmong, type EffectView } from "../monotonicity/views.ts";
+import { exactPartOf } from "../footprints/exactPart.ts";
 
 export interface UniqueKey {
   /** The id of a write whose first key is the unique one. */
@@ -33,17 +34,29 @@ export interface UniqueKey {
   readonly source: string;
 }
 
-/** @param ids The effects of a slice that runs at most once per activation. */
-export function findUniqueKey(role: Exact<Role>, name: string, ids: readonly number[]): UniqueKey | undefined {
-  const component = viewOf(role);
+/**
+ * @param ids The effects of a slice that runs at most once per activation.
+ * @param moved The fields that move with the slice. They are updated too late to serve as its counter or mark.
+ */
+export function findUniqueKey(
+  role: Role,
+  name: string,
+  ids: readonly number[],
+  moved: readonly string[],
+): UniqueKey | undefined {
+  const { exact, unclear } = exactPartOf(role);
+  const component = viewOf(exact);
   const view = component.handlers.find(({ handler }) => handler.name === name);
   const effects = view?.effects.filter(({ effect }) => ids.includes(effect.id)) ?? [];
   for (const { effect, handler } of effects) {
     const [key] = effect.kind === "write" ? effect.cell.keys : [];
     if (key === undefined) continue;
     const found =
-      fromDraw(key) ?? fromCounter(component, handler.handler, effects, key) ?? fromMark(component, effects, key);
-    if (found !== undefined) return { write: effect.id, ...found };
+      fromDraw(key) ??
+      fromCounter(component, handler.handler, effects, key) ??
+      fromMark(component, effects, key, moved);
+    if (found !== undefined && !moved.includes(found.field) && !unclear(found.field))
+      return { write: effect.id, ...found };
   }
   return undefined;
 }
@@ -133,13 +146,19 @@ function accompanies({ guard, iterations = [] }: Effect, effects: readonly Effec
   return iterations.length === 0 && effects.every(({ effect }) => guard.every((one) => isAmong(one, effect.guard)));
 }
 
-function fromMark(component: ComponentView, effects: readonly EffectView[], key: Term): Reason | undefined {
+function fromMark(
+  component: ComponentView,
+  effects: readonly EffectView[],
+  key: Term,
+  moved: readonly string[],
+): Reason | undefined {
   const [first] = effects;
   if (first === undefined) return undefined;
   const handler = withoutAssumptions(first.handler.handler);
   // A record converts its keys to strings, so keys of two types could name one entry and two marks.
   const type = primitiveOfTerm(handler, key);
   const isMark = (cell: Cell): boolean =>
+    !moved.includes(cell.field) &&
     effects.every(({ guards }) => guards.some(({ formula }) => isSamePlace(absentCell(formula) ?? NOWHERE, cell))) &&
     cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity])) &&
     staysPresent(component, cell) &&

@@ -13,6 +13,7 @@ import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
 import { prepareForwards } from "./splitCode.ts";
+import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
 
 /**
  * Hand-over decoupling moves a table of pending requests to a new component C2. A handler in C1 creates each entry under a key
@@ -23,14 +24,15 @@ import { prepareForwards } from "./splitCode.ts";
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
  *   computed before it is forwarded.
- * - Each activation forwards at most one fragment, and no two forwards have the same key (`analysis/uniqueness/uniqueKeys.ts`).
+ * - Each activation forwards at most one fragment, and a counter, a mark or a random id in C1 gives each its own key
+ *   (`analysis/uniqueness/uniqueKeys.ts`).
  *   A fragment accesses state only under its key. The fields that it accesses are called fed.
  * - A message handler of C2 that accesses fed state has no effect unless one entry exists, and accesses fed state only under
  *   that entry's key. The field starts empty, and only forwards add keys to it. A timer handler accesses fed state only under
  *   its timer's key, and its timer counts as fed. No other handler accesses fed state (`analysis/uniqueness/inferGates.ts`).
  * - No output of C2 leads to a message for another component that follows the same handlers in order.
  * - A forwarded fragment cannot throw, and writes nothing durable.
- * - No `@Fifo` order spans the components, no `@Fifo` handler is parked, and the role contains only exact code.
+ * - No `@Fifo` order spans the components, no `@Fifo` handler is parked, and C2 contains only exact code.
  *
  * C2 parks a message until its entry has been created. τ(a) is the instant at which a ran in the component where its message
  * entered. For a parked message, it is the instant at which the message was finally handled.
@@ -63,8 +65,8 @@ export const handOver: DecouplingRule = {
   decide: (step) => {
     // Without unique keys, the other rules give the better reason.
     const silent = { kind: "refused", refusals: [] } as const;
-    const [prepared, role] = [prepareForwards(step), exactly(step.role)];
-    if ("refusals" in prepared || "why" in role) return silent;
+    const prepared = prepareForwards(step);
+    if ("refusals" in prepared || "why" in exactly(prepared.split.receiver.role)) return silent;
     const { split } = prepared;
     const unique = uniqueKeysOf(step, split);
     const [first, ...others] = unique.values();
@@ -72,7 +74,11 @@ export const handOver: DecouplingRule = {
     if (others.some(({ source }) => source !== first.source)) return silent;
     if ([...refuseSeveralFragments(step, split), ...refuseDurableInAnyOrder(step, split)].length > 0) return silent;
 
-    const gates = inferGates(split.receiver.role, role, new Map([...unique].map(([name, { key }]) => [name, key])));
+    const gates = inferGates(
+      split.receiver.role,
+      exactPartOf(step.role).exact,
+      new Map([...unique].map(([name, { key }]) => [name, key])),
+    );
     if ("blocker" in gates) return { kind: "refused", refusals: [refuse(step, split, gates.blocker)], nearMiss: true };
     const waiting = Object.entries(gates.parks);
     const parks = Object.fromEntries(

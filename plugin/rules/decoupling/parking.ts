@@ -4,7 +4,6 @@ import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlo
 import { findUniqueKey, type UniqueKey } from "../../analysis/uniqueness/uniqueKeys.ts";
 import type { AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
-import { exactly } from "../../model/exact.ts";
 import { findHandler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, type Term } from "../../model/term.ts";
@@ -100,12 +99,12 @@ export function uniqueKeysOf(
   step: DecouplingStep,
   { slices, receiver }: Split,
 ): ReadonlyMap<string, UniqueKey & { readonly key: Term }> {
-  const role = exactly(step.role);
-  if ("why" in role) return new Map();
+  const { role, owned } = step;
   return new Map(
     slices.flatMap(({ name, handler, slice }) => {
       const root = findHandler(role, handler)?.body?.root;
-      const unique = root && runsOnce(root, slice.region) ? findUniqueKey(role, handler, slice.effects) : undefined;
+      const unique =
+        root && runsOnce(root, slice.region) ? findUniqueKey(role, handler, slice.effects, owned) : undefined;
       const write = findHandler(receiver.role, name)?.body?.effects.find(({ id }) => id === unique?.write);
       const key = write?.kind === "write" ? write.cell.keys[0] : undefined;
       return unique === undefined || key === undefined ? [] : [[name, { ...unique, key }] as const];

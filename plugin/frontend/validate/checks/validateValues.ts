@@ -103,7 +103,9 @@ const BINDINGS: ReadonlySet<string> = new Set(["peers", "peer", "self", "compone
 
 /** Tests whether a field is bound to a runtime facility instead of holding state. */
 function isBound(field: PropertyDeclaration): boolean {
-  const initializer = field.getInitializer();
+  const written = field.getInitializer();
+  const isOthers = Node.isPropertyAccessExpression(written) && written.getName() === "others";
+  const initializer = isOthers ? written.getExpression() : written;
   return Node.isCallExpression(initializer) && BINDINGS.has(rivenName(initializer.getExpression()) ?? "");
 }
 

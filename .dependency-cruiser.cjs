@@ -85,6 +85,7 @@ const layers = {
     "maintenance",
     "deploy",
     "bench",
+    "optimizer",
     "verify",
     "build",
     "viz",

@@ -50,3 +50,22 @@ export {
 } from "./pipeline.ts";
 export type { RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
+export {
+  type PredictedComponent,
+  type PredictedPlan,
+  type Prediction,
+  type Suggestion,
+  findPredictedPlan,
+  readCached,
+  readPrediction,
+  storePrediction,
+  writeCached,
+} from "./describe/prediction.ts";
+export { type PlanText, isUneditedPlan } from "./describe/printPlan.ts";
+export type { OpenProject } from "./frontend/project/project.ts";
+export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
+export { type Guide, calledByClients, enumeratePlans, named } from "./planner/enumeratePlans.ts";
+export { type Blocker, findBlockers } from "./planner/findBlockers.ts";
+export { type Candidates, type Heat, findCandidates } from "./planner/findCandidates.ts";
+export { type ComponentRequest, type Trial, isLegal, tryPlan } from "./planner/trial.ts";
+export { type PlanFile, compileWithFix, compileWithPlan, planFile } from "./withPlan.ts";

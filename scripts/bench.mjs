@@ -49,6 +49,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "CPU time per message, compared with a hand-written loop",
       command: tsx("bench/messageCost.ts"),
     },
+    optimizer: {
+      about: "the optimizer's targets: its plans, its errors and its time; takes target numbers and --quick",
+      command: tsx("bench/optimizer.ts"),
+    },
     ownership: { about: "cost of the run-time ownership check", command: tsx("bench/ownershipCost.ts") },
     paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
     routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },

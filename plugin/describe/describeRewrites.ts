@@ -23,6 +23,8 @@ export type RewriteOptions = {
     readonly returned: readonly string[];
     readonly rule: string;
   }[];
+  /** Sets of handlers that can become a component together, although they share state with others. */
+  readonly sets: readonly { readonly handlers: readonly string[]; readonly rule: string }[];
   /** Sends, each with the rule that lets it move out of its handler or the reasons why it cannot. */
   readonly sends: readonly {
     readonly name: string;
@@ -92,6 +94,7 @@ export function describeRewrites(
       returned,
       rule: proof.rule,
     })),
+    sets: role.sets.map(({ handlers, proof }) => ({ handlers, rule: proof.rule })),
     sends: role.sends.map((send) => ({
       name: send.name,
       rule: send.proof?.rule ?? null,

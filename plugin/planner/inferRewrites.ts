@@ -13,6 +13,7 @@ import type { DecouplingStep, Separation, PartitioningStep, Verdict } from "../r
 import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { stayingDraft } from "./draft.ts";
+import { findHandlerSets } from "./findCandidates.ts";
 import { resolveMoves } from "./resolveMoves.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
@@ -30,6 +31,8 @@ export interface RoleRewrites {
   readonly groups: readonly HandlerGroup[];
   /** Handlers that can leave their group by forwarding their effects on the shared state. */
   readonly handlers: readonly HandlerOption[];
+  /** Sets of handlers that can leave their group only together, such as all users of one field. */
+  readonly sets: readonly SetOption[];
   /** Every send, with the verdict on moving it out of its handler. */
   readonly sends: readonly SendOption[];
   /** State fields, with the verdict on moving each one and its effects to a new component. */
@@ -54,6 +57,11 @@ export interface HandlerOption {
   readonly split: readonly string[];
   /** The fields whose writes are forwarded back to the main component. */
   readonly returned: readonly string[];
+  readonly proof: Proof;
+}
+
+export interface SetOption {
+  readonly handlers: readonly string[];
   readonly proof: Proof;
 }
 
@@ -129,6 +137,11 @@ export function inferRewritesOf(
             return inferHandler(protocol, role, handler) ?? [];
           }),
     ),
+    sets: findHandlerSets(protocol, role, beforeTrial).flatMap(({ request: { name, moves, hold }, trial }) => {
+      const [proof] = trial.components.find((one) => one.name === name)?.proofs ?? [];
+      const isGroup = groups.some(({ handlers }) => handlers.toSorted().join() === moves.toSorted().join());
+      return proof === undefined || isGroup || hold === true ? [] : [{ handlers: moves, proof }];
+    }),
     sends: role.handlers.flatMap(({ name }) => inferSends(protocol, role, name)),
     fields: inferFields(protocol, role, groups, beforeTrial),
     keys: inferKeyOptions(protocol, role, "main", all, beforeTrial),

@@ -11,6 +11,7 @@ import { declareInit } from "./commands/init.ts";
 import { declareLinearizable } from "./commands/linearizable.ts";
 import { declareLsp } from "./commands/lsp.ts";
 import { declareMigrate } from "./commands/migrate.ts";
+import { declarePlan } from "./commands/plan.ts";
 import { declareRelay } from "./commands/relay.ts";
 import { declareRepartition } from "./commands/repartition.ts";
 import { declareRun } from "./commands/run.ts";
@@ -27,6 +28,7 @@ const COMMANDS = [
   declareInit,
   declareCheck,
   declareExplain,
+  declarePlan,
   declareBuild,
   declareVerify,
   declareViz,

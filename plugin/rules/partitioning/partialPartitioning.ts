@@ -57,7 +57,8 @@
  * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
  * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
  */
-import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
+import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
+import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { divisionsOf, type Division } from "../../analysis/replication/divideState.ts";
@@ -69,7 +70,8 @@ import {
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, ReplicatedSend } from "../../model/component.ts";
-import type { Handler } from "../../model/protocol.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
@@ -112,14 +114,38 @@ interface Attempt {
 
 /** Tries each division, starting with the fewest replicated fields. */
 function* attempts(step: PartitioningStep): Generator<Attempt> {
-  for (const division of divisionsOf(step.role, step.handlers)) {
-    const attempt = tryDivision(step, division);
+  for (const prepare of preparedDivisions(step)) {
+    const prepared = prepare();
+    const attempt = prepared && tryDivision(step, prepared);
     if (attempt !== undefined) yield attempt;
   }
 }
 
-/** Returns undefined if the remaining state cannot be partitioned by keys either. */
-function tryDivision(step: PartitioningStep, division: Division): Attempt | undefined {
+/** The facts about a division that do not depend on the requested key. */
+interface Prepared {
+  readonly division: Division;
+  readonly checks: readonly (ReplicationCheck & { readonly handler: Handler })[];
+  readonly everywhere: Prepared["checks"];
+  readonly keyed: Pick<PartitioningStep, "role" | "handlers">;
+  readonly scope: KeyScope;
+  readonly analysis: KeyAnalysis;
+}
+
+type Preparations = readonly (() => Prepared | undefined)[];
+
+const preparations = memoise((_: Protocol) => memoise((__: Role) => new Map<string, Preparations>()));
+
+/** Prepares each division at most once for a component, because a search tries many keys with the same code. */
+function preparedDivisions(step: PartitioningStep): Preparations {
+  const known = preparations(step.protocol)(step.role);
+  const id = JSON.stringify([step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
+  const prepared = memoise((division: Division) => prepareDivision(step, division));
+  const found = known.get(id) ?? divisionsOf(step.role, step.handlers).map((division) => () => prepared(division));
+  known.set(id, found);
+  return found;
+}
+
+function prepareDivision(step: PartitioningStep, division: Division): Prepared | undefined {
   const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
   const isKeyed = (one: ReplicationCheck): boolean => one.blockers.some(({ reason }) => reason.kind === "keyed");
   const everywhere = checks.filter((one) => !isKeyed(one));
@@ -127,7 +153,15 @@ function tryDivision(step: PartitioningStep, division: Division): Attempt | unde
   // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
   const keyed = [...division.others, ...conflicting.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
-  const rest = partitionByKeys(withoutReplicas(step, division, keyed), partialPartitioning.name, keyScopeOf(step));
+  const { role, handlers } = withoutReplicas(step, division, keyed);
+  const scope = keyScopeOf(step);
+  return { division, checks, everywhere, keyed: { role, handlers }, scope, analysis: inferKeys(role, handlers, scope) };
+}
+
+/** Returns undefined if the remaining state cannot be partitioned by keys either. */
+function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | undefined {
+  const { division, checks, everywhere, keyed, scope, analysis } = prepared;
+  const rest = partitionByKeys({ ...step, ...keyed }, partialPartitioning.name, scope, analysis);
   if (rest.kind === "refused") return undefined;
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));

@@ -23,8 +23,8 @@ export function partitionByKeys(
   step: PartitioningStep,
   rule: string,
   scope: KeyScope | undefined,
+  analysis: KeyAnalysis = inferKeys(step.role, step.handlers, scope),
 ): Verdict<Partitioning> {
-  const analysis = inferKeys(step.role, step.handlers, scope);
   const opaque = analysis.opaque.filter((one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i);
   if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
   if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [] };

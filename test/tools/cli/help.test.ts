@@ -7,6 +7,7 @@ test.each([
   "init",
   "check",
   "explain",
+  "plan",
   "build",
   "verify",
   "run",

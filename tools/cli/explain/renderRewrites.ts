@@ -7,7 +7,7 @@ export function renderRewrites(roles: readonly RewriteOptions[], colours: Colour
 }
 
 function renderRole(
-  { role, groups, handlers: forwarding, sends, fields, keys }: RewriteOptions,
+  { role, groups, handlers: forwarding, sets, sends, fields, keys }: RewriteOptions,
   colours: Colours,
 ): string {
   const isSeparable = groups.length > 1;
@@ -28,6 +28,7 @@ function renderRole(
       const back = returned.length === 0 ? "" : `, forwarding its effects on ${returned.join(", ")} back`;
       return possible(`move ${name} to a separate component${along}${back}`, rule, colours);
     }),
+    ...sets.map(({ handlers, rule }) => possible(`move ${handlers.join(", ")} together to a separate component`, rule, colours)),
     ...sends.flatMap(({ name, rule, refused }) =>
       rule === null
         ? refusals(`move the send ${name} to a separate component`, refused, colours)

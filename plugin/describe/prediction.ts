@@ -1,0 +1,146 @@
+/**
+ * The result of `riven plan`, as plain JSON. The latest result is stored, so that the viewer, the editor and
+ * `riven cluster plan` can use it without measuring.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { replaceFiles } from "../emit/output/replaceFiles.ts";
+import { folderWith } from "../frontend/config/nearestConfig.ts";
+import type { Rewrite } from "../model/component.ts";
+import type { Protocol } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
+
+export interface Prediction {
+  /** The number of nodes, which is the number of machines that the original protocol needs. */
+  readonly nodes: number;
+  readonly budget: number;
+  /** The name of the module that describes the workload, or null if the clients were generated. */
+  readonly workload: string | null;
+  readonly inFlight: number;
+  readonly oneAddress: boolean;
+  /** `replay` if the components were built and measured alone, and `profile` if their costs were only priced. */
+  readonly method: "replay" | "profile";
+  readonly original: PredictedPlan;
+  readonly best: PredictedPlan;
+  /** The plan in `riven.plan.ts`, if there is a legal one. */
+  readonly existing: PredictedPlan | null;
+  /** The priced speedup at each number of machines at which it rises. */
+  readonly curve: readonly { readonly machines: number; readonly speedup: number }[];
+  /** The highest priced speedup with more machines, or null if they would not help. */
+  readonly withMoreMachines: { readonly machines: number; readonly speedup: number } | null;
+  /** The legal moves that the best plan does not use. */
+  readonly notChosen: readonly { readonly role: string; readonly moves: readonly string[] }[];
+  /** The largest gain comes first. */
+  readonly suggestions: readonly Suggestion[];
+  /** Facts about the workload and the search that limit the prediction, as sentences. */
+  readonly caveats: readonly string[];
+}
+
+export interface PredictedPlan {
+  readonly machines: number;
+  /** The original's CPU time per command in its busiest process, divided by this plan's. */
+  readonly speedup: number;
+  /** The speedups that the extreme windows of both measurements give. */
+  readonly range: readonly [number, number];
+  readonly components: readonly PredictedComponent[];
+  /** The index of the busiest component. */
+  readonly bottleneck: number;
+}
+
+export interface PredictedComponent {
+  readonly role: string;
+  readonly name: string;
+  /** Empty for the main component and for a coordinator. */
+  readonly moves: readonly string[];
+  /** The routing key, or null if the component is not partitioned. */
+  readonly by: string | null;
+  readonly partitions: number;
+  /** The CPU time per command of the busiest partition. */
+  readonly microseconds: number;
+  /** That time relative to the bottleneck's, from 0 to 1. */
+  readonly load: number;
+  /** The handler that takes the most time here, if any runs. */
+  readonly busiestHandler: string | null;
+  /** The most frequent routing key, if it alone is more than half of a partition's fair share of the messages. */
+  readonly hotKey: { readonly value: string; readonly share: number } | null;
+}
+
+export interface Suggestion {
+  readonly role: string;
+  /** The rewrite that the blockers prevent, as a gerund phrase: "partitioning `Replica`". */
+  readonly enables: string;
+  /** All of them must be removed. */
+  readonly blockers: readonly {
+    /** The field at fault, if there is one. */
+    readonly field: string | null;
+    readonly code: string;
+    readonly message: string;
+    readonly help: string;
+    readonly span: Span;
+  }[];
+  /** The priced speedup on the same budget. It is an upper bound unless there is a `fix`. */
+  readonly speedup: number;
+  /** The title of a quick fix that was applied in memory to obtain `speedup`. */
+  readonly fix: string | null;
+  /** The component that would then be busiest, as `Role.component`. */
+  readonly nextBottleneck: string;
+}
+
+/** Returns the predicted plan that has the components and partition counts of a rewrite, if there is one. */
+export function findPredictedPlan({ existing, best, original }: Prediction, { roles }: Rewrite): PredictedPlan | undefined {
+  const wanted = roles.flatMap(({ role, components }) =>
+    components.flatMap(({ name, partitioning }) => [
+      [role, name, partitioning?.partitions ?? 1],
+      ...(partitioning?.replication === undefined ? [] : [[role, partitioning.replication.coordinator, 1]]),
+    ]),
+  );
+  const print = (rows: readonly (readonly unknown[])[]): string => rows.map((row) => JSON.stringify(row)).sort().join();
+  return [existing, best, original].find(
+    (plan): plan is PredictedPlan =>
+      plan !== null && print(plan.components.map(({ role, name, partitions }) => [role, name, partitions])) === print(wanted),
+  );
+}
+
+export function storePrediction(folder: string, protocol: Protocol, prediction: Prediction): void {
+  writeCached(folder, "prediction", protocol.modules.map(({ text }) => text), prediction);
+}
+
+/** Returns the latest prediction for the protocol in a folder, unless a module that declares roles has changed since. */
+export function readPrediction(folder: string, protocol: Protocol): Prediction | undefined {
+  return readCached(folder, "prediction", protocol.modules.map(({ text }) => text)) as Prediction | undefined;
+}
+
+/** Stores a value under `node_modules/.cache`, if the project has a writable one. */
+export function writeCached(folder: string, kind: string, key: unknown, value: unknown): void {
+  try {
+    const path = cacheFile(folder, kind);
+    mkdirSync(dirname(path), { recursive: true });
+    replaceFiles("", [{ path, text: JSON.stringify({ digest: hash(key), value }) }]);
+  } catch {
+    // Without a cache, the next command measures again.
+  }
+}
+
+/** Returns the value that was stored with an equal key. */
+export function readCached(folder: string, kind: string, key: unknown): unknown {
+  try {
+    const entry = JSON.parse(readFileSync(cacheFile(folder, kind), "utf8")) as { digest: string; value: unknown };
+    return entry.digest === hash(key) ? entry.value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function cacheFile(folder: string, kind: string): string {
+  const project = folderWith("node_modules", folder);
+  if (project === undefined) throw new Error("There is no node_modules.");
+  return join(project, "node_modules", ".cache", "riven", `${kind}-${hash(join(folder, ".")).slice(0, 16)}.json`);
+}
+
+/** Changes with the format of any stored value. */
+const FORMAT = 1;
+
+function hash(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify([FORMAT, value])).digest("hex");
+}

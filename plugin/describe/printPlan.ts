@@ -1,0 +1,63 @@
+/** Writes `riven.plan.ts` for a plan that the optimizer found. */
+import { createHash } from "node:crypto";
+import { wrap } from "../diagnostics/renderText.ts";
+import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
+import type { Role } from "../model/protocol.ts";
+import type { ComponentRequest } from "../planner/trial.ts";
+
+export interface PlanText {
+  /** The paragraphs of the comment at the top. */
+  readonly summary: readonly string[];
+  readonly roles: readonly {
+    readonly role: Role;
+    readonly components: readonly (ComponentRequest & { readonly comment?: string })[];
+  }[];
+}
+
+const MARK = /^\/\/ Written by `riven plan` \(([\da-f]{8})\)\..*\r?\n/;
+
+/** @param folder The folder of the plan, relative to the project's root. */
+export function printPlan({ summary, roles }: PlanText, folder: string, ending: ImportEnding): string {
+  const imports = [...new Set(roles.map(({ role }) => role.file))].map((file) => {
+    const names = roles.filter(({ role }) => role.file === file).map(({ role }) => role.name);
+    return `import { ${names.sort().join(", ")} } from ${JSON.stringify(specifierOf(file, folder, ending))};`;
+  });
+  const plans = roles.flatMap(({ role, components }) => [
+    `  plan(${role.name}, {`,
+    ...components.flatMap(({ comment, ...request }) => [
+      ...(comment === undefined ? [] : [wrap(comment, "    // ")]),
+      `    ${request.name}: ${printOptions(request)},`,
+    ]),
+    "  }),",
+  ]);
+  const body = [
+    ...summary.map((paragraph) => wrap(paragraph, "// ")),
+    'import { plan } from "riven";',
+    ...imports,
+    "",
+    "export default [",
+    ...plans,
+    "];",
+    "",
+  ].join("\n");
+  return `// Written by \`riven plan\` (${checksum(body)}). You may edit this file; replacing it then takes --force.\n${body}`;
+}
+
+function printOptions({ moves, hold, by, into }: ComponentRequest): string {
+  const options = [
+    ...(moves === undefined ? [] : [`moves: [${moves.map((move) => JSON.stringify(move)).join(", ")}]`]),
+    ...(hold === undefined ? [] : ["hold: true"]),
+    ...(by === undefined ? [] : [`by: ${JSON.stringify(by)}`]),
+    ...(into === undefined ? [] : [`into: ${String(into)}`]),
+  ];
+  return options.length === 0 ? "{}" : `{ ${options.join(", ")} }`;
+}
+
+/** Tests whether {@link printPlan} wrote a text, and at most a formatter has changed it since. */
+export function isUneditedPlan(text: string): boolean {
+  return MARK.exec(text)?.[1] === checksum(text.replace(MARK, ""));
+}
+
+function checksum(body: string): string {
+  return createHash("sha256").update(body.replace(/[\s,;"']/g, "")).digest("hex").slice(0, 8);
+}

@@ -1,0 +1,191 @@
+/**
+ * The optimizer's third pass: enumerates the legal plans of a role. It combines the candidates, and then finds a key for
+ * each component. The number of partitions does not affect legality, so it is left open.
+ */
+import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
+import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
+import { freshName } from "../analysis/slicing/freshNames.ts";
+import type { Component } from "../model/component.ts";
+import { printSend } from "../model/effect.ts";
+import { printKeySegment } from "../model/printKeySegment.ts";
+import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { describeFragments } from "./describeFragments.ts";
+import type { Candidate, Heat } from "./findCandidates.ts";
+import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+
+/** What the search knows about the workload. */
+export interface Guide {
+  readonly heat: Heat;
+  /** Returns the share of a handler's messages that have the most frequent value of a column, from 0 to 1. */
+  readonly skew: (handler: string, column: string) => number;
+  /** Estimates the load of the busiest process, given many machines. Only the order of the results matters. */
+  readonly cost: (components: readonly Component[], only?: string) => number;
+  /** Keeps the handlers that clients call in the main component, and that component unpartitioned. */
+  readonly oneAddress: boolean;
+  readonly beforeTrial?: () => void;
+}
+
+export interface LegalPlans {
+  /** Each plan partitions as many components as it can. The first one decouples nothing. */
+  readonly plans: readonly Trial[];
+  /** True if there were too many plans to try them all. */
+  readonly isTruncated: boolean;
+}
+
+/** Beyond this number of plans, only the cheapest are extended. */
+const MANY_PLANS = 400;
+const EXTENDED = 50;
+/** The number of columns that are tried as the key of a component, besides the compiler's choice. */
+const COLUMNS_TRIED = 3;
+/** Stands for any number of partitions above one. */
+const INTO = 2;
+
+export function enumeratePlans(
+  protocol: Protocol,
+  role: Role,
+  candidates: readonly Candidate[],
+  guide: Guide,
+): LegalPlans {
+  const attempt = (requests: readonly ComponentRequest[]): Trial => {
+    guide.beforeTrial?.();
+    return tryPlan(protocol, role, requests);
+  };
+  const divisions = new Map<string, Trial>();
+  let isTruncated = false;
+  let level = [{ chosen: [] as readonly Candidate[], next: 0, trial: attempt([{ name: "main" }]) }];
+  while (level.length > 0) {
+    level = level.filter(({ trial }) => {
+      const isNew = isLegal(trial) && !divisions.has(divisionOf(trial));
+      if (isNew) divisions.set(divisionOf(trial), trial);
+      return isNew;
+    });
+    if (divisions.size > MANY_PLANS && level.length > EXTENDED) {
+      isTruncated = true;
+      const priced = level.map((one) => ({ one, cost: guide.cost(one.trial.components) }));
+      level = priced.sort((a, b) => a.cost - b.cost).slice(0, EXTENDED).map(({ one }) => one);
+    }
+    level = level.flatMap(({ chosen, next }) =>
+      candidates.slice(next).map((candidate, i) => {
+        const more = [...chosen, candidate];
+        return { chosen: more, next: next + i + 1, trial: attempt(named(protocol, role, more)) };
+      }),
+    );
+  }
+  const entries = guide.oneAddress ? calledByClients(protocol, role) : [];
+  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => entries.includes(name));
+  const keys = new Map<string, Key | undefined>();
+  const plans = [...divisions.values()]
+    .filter(({ components }) => components.filter(isEntry).every(({ name }) => name === "main"))
+    .flatMap((trial) => {
+      const keyed = trial.components.flatMap((component) => {
+        if (isEntry(component)) return [];
+        const code = codeOf(component, trial.components);
+        if (!keys.has(code)) keys.set(code, findKey(role, trial, component, guide, attempt));
+        const key = keys.get(code);
+        return key === undefined ? [] : [[component.name, key] as const];
+      });
+      return partitionMost(trial, keyed, attempt);
+    });
+  return { plans, isTruncated };
+}
+
+/** Lists the handlers to which an external role may send. */
+export function calledByClients(protocol: Protocol, role: Role): readonly string[] {
+  const flow = inferMessageFlow(protocol);
+  return role.handlers
+    .filter(({ name }) => sendersOf(flow, role.name, name).some(({ kind }) => kind === "external"))
+    .map(({ name }) => name);
+}
+
+type Key = Pick<ComponentRequest, "by">;
+type Attempt = (requests: readonly ComponentRequest[]) => Trial;
+
+/** Returns the legal key that spreads a component's load best, or undefined if it has none. */
+function findKey(role: Role, trial: Trial, component: Component, guide: Guide, attempt: Attempt): Key | undefined {
+  const { name, handlers, forwards } = component;
+  const hot = [...handlers, ...forwards.map(({ handler }) => handler)].filter(guide.heat.handler);
+  const messages = hot.flatMap((one) => findHandler(role, one) ?? []).filter(({ trigger }) => trigger.kind === "message");
+  // A handler that writes state without keys would run on every partition, so partitioning would divide nothing.
+  const fragments = describeFragments(role, trial.components).filter((one) => one.component === name);
+  const isUndivided = (handler: Handler): boolean =>
+    fragments
+      .filter((one) => one.handler === handler.name)
+      .every(({ keyless }) => keyless.some((field) => guide.heat.write(handler.name, field)));
+  if (messages.every(isUndivided)) return undefined;
+  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, key]]));
+  // The compiler finds a key if there is one, so its refusal saves a trial for every column.
+  const automatic = partitioned({});
+  if (!isLegal(automatic)) return undefined;
+  const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
+  const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));
+  const columns = [...new Set(messages.flatMap(routableKeys).map(printKey))]
+    .map((by) => ({ by, skew: Math.max(...messages.map((handler) => guide.skew(handler.name, by))) }))
+    .filter(({ skew }) => skew < 1)
+    .sort((a, b) => a.skew - b.skew || Number(chosen.includes(b.by)) - Number(chosen.includes(a.by)))
+    .slice(0, COLUMNS_TRIED);
+  const limit = guide.cost(automatic.components, name);
+  for (const { by } of columns) {
+    const explicit = partitioned({ by });
+    // A plan that names its key is easier to read, so the column wins a tie.
+    if (isLegal(explicit) && guide.cost(explicit.components, name) <= limit * 1.01) return { by };
+  }
+  return {};
+}
+
+/** Partitions all keyed components. If the composition rules refuse that, returns the largest legal subsets. */
+function partitionMost(trial: Trial, keyed: readonly (readonly [string, Key])[], attempt: Attempt): readonly Trial[] {
+  const subsets = keyed
+    .reduce<(typeof keyed)[]>((sets, one) => sets.flatMap((set) => [[...set, one], set]), [[]])
+    .sort((a, b) => b.length - a.length);
+  const found: { readonly set: typeof keyed; readonly plan: Trial }[] = [];
+  for (const set of subsets) {
+    if (found.some((larger) => set.every((one) => larger.set.includes(one)))) continue;
+    const plan = set.length === 0 ? trial : attempt(withKeys(trial, set));
+    if (isLegal(plan)) found.push({ set, plan });
+  }
+  return found.map(({ plan }) => plan);
+}
+
+function withKeys({ requests }: Trial, keyed: readonly (readonly [string, Key])[]): readonly ComponentRequest[] {
+  const keys = new Map(keyed);
+  return requests.map((request) => (keys.has(request.name) ? { ...request, ...keys.get(request.name), into: INTO } : request));
+}
+
+/** Returns the requests for a main component and the candidates, with names that describe them. */
+export function named(protocol: Protocol, role: Role, candidates: readonly Candidate[]): readonly ComponentRequest[] {
+  // The class of a component is named after the role and the component, and must differ from every role.
+  const suffixes = protocol.roles.flatMap(({ name }) => (name.startsWith(role.name) ? [name.slice(role.name.length)] : []));
+  const taken = new Set(["main", "coordinator", ...suffixes.map((one) => one.charAt(0).toLowerCase() + one.slice(1))]);
+  const requests = candidates.map(({ request }) => {
+    const name = freshName(namesFor(protocol, role, request.moves), taken);
+    taken.add(name);
+    return { ...request, name };
+  });
+  return [{ name: "main" }, ...requests];
+}
+
+function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): readonly string[] {
+  const word = (name: string): string => name.replace(/[^a-zA-Z0-9]/g, "").replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
+  const handlers = moves.flatMap((move) => findHandler(role, move) ?? []);
+  const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? handlers[0];
+  if (handler !== undefined) {
+    const isReply = protocol.roles
+      .flatMap((one) => one.handlers.flatMap(({ body }) => body?.effects ?? []))
+      .some(
+        (effect) =>
+          effect.kind === "send" &&
+          effect.destination.kind === "reply" &&
+          effect.message === handler.name &&
+          effect.roles.includes(role.name),
+      );
+    return isReply ? ["collector", `${word(handler.name)}Collector`] : [`${word(handler.name)}Handler`];
+  }
+  const send = role.handlers
+    .flatMap(({ name, body }) =>
+      (body?.effects ?? []).flatMap((one) => (one.kind === "send" && moves.includes(printSend(name, one)) ? [one] : [])),
+    )
+    .at(0);
+  if (send === undefined) return [`${word(moves[0] ?? "")}Store`];
+  const own = `${word(send.message)}Sender`;
+  return send.destination.kind === "all" ? ["broadcaster", own] : [own];
+}

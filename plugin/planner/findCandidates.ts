@@ -1,0 +1,142 @@
+/**
+ * The optimizer's second pass: finds the sets of moves that could each become a component. Only code and state that
+ * most commands use can be worth moving, so the search starts from those.
+ */
+import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { printSend, type SendEffect } from "../model/effect.ts";
+import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { contains, type Span } from "../model/span.ts";
+import { divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+
+/** Tells which code is hot: used often enough that moving it could matter. */
+export interface Heat {
+  readonly handler: (name: string) => boolean;
+  readonly send: (handler: string, send: SendEffect) => boolean;
+  readonly write: (handler: string, field: string) => boolean;
+}
+
+export interface Candidate {
+  readonly request: ComponentRequest & { readonly moves: readonly string[] };
+  /** The plan that has only this component. */
+  readonly trial: Trial;
+}
+
+export interface Candidates {
+  /** No two of these divide the role in the same way. */
+  readonly legal: readonly Candidate[];
+  readonly refused: readonly Candidate[];
+}
+
+const NAME = "newComponent";
+
+/** @param beforeTrial Runs before each trial, to report progress or to cancel the search. */
+export function findCandidates(protocol: Protocol, role: Role, heat: Heat, beforeTrial?: () => void): Candidates {
+  const hot = role.handlers.filter(({ name }) => heat.handler(name));
+  const sends = hot.flatMap(({ name, body }) =>
+    (body?.effects ?? []).flatMap((effect) =>
+      effect.kind === "send" && heat.send(name, effect) ? [[printSend(name, effect)]] : [],
+    ),
+  );
+  const fields = usedFields(role, hot).filter((name) => role.fields.some((field) => field.name === name));
+  // Handlers come before fields, because a plan that names handlers is easier to read.
+  const first = [...hot.map(({ name }) => [name]), ...handlerSets(role, hot), ...sends, ...fields.map((one) => [one])];
+  const attempt = trying(protocol, role, beforeTrial);
+  const direct = first.flatMap(attempt);
+  const extended = direct.flatMap((candidate) => extensionsOf(role, candidate)).flatMap(attempt);
+  return classify([...direct, ...extended]);
+}
+
+/** Finds the legal candidates that move several handlers together, as if all code were hot. */
+export function findHandlerSets(protocol: Protocol, role: Role, beforeTrial?: () => void): readonly Candidate[] {
+  const sets = handlerSets(role, role.handlers).filter(({ length }) => length > 1);
+  return classify(sets.flatMap(trying(protocol, role, beforeTrial))).legal;
+}
+
+/** Lists the handlers that use each field of these handlers, and each of these handlers with all that shares its state. */
+function handlerSets(role: Role, handlers: readonly Handler[]): readonly (readonly string[])[] {
+  const usersOf = (fields: readonly string[]): readonly Handler[] =>
+    role.handlers.filter((handler) => usedFields(role, [handler]).some((field) => fields.includes(field)));
+  const closure = (some: readonly Handler[]): readonly Handler[] => {
+    const more = usersOf(usedFields(role, some));
+    return more.length > some.length ? closure(more) : some;
+  };
+  return [
+    ...usedFields(role, handlers).map((field) => usersOf([field])),
+    ...handlers.map((handler) => closure([handler])),
+  ].map((set) => set.map(({ name }) => name));
+}
+
+function usedFields(role: Role, handlers: readonly Handler[]): readonly string[] {
+  return [...new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))))];
+}
+
+/** Returns a function that tries a set of moves, unless it has tried that set before or the set is the whole role. */
+function trying(
+  protocol: Protocol,
+  role: Role,
+  beforeTrial: (() => void) | undefined,
+): (moves: readonly string[]) => readonly Candidate[] {
+  const tried = new Set<string>();
+  return (moves) => {
+    const id = JSON.stringify(moves.toSorted());
+    if (tried.has(id) || role.handlers.every(({ name }) => moves.includes(name))) return [];
+    tried.add(id);
+    beforeTrial?.();
+    const request = { name: NAME, moves };
+    const trial = tryPlan(protocol, role, [request]);
+    if (isLegal(trial) || trial.refusals.some(({ severity }) => severity === "error")) return [{ request, trial }];
+    // The warning may be about a stale read, which holding the outputs prevents.
+    const held = { ...request, hold: true } as const;
+    const again = tryPlan(protocol, role, [held]);
+    return [isLegal(again) ? { request: held, trial: again } : { request, trial }];
+  };
+}
+
+function classify(candidates: readonly Candidate[]): Candidates {
+  const legal = new Map<string, Candidate>();
+  for (const candidate of candidates) {
+    const { trial } = candidate;
+    if (isLegal(trial) && trial.components.length > 1 && !legal.has(divisionOf(trial)))
+      legal.set(divisionOf(trial), candidate);
+  }
+  return { legal: [...legal.values()], refused: candidates.filter(({ trial }) => !isLegal(trial)) };
+}
+
+/** Extends a refused candidate by the handlers that its refusals point at, and separately by the fields. */
+function extensionsOf(role: Role, { request: { moves }, trial }: Candidate): readonly (readonly string[])[] {
+  const spans = trial.refusals.flatMap(spansOf);
+  const handlers = role.handlers
+    .filter((handler) => spans.some((span) => contains(handler.span, span) || accessesAt(role, handler, span).length > 0))
+    .map(({ name }) => name);
+  const fields = spans.flatMap((span) => fieldsAt(role, span));
+  // A handler that moves whole takes its sends with it.
+  const kept = moves.filter((move) => !handlers.some((name) => sendNames(role, name).includes(move)));
+  return [
+    [...kept, ...handlers],
+    [...moves, ...fields],
+  ].map((set) => [...new Set(set)]);
+}
+
+function sendNames(role: Role, handler: string): readonly string[] {
+  const effects = findHandler(role, handler)?.body?.effects ?? [];
+  return effects.flatMap((effect) => (effect.kind === "send" ? [printSend(handler, effect)] : []));
+}
+
+function spansOf({ span, related }: Diagnostic): readonly Span[] {
+  return [span, ...related.map((one) => one.span)];
+}
+
+/** Lists the state fields that the code at a span accesses, those of the smallest expression first. */
+export function fieldsAt(role: Role, span: Span): readonly string[] {
+  const distance = (other: Span): number => Math.abs(other.start - span.start) + Math.abs(other.end - span.end);
+  const fields = role.handlers
+    .flatMap((handler) => accessesAt(role, handler, span))
+    .sort((a, b) => distance(a.span) - distance(b.span))
+    .map(({ cell }) => cell.field);
+  return [...new Set(fields)].filter((name) => role.fields.some((field) => field.name === name));
+}
+
+function accessesAt(role: Role, handler: Handler, span: Span) {
+  return inferFootprint(role, handler).accesses.filter((one) => contains(span, one.span) || contains(one.span, span));
+}

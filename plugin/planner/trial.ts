@@ -1,0 +1,70 @@
+/** A trial submits a plan that no author has written to `applyPlans`, which alone decides whether it is legal. */
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Component } from "../model/component.ts";
+import type { Protocol, Role } from "../model/protocol.ts";
+import { requestedColumn, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
+import type { Span } from "../model/span.ts";
+import { applyPlans } from "./applyPlans.ts";
+
+/** A component of a plan, with the options that `riven.plan.ts` would give it. */
+export interface ComponentRequest {
+  readonly name: string;
+  /** Absent for the component that remains at the role's address. */
+  readonly moves?: readonly string[];
+  readonly hold?: true;
+  /** A column or `from.id`. If it is absent, the compiler chooses the key. */
+  readonly by?: string;
+  readonly into?: number;
+}
+
+export interface Trial {
+  readonly requests: readonly ComponentRequest[];
+  /** Meaningless if there are refusals, unless the trial was forced. */
+  readonly components: readonly Component[];
+  /** The errors and warnings. A plan that causes a warning, such as a stale read, is never proposed. */
+  readonly refusals: readonly Diagnostic[];
+}
+
+/** @param force Builds refused steps too, so that they can be priced. Such a plan must never be written. */
+export function tryPlan(protocol: Protocol, role: Role, requests: readonly ComponentRequest[], force = false): Trial {
+  const plan = toRequestedPlan(role, requests);
+  const { rewrite, diagnostics } = applyPlans(protocol, [plan], { force });
+  return {
+    requests,
+    components: rewrite.roles.find((one) => one.role === role.name)?.components ?? [],
+    refusals: diagnostics
+      .filter(({ severity }) => severity === "error" || severity === "warning")
+      .map((one) => ({ ...one, related: one.related.filter(({ span }) => span !== plan.span) })),
+  };
+}
+
+export function isLegal({ refusals }: Trial): boolean {
+  return refusals.length === 0;
+}
+
+/** Converts requests to the form in which the frontend reads them. Every request is located at the role's name. */
+export function toRequestedPlan(role: Role, requests: readonly ComponentRequest[]): RequestedPlan {
+  const span: Span = { ...role.nameSpan };
+  const components = requests.map(({ name, moves, hold, by, into }): RequestedComponent => ({
+    name,
+    nameSpan: span,
+    moves: moves?.map((text) => ({ text, span })),
+    hold: hold && span,
+    by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
+    into: into === undefined ? undefined : { partitions: into, span },
+  }));
+  return { role: role.name, span, components };
+}
+
+/** Identifies the code of a component, regardless of its name and of the moves that requested it. */
+export function codeOf({ name, handlers, forwards }: Component, all: readonly Component[]): string {
+  const left = all.flatMap((other) => other.forwards.filter(({ from }) => from === name));
+  const print = (some: Component["forwards"]): readonly string[] =>
+    some.map(({ handler, effects, channel }) => JSON.stringify([handler, effects, channel])).sort();
+  return JSON.stringify([handlers, print(forwards), print(left)]);
+}
+
+/** Identifies the way in which a trial divides the role's code. */
+export function divisionOf({ components }: Trial): string {
+  return JSON.stringify(components.map((component) => codeOf(component, components)).sort());
+}

@@ -1,0 +1,70 @@
+/** Compiles a protocol with a plan that is not on disk. */
+import { join } from "node:path";
+import { printPlan, type PlanText } from "./describe/printPlan.ts";
+import { defaultEnding, importEnding } from "./emit/text/specifiers.ts";
+import { PLAN_FILE } from "./frontend/config/protocolFolder.ts";
+import type { OpenProject } from "./frontend/project/project.ts";
+import { withEdits } from "./frontend/project/withEdits.ts";
+import { withTexts } from "./frontend/project/withTexts.ts";
+import { readPlans } from "./frontend/read/readPlans.ts";
+import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
+import { relativePath } from "./frontend/syntax/source/relativePath.ts";
+import type { Protocol } from "./model/protocol.ts";
+import { applyPlans } from "./planner/applyPlans.ts";
+import { compileProject, emptyResult, withOutput, type CompileOptions, type CompileResult } from "./pipeline.ts";
+
+export interface PlanFile {
+  /** Absolute. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** Prints a plan in the style of the project, for the place of its existing plan if it has one. */
+export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText): PlanFile {
+  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const ending = importEnding(protocol, defaultEnding(options, open.plan));
+  const isMts = protocol.roles.every(({ file }) => file.endsWith(".mts"));
+  const path = open.plan?.getFilePath() ?? join(open.folder, isMts ? PLAN_FILE.replace(/ts$/, "mts") : PLAN_FILE);
+  return { path, text: printPlan(plan, relativePath(open.root, open.folder), ending) };
+}
+
+/**
+ * Reads, checks and emits a plan from its text, as a build would. It skips the passes that do not depend on the plan.
+ *
+ * @param protocol The model of the same project, which must have no errors of its own.
+ */
+export function compileWithPlan(open: OpenProject, protocol: Protocol, file: PlanFile, options?: CompileOptions): CompileResult {
+  return withPlan(open, file, (planned) => {
+    const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
+    const applied = applyPlans(protocol, plans);
+    const all = [...diagnostics, ...applied.diagnostics];
+    return withOutput(planned, { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite }, options);
+  });
+}
+
+/**
+ * Applies the first quick fix that makes a refused plan legal by changing only the protocol. Fixes that add an assumption
+ * are left to the author.
+ */
+export function compileWithFix(
+  open: OpenProject,
+  file: PlanFile,
+): { readonly title: string; readonly compiled: CompileResult } | undefined {
+  return withPlan(open, file, (planned) => {
+    const errorsOf = ({ diagnostics }: CompileResult) => diagnostics.filter(({ severity }) => severity === "error");
+    const planPath = relativePath(open.root, file.path);
+    const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true }))
+      .flatMap((error) => error.fixes)
+      .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
+      .filter(({ edits }) => edits.some(({ span }) => span.file !== planPath));
+    for (const { title, edits } of fixes) {
+      const compiled = withEdits(planned, edits, (edited) => compileProject(edited, { emit: false }));
+      if (errorsOf(compiled).length === 0) return { title, compiled };
+    }
+    return undefined;
+  });
+}
+
+function withPlan<T>(open: OpenProject, { path, text }: PlanFile, run: (planned: OpenProject) => T): T {
+  return withTexts(open, new Map([[path, text]]), (changed) => run({ ...changed, plan: changed.project.getSourceFile(path) }));
+}

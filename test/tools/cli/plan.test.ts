@@ -1,0 +1,62 @@
+/** These tests run the real measuring processes, so they assert nothing that depends on a time. */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
+import { itLong } from "../../support/tier.ts";
+import { repository, riven } from "./riven.ts";
+
+const blocked = readFileSync(join(repository, "test/fixtures/optimizer/size-limit/protocol.ts"), "utf8");
+const store = blocked.replace(/^.*\/\/ planted\n/gm, "");
+const roots: string[] = [];
+
+function project(protocol: string): string {
+  const root = writeTemporaryProject({ "protocol.ts": protocol });
+  mkdirSync(join(root, "node_modules"));
+  roots.push(root);
+  return root;
+}
+
+afterAll(() => {
+  for (const root of roots) rmSync(root, { recursive: true, force: true });
+});
+
+it("writes a plan for generated clients, replaces only its own plan, and checks an existing one", async () => {
+  const cwd = project(store);
+  const file = join(cwd, "riven.plan.ts");
+  const plan = (...argv: readonly string[]) => riven(["plan", "--quick", "--in-flight", "1000000", ...argv], { cwd });
+  const first = await plan("--machines", "3", "--write");
+  expect(first).toMatchObject({ exitCode: 0, out: expect.stringContaining("The workload is generated clients") as string });
+  expect(readFileSync(file, "utf8")).toContain('main: { by: "key", into: 3 }');
+  expect((await plan("--check")).out).toContain("The existing plan is this plan.");
+  expect(await plan("--check", "--machines", "8")).toMatchObject({ exitCode: 1, out: expect.stringContaining("% behind the best") as string });
+
+  expect((await plan("--machines", "2", "--write")).exitCode).toBe(0);
+  const edited = readFileSync(file, "utf8").replace("into: 2", "into: 5");
+  writeFileSync(file, edited);
+  expect(await plan("--machines", "2", "--write")).toMatchObject({ exitCode: 2, err: expect.stringContaining("edited by hand") as string });
+  expect(readFileSync(file, "utf8")).toBe(edited);
+  const forced = JSON.parse((await plan("--machines", "2", "--write", "--force", "--json")).out) as { result: object };
+  expect(forced.result).toMatchObject({ written: "riven.plan.ts", plan: readFileSync(file, "utf8"), existing: { machines: 5 } });
+});
+
+it("refuses options that would be ignored", async () => {
+  expect((await riven(["plan", "samples/voting", "--write"])).err).toContain("--write requires --machines.");
+  expect((await riven(["plan", "samples/voting", "--force"])).err).toContain("--force requires --write.");
+});
+
+it("explains a workload in which nothing completes", async () => {
+  const cwd = project(store.replace(/^.*from\.stored.*\n/m, ""));
+  expect(await riven(["plan"], { cwd })).toMatchObject({ exitCode: 2, err: expect.stringContaining("No command completed.") as string });
+});
+
+it("writes nothing when it is interrupted", async () => {
+  const cwd = project(store);
+  const result = await riven(["plan", "--machines", "3", "--write"], { cwd, interrupted: () => Promise.resolve() });
+  expect(result).toMatchObject({ exitCode: 1, out: "Interrupted. Nothing was written.\n" });
+  expect(existsSync(join(cwd, "riven.plan.ts"))).toBe(false);
+});
+
+itLong("confirms a plan by replay", async () => {
+  const { out } = await riven(["plan", "--machines", "4", "--json"], { cwd: project(store) });
+  expect(JSON.parse(out)).toMatchObject({ ok: true, result: { method: "replay", best: { components: [{ by: "key" }] } } });
+});

@@ -1,0 +1,63 @@
+/** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
+import { compileProject, type OpenProject, openProject } from "../../../plugin/internal.ts";
+import { deploy, type SystemDefinition } from "../../../runtime/index.ts";
+import type { Profile } from "../../../tools/optimizer/measure/measurements.ts";
+import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
+import { optimize, type Optimized, type Request } from "../../../tools/optimizer/optimize.ts";
+import { programOf } from "../../../tools/optimizer/profile.ts";
+import { generateSystem } from "../../../tools/workload/generateSystem.ts";
+
+export const CALIBRATION = { message: 1, flush: 20 };
+
+/** An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. */
+export function fixedProfile(system: SystemDefinition, extra: { readonly [handler: string]: number } = {}): Profile {
+  const untimed = takeProfile(deploy(system, { clients: 16 }), (_, commands) => ({
+    commands,
+    totalMicroseconds: 1,
+    of: () => new Map(),
+    rangeOf: () => [0.9, 1.1],
+  }));
+  const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+  const roles = mapValues(untimed.roles, (role) => ({
+    ...role,
+    handlers: mapValues(role.handlers, (handler, name) => ({
+      ...handler,
+      microseconds:
+        handler.activations * (1 + (extra[name] ?? 0)) +
+        sum(Object.values(handler.sends).map(({ messages }) => messages)) +
+        sum(Object.values(handler.operations)) / 5,
+    })),
+  }));
+  return { ...untimed, roles, calibration: CALIBRATION, hasGeneratedClients: system.generated !== undefined };
+}
+
+function mapValues<T>(record: { readonly [key: string]: T }, change: (value: T, key: string) => T): { [key: string]: T } {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]));
+}
+
+export function openFolder(folder: string): OpenProject {
+  const opened = openProject(folder);
+  if (opened.diagnostics !== undefined) throw new Error(`${folder} cannot be opened.`);
+  return opened.project;
+}
+
+export type Planner = (options: Partial<Request>) => Promise<Optimized>;
+
+/** @param system The system, or the module of the roles if the clients are to be generated. */
+export function plannerFor(open: OpenProject, system: SystemDefinition | { readonly module: object }, extra?: { readonly [handler: string]: number }): Planner {
+  const compiled = compileProject(open, { emit: false });
+  const { protocol } = compiled;
+  const program = programOf(open, protocol, 16);
+  const profile = fixedProfile("module" in system ? generateSystem(program.workload.spec, [system.module], "load") : system, extra);
+  const existing = compiled.plans.length === 0 ? undefined : compiled;
+  const defaults = { machines: 16, inFlight: 2048, oneAddress: false, quick: true, progress: () => undefined };
+  return (options) => optimize({ open, protocol, existing, program, profile, ...defaults, ...options });
+}
+
+/** Prints each component as `Role.name: moves by key × partitions`. */
+export function componentsOf({ prediction }: Optimized): readonly string[] {
+  return prediction.best.components.map(
+    ({ role, name, moves, by, partitions }) =>
+      `${role}.${name}${moves.length === 0 ? "" : `: ${moves.join(", ")}`}${by === null ? "" : ` by ${by} × ${String(partitions)}`}`,
+  );
+}

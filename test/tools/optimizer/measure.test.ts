@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { On, peer, Role, type Ref } from "riven";
+import { deploy, instances, system, temporaryDirectory } from "../../../runtime/index.ts";
+import paxos from "../../../samples/paxos/bench.ts";
+import rewrittenPaxos from "../../../samples/paxos/rewritten/index.ts";
+import voting from "../../../samples/voting/run.ts";
+import { record, replay } from "../../../tools/optimizer/measure/recordAndReplay.ts";
+import { fixedProfile } from "./fixedProfile.ts";
+
+it("counts the activations, messages and hops of a command, and the same ones every time", () => {
+  const profile = fixedProfile(voting);
+  const { propose, voted } = profile.roles["Leader"]?.handlers ?? {};
+  expect(profile.hops).toBe(4);
+  expect(voted?.activations).toBeCloseTo(3, 1);
+  expect(voted?.senders).toEqual({ Participant: 3 });
+  expect(propose?.sends["Participant.vote"]).toMatchObject({ messages: expect.closeTo(3, 1) as number, nodes: 3 });
+  expect(voted?.columns["id"]).toEqual([]);
+  expect(voted?.columns["from.id"]?.map(([, share]) => share.toFixed(2))).toEqual(["0.33", "0.33", "0.33"]);
+  expect(fixedProfile(voting)).toEqual(profile);
+});
+
+it("fires timers by a clock that advances with the commands", () => {
+  const { p2b, votesOverdue, beat } = fixedProfile(paxos).roles["Proposer"]?.handlers ?? {};
+  expect(votesOverdue?.activations).toBeCloseTo(1, 0);
+  expect(beat?.activations).toBeLessThan(0.03);
+  expect(p2b?.activations).toBeLessThan(3.4);
+  // A slot is frequent only while it is in flight, but the ballot never changes.
+  expect([p2b?.columns["slot"], p2b?.columns["ballot"]?.[0]?.[1]]).toEqual([[], 1]);
+});
+
+it("replays a partition behind a coordinator without the rest of the system", () => {
+  const deployment = deploy(paxos, { rewritten: rewrittenPaxos, clients: 8 });
+  const directory = temporaryDirectory("riven-test-");
+  const file = join(directory.path, "recording");
+  try {
+    record(deployment, { commands: 1200, inFlight: 64 }, [{ role: "Acceptor", node: "acceptor-1", component: "main", file }]);
+    const { windows, messages, records, isFaithful } = replay(deployment, file);
+    expect([windows.length, isFaithful]).toEqual([3, true]);
+    expect(messages).toBeGreaterThan(2 / 3);
+    expect(messages).toBeLessThan(1.1);
+    expect(records).toBeGreaterThan(0.3);
+  } finally {
+    directory.release();
+  }
+});
+
+@Role({ external: true })
+abstract class Client {
+  abstract done(m: { id: string }): void;
+}
+
+@Role()
+class Server {
+  @On() work(m: { id: string }, from: Ref<Client>): void {
+    if (m.id !== "") throw new Error("out of order");
+    from.done(m);
+  }
+}
+
+class Driver extends Client {
+  private readonly server = peer(() => Server);
+
+  request(n: number): string {
+    this.server.work({ id: String(n) });
+    return String(n);
+  }
+
+  done(m: { id: string }): string {
+    return m.id;
+  }
+}
+
+it("reports a workload in which nothing completes, with the first failure", () => {
+  const broken = system({ name: "broken", roles: [instances(Server, 1)], clients: { driver: Driver } });
+  expect(() => fixedProfile(broken)).toThrow("No command completed. The first problem: Server.work threw: Error: out of order");
+});

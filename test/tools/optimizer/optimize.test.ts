@@ -1,0 +1,63 @@
+import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
+import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
+import paxos from "../../../samples/paxos/bench.ts";
+import voting from "../../../samples/voting/run.ts";
+import { componentsOf, openFolder, plannerFor } from "./fixedProfile.ts";
+
+describe("voting", () => {
+  const open = openFolder("samples/voting");
+  const plan = plannerFor(open, voting);
+
+  it("partitions the roles whole if clients can route", async () => {
+    const optimized = await plan({ machines: 16 });
+    expect(componentsOf(optimized)).toEqual(["Leader.main by id × 10", "Participant.main by id × 2"]);
+  });
+
+  it("keeps the handler that clients call at one address", async () => {
+    const optimized = await plan({ machines: 13, oneAddress: true });
+    expect(componentsOf(optimized)).toMatchInlineSnapshot();
+    expect(optimized.prediction.withMoreMachines).toBeNull();
+  });
+
+  it("writes a commented plan that the compiler accepts, and recognizes it until someone edits it", async () => {
+    const { file } = await plan({ machines: 13, oneAddress: true });
+    if (file === undefined) throw new Error("There is no plan.");
+    expect(file.text).toMatchInlineSnapshot();
+    expect(withTexts(open, new Map([[file.path, file.text]]), compileProject).diagnostics).toEqual([]);
+    expect(isUneditedPlan(file.text)).toBe(true);
+    expect(isUneditedPlan(file.text.replaceAll('"', "'").replaceAll("\n", "\r\n"))).toBe(true);
+    expect(isUneditedPlan(file.text.replace(/into: \d/, "into: 9"))).toBe(false);
+  });
+
+  it("predicts less with few commands in flight, because batches are smaller", async () => {
+    const [many, few] = [await plan({ inFlight: 4096 }), await plan({ inFlight: 32 })];
+    expect(few.prediction.best.speedup).toBeLessThan(many.prediction.best.speedup * 0.7);
+  });
+
+  it("prices the existing plan beside the best one", async () => {
+    const { best, existing, budget } = (await plan({ machines: "existing" })).prediction;
+    expect([budget, existing?.machines]).toEqual([16, 16]);
+    expect(existing?.speedup).toBeGreaterThan(2);
+    expect(existing?.speedup).toBeLessThan(best.speedup * 0.85);
+  });
+
+  it("has nothing to write without a spare machine, and refuses a smaller budget", async () => {
+    const { file, prediction } = await plan({ machines: 4 });
+    expect([file, prediction.best.speedup]).toEqual([undefined, 1]);
+    expect(prediction.withMoreMachines?.speedup).toBeGreaterThan(4);
+    await expect(plan({ machines: 3 })).rejects.toThrow("the system has 4 nodes (1 of Leader, 3 of Participant)");
+  });
+});
+
+describe("Multi-Paxos", () => {
+  it("finds the collector, and leaves machines unused when the replica is the bottleneck", async () => {
+    const plan = plannerFor(openFolder("samples/paxos"), paxos, { commit: 4 });
+    const optimized = await plan({ machines: 40, oneAddress: true });
+    const { best, withMoreMachines, caveats } = optimized.prediction;
+    expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Proposer.collector: p2b, votesOverdue by slot/));
+    expect(best.components[best.bottleneck]?.role).toBe("Replica");
+    expect(best.machines).toBeLessThan(29);
+    expect(withMoreMachines).toBeNull();
+    expect(caveats).toEqual(["These handlers never ran, and count as free: Proposer.preempted, Replica.install."]);
+  });
+});

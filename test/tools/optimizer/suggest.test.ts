@@ -1,0 +1,30 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { openFolder, plannerFor } from "./fixedProfile.ts";
+
+const folderOf = (name: string): string => join(__dirname, "..", "..", "fixtures", "optimizer", name);
+
+it.each([
+  ["global-counter", "writes"],
+  ["size-limit", "values"],
+  ["opaque-call", null],
+  ["second-key", "quotas"],
+  ["recent-list", "recent"],
+])("suggests removing the planted blocker of %s first", async (name, field) => {
+  const file = join(folderOf(name), "protocol.ts");
+  const plan = plannerFor(openFolder(folderOf(name)), { module: (await import(file)) as object });
+  const { prediction } = await plan({ machines: 4 });
+  const [first] = prediction.suggestions;
+  expect(prediction.workload).toBeNull();
+  expect(prediction.best.speedup).toBeLessThan(1.5);
+  expect(first).toMatchObject({ enables: "partitioning `Store`", blockers: [{ field }], fix: null });
+  expect(readFileSync(file, "utf8").split("\n")[(first?.blockers[0]?.span.line ?? 0) - 1]).toContain("// planted");
+  expect(first?.speedup).toBeGreaterThan(3.5);
+  expect(first?.speedup).toBeLessThanOrEqual(4);
+});
+
+it("names the smallest set of blockers if removing one enables nothing", async () => {
+  const module = (await import(join(folderOf("two-blockers"), "protocol.ts"))) as object;
+  const { prediction } = await plannerFor(openFolder(folderOf("two-blockers")), { module }, { put: 50 })({ machines: 4 });
+  expect(prediction.suggestions.map(({ blockers }) => blockers.map(({ field }) => field).sort())).toEqual([["previous", "writes"]]);
+});

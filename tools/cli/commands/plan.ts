@@ -1,0 +1,153 @@
+import { readFileSync } from "node:fs";
+import { type Command, Option } from "commander";
+import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
+import {
+  compileProject,
+  type CompileResult,
+  isUneditedPlan,
+  openProject,
+  type Prediction,
+  replaceFiles,
+  storePrediction,
+} from "../../../plugin/internal.ts";
+import { optimize } from "../../optimizer/optimize.ts";
+import { profile, programOf } from "../../optimizer/profile.ts";
+import { UsageError } from "../../usageError.ts";
+import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { displayPath, existingFolder } from "../folder.ts";
+import { wholeNumber } from "../numbers.ts";
+import type { Outcome } from "../outcome.ts";
+import { renderPrediction } from "../plan/renderPrediction.ts";
+
+interface PlanOptions {
+  readonly machines?: number;
+  readonly inFlight: number;
+  readonly clients: number;
+  readonly oneAddress?: true;
+  readonly quick?: true;
+  readonly write?: true;
+  readonly force?: true;
+  readonly check?: true;
+  readonly cache: boolean;
+}
+
+/** `--check` fails below this share of the best plan's speedup. */
+const GOOD_ENOUGH = 0.85;
+
+export function declarePlan(program: Command, run: Run): void {
+  withSharedOptions(program.command("plan"))
+    .summary("find the best plan for a number of machines")
+    .description(
+      "Profiles the protocol under its workload, prices every legal plan, and confirms the best ones by replaying their " +
+        "components. Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
+        "the most. The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
+    )
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--machines <n>", "the budget, counting every node (default: print the speedup for each budget)", wholeNumber(1, 1024))
+    .option("--in-flight <n>", "commands in flight in the whole system", wholeNumber(1, 1_000_000), 2048)
+    .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
+    .option("--one-address", "keep the handlers that clients call at one address, for clients that cannot route")
+    .option("--quick", "skip the replay, and only price the plans")
+    .option("--write", "write the plan to riven.plan.ts")
+    .option("--force", "with --write, replace a plan that was written or edited by hand")
+    .addOption(new Option("--check", "fail if the existing plan is more than 15 % behind the best").conflicts("write"))
+    .option("--no-cache", "profile again, even if the source has not changed")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven plan voting\n  riven plan voting --machines 12 --write\n" +
+        "  riven plan paxos --machines 20 --one-address --quick\n  riven plan paxos --check",
+    )
+    .action((folder: string, options: PlanOptions, command: Command) =>
+      run(command, async (context) => {
+        const interruption = new AbortController();
+        void context.io.interrupted().then(() => interruption.abort());
+        return plan(folder, options, context, interruption.signal).catch((error: unknown): Outcome => {
+          if (!interruption.signal.aborted) throw error;
+          return { diagnostics: [], root: context.io.cwd, text: "Interrupted. Nothing was written.", result: null, failed: true };
+        });
+      }),
+    );
+}
+
+async function plan(folder: string, options: PlanOptions, context: Context, signal: AbortSignal): Promise<Outcome> {
+  const { io, progress, colours } = context;
+  const { machines, inFlight, clients } = options;
+  const path = existingFolder(folder, io.cwd);
+  if (options.force === true && options.write === undefined) throw new UsageError("--force requires --write.");
+  if (options.write === true && machines === undefined)
+    throw new UsageError("--write requires --machines.", "Run riven plan without both to see the speedup for each budget.");
+  progress("analyzing the protocol ...");
+  const opened = openProject(path);
+  if (opened.diagnostics !== undefined) return { diagnostics: opened.diagnostics, root: io.cwd, text: "", result: null };
+  const open = opened.project;
+  const planPath = open.plan?.getFilePath();
+  const requireReplaceable = (): void => {
+    if (options.write === undefined || options.force === true || planPath === undefined) return;
+    if (isUneditedPlan(readFileSync(planPath, "utf8"))) return;
+    throw new UsageError(
+      `${displayPath(planPath, io.cwd)} was written or edited by hand.`,
+      "Run the command without --write to compare it with the best plan, or add --force to replace it.",
+    );
+  };
+  requireReplaceable();
+
+  // An error in the existing plan does not prevent finding a new one.
+  const planned = compileProject(open, { emit: false });
+  const existing = planPath === undefined || hasError(planned) ? undefined : planned;
+  const isPlanBroken = planPath !== undefined && existing === undefined;
+  const compiled = isPlanBroken && options.check === undefined ? compileProject({ ...open, plan: undefined }, { emit: false }) : planned;
+  const { root, protocol, diagnostics } = compiled;
+  if (hasError(compiled)) return { diagnostics, root, text: "", result: null };
+
+  const program = { ...programOf(open, protocol, clients), signal };
+  progress("profiling the protocol ...");
+  const optimized = await optimize({
+    open,
+    protocol,
+    existing,
+    program,
+    profile: await profile({ ...program, folder: path, version: io.version, usesCache: options.cache }),
+    machines: machines ?? (options.check && "existing"),
+    inFlight,
+    oneAddress: options.oneAddress === true,
+    quick: options.quick === true || (machines ?? options.check) === undefined,
+    progress,
+  });
+  const { file } = optimized;
+  const broken = isPlanBroken ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`] : [];
+  const prediction = { ...optimized.prediction, caveats: [...broken, ...optimized.prediction.caveats] };
+  const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
+  requireReplaceable(); // the author may have edited the plan meanwhile
+  if (written !== null && file !== undefined) replaceFiles("", [file]);
+  storePrediction(path, protocol, written === null ? prediction : { ...prediction, existing: prediction.best });
+
+  const shortfall = options.check === true ? findShortfall(prediction) : undefined;
+  const rendering = { showsCurve: (machines ?? options.check) === undefined, name: sourceFiles(root, io.cwd).name, colours };
+  const closing =
+    options.check === true
+      ? (shortfall ?? "The existing plan is within 15 % of the best.")
+      : written !== null
+        ? `wrote ${written}; riven build ${displayPath(path, io.cwd)} builds and verifies it`
+        : options.write === true
+          ? "There is no plan to write."
+          : undefined;
+  return {
+    diagnostics: [],
+    root,
+    text: [renderPrediction(prediction, rendering), ...(closing === undefined ? [] : [closing])].join("\n\n"),
+    result: { ...prediction, plan: file?.text ?? null, written },
+    failed: shortfall !== undefined,
+  };
+}
+
+function hasError({ diagnostics }: CompileResult): boolean {
+  return diagnostics.some(({ severity }) => severity === "error");
+}
+
+function findShortfall({ existing, original, best, budget }: Prediction): string | undefined {
+  const { machines, speedup } = existing ?? original;
+  if (machines > budget) return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
+  if (speedup >= best.speedup * GOOD_ENOUGH) return undefined;
+  const behind = Math.round((1 - speedup / best.speedup) * 100);
+  return `${existing === null ? "There is no plan, which" : "The existing plan"} is ${String(behind)} % behind the best.`;
+}

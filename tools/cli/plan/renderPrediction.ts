@@ -1,0 +1,108 @@
+/** Renders the result of `riven plan`. */
+import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
+import type { PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
+import { printPlace, type Span } from "../../../plugin/model/index.ts";
+import { printComponent, printSpeedup } from "../../optimizer/describeAllocation.ts";
+
+export interface RenderOptions {
+  readonly showsCurve: boolean;
+  /** Maps the path of a protocol file to the name that users see. */
+  readonly name: (file: string) => string;
+  readonly colours: Colours;
+}
+
+export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
+  const { best, existing, nodes, curve, suggestions, caveats } = prediction;
+  const { showsCurve, colours } = options;
+  const rows = curve.map(({ machines, speedup }) => [String(machines), speedup.toFixed(1), "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30))]);
+  const sections = [
+    showsCurve && curve.length > 1 ? renderTable([["machines", "speedup", ""], ...rows]) : "",
+    [wrap(`${colours.bold(headline(prediction))} ${outlook(prediction)}`), renderComponents(best, colours)].join("\n"),
+    [
+      wrap(bottleneckOf(best)),
+      ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
+      ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
+      ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
+    ].join("\n"),
+    suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
+    [methodOf(prediction), ...caveats].map((line) => colours.dim(wrap(line))).join("\n"),
+  ];
+  return sections.filter((section) => section !== "").join("\n\n");
+}
+
+function headline({ best, nodes, budget, curve }: Prediction): string {
+  if (best.machines > nodes) return `Speedup ${printSpeedup(best)}.`;
+  if (curve.length > 1) return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
+  return "No legal rewrite relieves the bottleneck, so the protocol is fastest as written.";
+}
+
+function outlook({ withMoreMachines: more, best, nodes, curve, budget }: Prediction): string {
+  if (more !== null) return `With ${String(more.machines)} machines, it would be ${more.speedup.toFixed(1)}.`;
+  const isAtEnd = (curve.at(-1)?.machines ?? 0) > 0.9 * budget && best.components[best.bottleneck]?.partitions !== 1;
+  return best.machines === nodes || isAtEnd ? "" : "More machines would not help.";
+}
+
+function renderComponents({ components }: PredictedPlan, { dim }: Colours): string {
+  const rows = components.map(({ role, name, moves, by, partitions, load, microseconds }, i) => [
+    components[i - 1]?.role === role ? "" : role,
+    moves.length === 0 ? name : `${name}: ${moves.join(", ")}`,
+    by === null ? "" : `by ${by}, into ${String(partitions)}`,
+    `${String(Math.round(load * 100))} %`,
+    `${microseconds.toFixed(1)} µs`,
+  ]);
+  const table = [["role", "component", "partitions", "load", "per command"], ...rows];
+  // The table aligns to the right, which suits only the last two columns.
+  const padded = table.map((row) => row.map((cell, i) => (i < 3 ? cell.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0))) : cell)));
+  const [head = "", ...lines] = renderTable(padded, "  ").split("\n");
+  return [dim(head), ...lines].join("\n");
+}
+
+function bottleneckOf(plan: PredictedPlan): string {
+  const handler = plan.components[plan.bottleneck]?.busiestHandler ?? null;
+  return `Bottleneck: ${printComponent(plan, plan.bottleneck)}${handler === null ? "" : `, whose most expensive handler is \`${handler}\``}.`;
+}
+
+function hotKeyOf({ role, name, by, hotKey }: PredictedComponent): readonly string[] {
+  if (hotKey === null) return [];
+  const share = String(Math.round(hotKey.share * 100));
+  return [`Hot key: ${share} % of the messages to ${role}.${name} have the same ${by ?? "key"}, ${JSON.stringify(hotKey.value)}.`];
+}
+
+function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
+  return [...new Set(unused.map(({ role }) => role))].map((role) => {
+    const moves = unused.filter((one) => one.role === role).map((one) => one.moves.map((move) => `\`${move}\``).join(" with "));
+    const why = best.components[best.bottleneck]?.role === role ? "The machines gain more in this plan." : `${role} is not the bottleneck.`;
+    return `Not chosen: moving ${moves.join(", or ")}. ${why}`;
+  });
+}
+
+function existingOf(existing: PredictedPlan, best: PredictedPlan): string {
+  if (existing === best) return "The existing plan is this plan.";
+  return `The existing plan: speedup ${printSpeedup(existing)}, limited by ${printComponent(existing, existing.bottleneck)}.`;
+}
+
+function renderSuggestion({ enables, blockers, speedup, fix, nextBottleneck }: Suggestion, index: number, { name, colours }: RenderOptions): string {
+  const place = (span: Span): string => printPlace({ ...span, file: name(span.file) });
+  const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
+  const obstacles = blockers.length === 1 ? "One thing prevents it:" : `These ${String(blockers.length)} things prevent it together:`;
+  return [
+    wrap(`${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${obstacles}`, "", "  "),
+    ...blockers.flatMap(({ message, span, code, help }) => [
+      wrap(`${place(span)}: ${message} ${colours.dim(`(${code})`)}`, "  ", "    "),
+      ...(blockers.length === 1 ? [wrap(`help: ${help}`, "    ", "      ")] : []),
+    ]),
+    ...(fix === null ? [] : [wrap(`quick fix: ${fix}`, "    ", "      ")]),
+  ].join("\n");
+}
+
+function methodOf({ workload, inFlight, method }: Prediction): string {
+  const load =
+    workload === null
+      ? "The workload is generated clients, which call every handler equally often; describe the real one in bench.ts."
+      : `The workload is ${workload}.`;
+  const how =
+    method === "replay"
+      ? "Each busy component was replayed alone, and the range is that of its windows."
+      : "The figures are priced from a profile and not confirmed by replay, so their error may exceed the range.";
+  return `${load} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;
+}

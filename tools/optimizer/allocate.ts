@@ -1,0 +1,222 @@
+/**
+ * The fifth pass: chooses a plan for each role and a number of partitions for each component, within a budget of machines.
+ *
+ * Given a bound on the busiest process, each role needs a minimum number of machines, whatever the other roles do.
+ * Bisection on the bound is therefore exact without the flush term, which couples neighbours. Moving single machines then
+ * accounts for that term.
+ */
+import type { Trial } from "../../plugin/internal.ts";
+import type { Calibration } from "./measure/measurements.ts";
+import { barrierCost, busiestPartition, flushCost, total, type ComponentLoad } from "./price.ts";
+
+/** Plans whose busiest processes differ by less than this factor count as equally fast. */
+export const TOLERANCE = 1.03;
+const MOST_PARTITIONS = 256;
+const BISECTIONS = 24;
+
+/** A way to decouple a role, with the load of each of its components. */
+export interface RoleOption {
+  readonly role: string;
+  readonly nodes: number;
+  readonly trial: Trial;
+  readonly loads: readonly ComponentLoad[];
+}
+
+/** The options of each role. The first option of a role decouples nothing. */
+export type Options = readonly (readonly RoleOption[])[];
+
+export interface Choice {
+  readonly option: RoleOption;
+  /** The number of partitions of each component. */
+  readonly partitions: readonly number[];
+}
+
+export interface Conditions {
+  readonly calibration: Calibration;
+  /** The commands in flight, and the messages that one of them takes in sequence in the original protocol. */
+  readonly inFlight: number;
+  readonly hops: number;
+  /** The factor by which replays have shown a component's priced work to be off. @defaultValue 1 */
+  readonly correction?: (load: ComponentLoad) => number;
+}
+
+/** The busiest partition of a component, or its coordinator. */
+export interface Process {
+  readonly load: ComponentLoad;
+  readonly name: string;
+  readonly partitions: number;
+  /** The CPU time per command, of which `flush` is spent on writes to sockets. */
+  readonly microseconds: number;
+  readonly flush: number;
+}
+
+export interface Allocation {
+  readonly choices: readonly Choice[];
+  readonly machines: number;
+  readonly hops: number;
+  readonly processes: readonly Process[];
+  /** The CPU time per command of the busiest process. */
+  readonly peak: number;
+}
+
+/** Prices a complete plan. */
+export function evaluate(choices: readonly Choice[], conditions: Conditions): Allocation {
+  const { calibration, inFlight, hops: original } = conditions;
+  const placed = choices.flatMap(({ option, partitions }) => option.loads.map((load, i) => ({ load, partitions: partitions[i] ?? 1 })));
+  const hops = original + total(placed, ({ load }) => load.upstream.length);
+  const flush = (links: number, messages: number): number => flushCost(links, messages, inFlight / hops, calibration);
+  const processes = placed.flatMap(({ load, partitions }): readonly Process[] => {
+    const toClients = [...load.sends.keys(), ...[...load.receives.values()].flatMap(Object.keys)].some(
+      (name) => !placed.some((other) => other.load.role === name.split(".")[0]),
+    );
+    const links = Number(toClients) + total(placed, (other) => linksBetween(load, other.load) * other.partitions);
+    const writes = flush(links, busiestPartition(load, partitions, calibration).messages);
+    const own = { load, name: load.name, partitions, microseconds: workOf(load, partitions, conditions) + writes, flush: writes };
+    if (load.coordinator === undefined || !hasCoordinator(load, partitions)) return [own];
+    const barrier = barrierCost(load.coordinator.rounds, partitions, calibration);
+    const rounds = flush(partitions, barrier.messages);
+    return [own, { load, name: load.coordinator.name, partitions: 1, microseconds: barrier.microseconds + rounds, flush: rounds }];
+  });
+  return { choices, hops, processes, machines: total(choices, machinesOf), peak: Math.max(...processes.map((one) => one.microseconds)) };
+}
+
+function workOf(load: ComponentLoad, partitions: number, { calibration, correction }: Conditions): number {
+  return busiestPartition(load, partitions, calibration).microseconds * (correction?.(load) ?? 1);
+}
+
+/** Returns the number of nodes whose component `b` exchanges hot messages with one instance of `a`. */
+function linksBetween(a: ComponentLoad, b: ComponentLoad): number {
+  let nodes = Number(a.role === b.role && (a.upstream.includes(b.name) || b.upstream.includes(a.name)));
+  for (const [message, receivers] of a.sends) if (b.receives.has(message)) nodes = Math.max(nodes, receivers);
+  for (const [message, senders] of a.receives) if (b.sends.has(message)) nodes = Math.max(nodes, senders[b.role] ?? 0);
+  return nodes;
+}
+
+function hasCoordinator({ coordinator }: ComponentLoad, partitions: number): boolean {
+  return coordinator !== undefined && (partitions > 1 || coordinator.isAlways);
+}
+
+function machinesOf({ option, partitions }: Choice): number {
+  const coordinators = option.loads.filter((load, i) => hasCoordinator(load, partitions[i] ?? 1)).length;
+  return option.nodes * (total(partitions, (count) => count) + coordinators);
+}
+
+/** Returns the original protocol. */
+export function unchanged(options: Options, conditions: Conditions): Allocation {
+  return evaluate(options.flatMap(([option]) => (option === undefined ? [] : [{ option, partitions: [1] }])), conditions);
+}
+
+/**
+ * Returns the best allocation for each way to decouple the roles, the preferred one first.
+ *
+ * @param isThorough Also starts the search from every option of every role, not only from the cheapest.
+ */
+export function allocate(options: Options, budget: number, conditions: Conditions, isThorough = true): readonly Allocation[] {
+  const restricted = isThorough ? options.flatMap((own, i) => own.map((option) => options.with(i, [option]))) : [];
+  // With the flush term, fewer machines can be faster, and they favour plans with fewer components.
+  const smaller = isThorough ? [0.8, 0.6, 0.4, 0.2].map((share) => bisect(options, Math.floor(budget * share), conditions)) : [];
+  const starts = [...[options, ...restricted].map((some) => bisect(some, budget, conditions)), ...smaller];
+  const distinct = new Map(starts.flatMap((choices) => (choices === undefined ? [] : [[identify(options, choices, true), choices] as const])));
+  const improved = [...distinct.values()].map((choices) => improve(evaluate(choices, conditions), budget, conditions));
+  const fastest = Math.min(...improved.map(({ peak }) => peak));
+  const trimmed = improved.map((one) => trim(one, one.peak <= fastest * TOLERANCE ? fastest * TOLERANCE : one.peak, conditions));
+  const ranked = rank([...trimmed, unchanged(options, conditions)], ({ peak }) => peak, fastest);
+  const ids = ranked.map(({ choices }) => identify(options, choices, false));
+  return ranked.filter((_, i) => ids.indexOf(ids[i] ?? "") === i);
+}
+
+/** Sorts by speed. Among the fastest, it prefers the fewest machines, then the fewest hops, then no coordinator. */
+export function rank<T extends Allocation>(all: readonly T[], peakOf: (one: T) => number, fastest = Math.min(...all.map(peakOf))): readonly T[] {
+  const speed = (one: T): number => Math.max(peakOf(one), fastest * TOLERANCE);
+  const coordinators = ({ processes }: T): number => processes.filter(({ name, load }) => name !== load.name).length;
+  return all.toSorted(
+    (a, b) =>
+      speed(a) - speed(b) || a.machines - b.machines || a.hops - b.hops || coordinators(a) - coordinators(b) || peakOf(a) - peakOf(b),
+  );
+}
+
+function identify(options: Options, choices: readonly Choice[], withPartitions: boolean): string {
+  return JSON.stringify(choices.map(({ option, partitions }, i) => [options[i]?.indexOf(option), withPartitions && partitions]));
+}
+
+/** Finds the lowest bound that the budget can meet, without the flush term. Returns undefined if the plans do not fit. */
+function bisect(options: Options, budget: number, conditions: Conditions): readonly Choice[] | undefined {
+  const meet = (bound: number): readonly Choice[] | undefined => {
+    const choices = options.flatMap((own) =>
+      own
+        .flatMap((option): readonly Choice[] => {
+          const most = Math.min(MOST_PARTITIONS, budget / option.nodes);
+          const partitions = option.loads.map((load) => fewestPartitions(load, bound, most, conditions));
+          return partitions.includes(Infinity) ? [] : [{ option, partitions }];
+        })
+        .sort((a, b) => machinesOf(a) - machinesOf(b))
+        .slice(0, 1),
+    );
+    return choices.length === options.length && total(choices, machinesOf) <= budget ? choices : undefined;
+  };
+  let [low, high] = [0, Math.max(...options.flat().flatMap(({ loads }) => loads.map((load) => workOf(load, 1, conditions))))];
+  let best = meet(high);
+  for (let step = 0; step < BISECTIONS && best !== undefined; step++) {
+    const middle = (low + high) / 2;
+    const met = meet(middle);
+    [low, high, best] = met === undefined ? [middle, high, best] : [low, middle, met];
+  }
+  return best;
+}
+
+/** Hot keys make the load uneven in the number of partitions, so every number is tried. */
+function fewestPartitions(load: ComponentLoad, bound: number, most: number, conditions: Conditions): number {
+  for (let partitions = 1; partitions <= (load.isDivisible ? most : 1); partitions++) {
+    const rounds = hasCoordinator(load, partitions) ? (load.coordinator?.rounds ?? 0) : 0;
+    if (barrierCost(rounds, partitions, conditions.calibration).microseconds > bound) break;
+    if (workOf(load, partitions, conditions) <= bound) return partitions;
+  }
+  return Infinity;
+}
+
+/** Adds, removes or moves one partition at a time, while that lowers the highest loads. */
+function improve(start: Allocation, budget: number, conditions: Conditions): Allocation {
+  // Unlike the maximum, this norm also falls when one of two equally busy components is relieved.
+  const norm = ({ processes }: Allocation): number => total(processes, ({ microseconds }) => (microseconds / start.peak) ** 32);
+  for (let current = start; ; ) {
+    const fewer = neighbours(current.choices, -1);
+    const [best] = [...fewer, ...[current.choices, ...fewer].flatMap((choices) => neighbours(choices, 1))]
+      .filter((choices) => total(choices, machinesOf) <= budget)
+      .map((choices) => evaluate(choices, conditions))
+      .sort((a, b) => norm(a) - norm(b));
+    if (best === undefined || norm(best) > norm(current) * 0.99) return current;
+    current = best;
+  }
+}
+
+/** Removes partitions while the busiest process stays within a bound. */
+function trim(start: Allocation, bound: number, conditions: Conditions): Allocation {
+  const [smaller] = neighbours(start.choices, -1)
+    .map((choices) => evaluate(choices, conditions))
+    .filter(({ peak }) => peak <= bound)
+    .sort((a, b) => a.machines - b.machines || a.peak - b.peak);
+  return smaller === undefined ? start : trim(smaller, bound, conditions);
+}
+
+function neighbours(choices: readonly Choice[], change: 1 | -1): readonly (readonly Choice[])[] {
+  return choices.flatMap(({ option, partitions }, role) =>
+    partitions.flatMap((count, i) =>
+      option.loads[i]?.isDivisible === true && count + change >= 1 && count + change <= MOST_PARTITIONS
+        ? [choices.with(role, { option, partitions: partitions.with(i, count + change) })]
+        : [],
+    ),
+  );
+}
+
+/** Returns the preferred allocation for increasing budgets, wherever it is faster than all smaller ones. */
+export function curveOf(options: Options, mostMachines: number, conditions: Conditions): readonly Allocation[] {
+  const curve = [unchanged(options, conditions)];
+  for (let budget = curve[0]?.machines ?? 0; budget < mostMachines; ) {
+    budget = Math.min(mostMachines, Math.max(budget + 1, Math.floor(budget * 1.05)));
+    const [best] = allocate(options, budget, conditions, false);
+    if (best === undefined || best.peak * TOLERANCE >= (curve.at(-1)?.peak ?? 0)) continue;
+    while ((curve.at(-1)?.machines ?? 0) >= best.machines) curve.pop();
+    curve.push(best);
+  }
+  return curve;
+}

@@ -1,0 +1,100 @@
+/** Converts an allocation to the forms that users see: a plan file, and a prediction. */
+import { count } from "../../plugin/diagnostics/index.ts";
+import {
+  type ComponentRequest,
+  type PlanText,
+  type PredictedComponent,
+  type PredictedPlan,
+  printKey,
+} from "../../plugin/internal.ts";
+import type { Component, Protocol } from "../../plugin/model/index.ts";
+import type { Allocation, Choice } from "./allocate.ts";
+import type { Measured } from "./confirm.ts";
+import { hotKeyOf } from "./price.ts";
+
+export function describeAllocation(measured: Measured, original: Measured): PredictedPlan {
+  const { machines, peak, range, processes, choices } = measured;
+  const components = processes.map(({ load, name, partitions, microseconds }): PredictedComponent => {
+    const { requests = [], components: built = [] } = choices.find(({ option }) => option.role === load.role)?.option.trial ?? {};
+    const isCoordinator = name !== load.name;
+    const [busiest] = isCoordinator ? [] : load.tasks.toSorted((a, b) => b.microseconds - a.microseconds);
+    const hot = hotKeyOf(load, partitions);
+    const request = requests.find((one) => one.name === name);
+    return {
+      role: load.role,
+      name,
+      moves: request?.moves ?? [],
+      by: partitions === 1 ? null : (request?.by ?? keyText(built.find((one) => one.name === name), busiest?.handler)),
+      partitions,
+      microseconds,
+      load: microseconds / peak,
+      busiestHandler: busiest?.handler ?? null,
+      hotKey: hot === undefined ? null : { value: String(hot[0]), share: hot[1] },
+    };
+  });
+  return {
+    machines,
+    speedup: original.peak / peak,
+    range: measured === original ? [1, 1] : [original.range[0] / range[1], original.range[1] / range[0]],
+    components,
+    bottleneck: components.findIndex(({ microseconds }) => microseconds === peak),
+  };
+}
+
+/** Prints the routing key of a component's busiest handler, or else of any. */
+function keyText(component: Component | undefined, handler: string | undefined): string {
+  const keys = Object.entries(component?.partitioning?.keys ?? {}).filter(([, key]) => key.length > 0);
+  const names = [handler, ...(component?.forwards ?? []).flatMap((one) => (one.handler === handler ? [one.name] : []))];
+  return printKey((keys.find(([name]) => names.includes(name)) ?? keys[0])?.[1] ?? []);
+}
+
+/** Returns the requests of a choice, with its numbers of partitions. */
+function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
+  return option.trial.requests.map(({ by, into: _, ...request }) => {
+    const into = partitions[option.loads.findIndex(({ name }) => name === request.name)] ?? 1;
+    return into === 1 ? request : { ...request, ...(by !== undefined && { by }), into };
+  });
+}
+
+/**
+ * Lists the roles that an allocation changes.
+ *
+ * @param predicted Supplies a comment for each component.
+ */
+export function plannedRoles(protocol: Protocol, { choices }: Allocation, predicted?: PredictedPlan): PlanText["roles"] {
+  return choices.flatMap((choice) => {
+    const role = protocol.roles.find(({ name }) => name === choice.option.role);
+    const components = requestsOf(choice)
+      .filter(({ moves, into }) => moves !== undefined || into !== undefined)
+      .map((request) => {
+        const own = predicted?.components.find((one) => one.role === role?.name && one.name === request.name);
+        const built = choice.option.trial.components.find(({ name }) => name === request.name);
+        return own === undefined || built === undefined ? request : { ...request, comment: commentOn(request, own, built) };
+      });
+    return role === undefined || components.length === 0 ? [] : [{ role, components }];
+  });
+}
+
+function commentOn(request: ComponentRequest, { load, by, partitions }: PredictedComponent, { proofs, partitioning }: Component): string {
+  // The last proof is that of the partitioning, which a plan with one partition does not request.
+  const used = partitioning !== undefined && partitions === 1 ? proofs.slice(0, -1) : proofs;
+  const rules = [...new Set(used.map(({ rule }) => rule))];
+  return [
+    `Load: ${String(Math.round(load * 100))} % of the bottleneck's.`,
+    ...(rules.length === 0 ? [] : [`${rules.length === 1 ? "Rule" : "Rules"}: ${rules.join(", ")}.`]),
+    ...(by !== null && request.by === undefined ? [`The compiler routes by ${by}.`] : []),
+    ...(partitioning?.replication !== undefined && partitions > 1 ? ["A coordinator takes one more machine."] : []),
+  ].join(" ");
+}
+
+/** Formats a speedup with its range, for example `2.6 (2.2 to 3.0) on 20 machines`. */
+export function printSpeedup({ speedup, range: [low, high], machines }: PredictedPlan): string {
+  const range = low.toFixed(1) === high.toFixed(1) ? "" : ` (${low.toFixed(1)} to ${high.toFixed(1)})`;
+  return `${speedup.toFixed(1)}${range} on ${count(machines, "machine")}`;
+}
+
+/** Names a component by its role alone, if the role has no other. */
+export function printComponent({ components }: PredictedPlan, index: number): string {
+  const { role = "", name = "" } = components[index] ?? {};
+  return components.filter((one) => one.role === role).length === 1 ? role : `${role}.${name}`;
+}

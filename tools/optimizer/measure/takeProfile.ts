@@ -1,0 +1,222 @@
+/** Profiles the original protocol. One run times the handlers, and another counts, because counting slows them down. */
+import { decodePayload, type Deployment, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
+import { median } from "../../bench/statistics.ts";
+import type { HandlerProfile, HotValue, Profile, RoleProfile } from "./measurements.ts";
+import type { Input, Station } from "./station.ts";
+import { FIRST_MEASURED, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
+import { cpuTime, Stopwatch } from "./stopwatch.ts";
+
+/** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
+const TIMED_COMMANDS = [360, 3000, 30_000];
+const BUDGET_MICROSECONDS = 2.5e6;
+/** These lengths are fixed, so that the counts do not vary with the speed of the machine. */
+const COUNTED_COMMANDS = { usual: 3000, expensive: 600 };
+/** Nodes whose times are this close count as equally busy, so that noise does not choose among them. */
+const EQUALLY_BUSY = 0.8;
+/** Rarer values are assumed to spread evenly. */
+const HOT_SHARE = 0.005;
+const DEEPEST_COLUMN = 3;
+
+/** @param time Times a run. Tests supply fixed times. */
+export function takeProfile(deployment: Deployment, time = timeHandlers): Omit<Profile, "calibration" | "hasGeneratedClients"> {
+  let timed = time(deployment, TIMED_COMMANDS[0] ?? 0);
+  for (const commands of TIMED_COMMANDS.slice(1)) {
+    const affordable = Math.min(commands, Math.floor(BUDGET_MICROSECONDS / timed.totalMicroseconds));
+    if (affordable >= 2 * timed.commands) timed = time(deployment, affordable);
+  }
+  const counter = new Counter();
+  const load = { commands: timed.commands < COUNTED_COMMANDS.usual ? COUNTED_COMMANDS.expensive : COUNTED_COMMANDS.usual, inFlight: Infinity };
+  const { hops, problem } = steadyRun(deployment, load, counter);
+  const roles = [...deployment.roles.values()]
+    .filter(({ external }) => !external)
+    .map(({ name }): readonly [string, RoleProfile] => {
+      const instances = deployment.instances.filter(({ role }) => role === name);
+      const totalOf = (instance: DeployedInstance): number => sum(timed.of(instance).values());
+      const most = Math.max(...instances.map(totalOf));
+      const busiest = instances.find((one) => totalOf(one) >= most * EQUALLY_BUSY) as DeployedInstance;
+      const handlers = counter.of(busiest, timed.of(busiest));
+      const ran = [...(counter.ran.get(name) ?? [])];
+      return [name, { node: busiest.id, nodes: instances.length, handlers, ran, range: timed.rangeOf(busiest) }];
+    });
+  return { roles: Object.fromEntries(roles), hops, totalMicroseconds: timed.totalMicroseconds, problem };
+}
+
+interface Timed {
+  readonly commands: number;
+  readonly totalMicroseconds: number;
+  /** Returns the microseconds per command of each handler. */
+  readonly of: (instance: DeployedInstance) => ReadonlyMap<string, number>;
+  readonly rangeOf: (instance: DeployedInstance) => readonly [number, number];
+}
+
+export function timeHandlers(deployment: Deployment, commands: number): Timed {
+  const stopwatch = new Stopwatch();
+  const empty = (): Map<string, number>[] => deployment.instances.map(() => new Map<string, number>());
+  const windows: { readonly times: Map<string, number>[]; readonly commands: number; readonly cpu: number }[] = [];
+  let [times, begun] = [empty(), cpuTime()];
+  steadyRun(
+    deployment,
+    { commands, inFlight: Infinity },
+    {
+      beginTurn: () => void stopwatch.lap(),
+      applied: ({ host }, input) => add(times[host.instance.number] as Map<string, number>, handlerOf(input), stopwatch.lap()),
+      endWindow: (completed) => {
+        windows.push({ times, commands: completed, cpu: cpuTime() - begun });
+        [times, begun] = [empty(), cpuTime()];
+      },
+    },
+  );
+  const measured = windows.slice(FIRST_MEASURED);
+  
+  const of = ({ number }: DeployedInstance): ReadonlyMap<string, number> => {
+    const handlers = new Set(measured.flatMap((window) => [...(window.times[number]?.keys() ?? [])]));
+    // The median ignores a window in which the handler was compiled, or the old generation was collected.
+    const timeOf = (handler: string): number => median(measured.map((one) => (one.times[number]?.get(handler) ?? 0) / one.commands));
+    return new Map([...handlers].map((handler) => [handler, timeOf(handler)]));
+  };
+  const rangeOf = (instance: DeployedInstance): readonly [number, number] => {
+    const mean = sum(of(instance).values());
+    const each = measured.map((window) => sum(window.times[instance.number]?.values() ?? []) / window.commands);
+    return mean === 0 ? [1, 1] : [Math.min(mean, ...each) / mean, Math.max(mean, ...each) / mean];
+  };
+  return { commands, totalMicroseconds: median(measured.map((one) => one.cpu / one.commands)), of, rangeOf };
+}
+
+function handlerOf(input: Input): string {
+  if (input.kind === "message") return input.message.handler;
+  return input.kind === "tick" || input.kind === "expiry" ? input.handler : "";
+}
+
+type Value = HotValue[0];
+
+class HandlerCounts {
+  readonly totals = { activations: 0, bytes: 0, timers: 0, records: 0 };
+  readonly senders = new Map<string, Set<string>>();
+  readonly sends = new Map<string, { messages: number; bytes: number; readonly nodes: Set<string> }>();
+  readonly operations = new Map<string, number>();
+  readonly paths = new Map<string, number>();
+  /** The occurrences of each value of each column, and the first and the last window in which it occurred. */
+  readonly columns = new Map<string, Map<Value, { count: number; readonly first: number; last: number }>>();
+}
+
+/** Counts what each handler of each instance does in the measured windows. */
+class Counter implements Probe {
+  readonly ran = new Map<string, Set<string>>();
+  readonly #counts = new Map<number, Map<string, HandlerCounts>>();
+  #window = 0;
+  #commands = 0;
+  #before = { timers: 0, records: 0 };
+  #accesses: { readonly field: string; readonly isWrite: boolean }[] = [];
+  #sent: Outgoing[] = [];
+
+  readonly observer = {
+    onRead: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: false }),
+    onWrite: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: true }),
+  };
+
+  readonly beginTurn = (station: Station): void => {
+    this.#before = { ...station.counts };
+    this.#accesses = [];
+    this.#sent = [];
+  };
+
+  readonly sent = (_: Station, messages: readonly Outgoing[]): void => void this.#sent.push(...messages);
+
+  readonly applied = (station: Station, input: Input): void => {
+    station.sync(); // so that the messages leave with the activation that sent them
+    const { role, number } = station.host.instance;
+    const ran = entry(this.ran, role, () => new Set<string>());
+    for (const name of input.kind === "start" ? station.host.startHandlers : [handlerOf(input)]) ran.add(name);
+    if (this.#window >= FIRST_MEASURED) {
+      const handlers = entry(this.#counts, number, () => new Map<string, HandlerCounts>());
+      this.#count(entry(handlers, handlerOf(input), () => new HandlerCounts()), station, input);
+    }
+    this.beginTurn(station);
+  };
+
+  readonly endWindow = (commands: number): void => {
+    if (this.#window++ >= FIRST_MEASURED) this.#commands += commands;
+  };
+
+  #count(counts: HandlerCounts, station: Station, input: Input): void {
+    counts.totals.activations++;
+    counts.totals.timers += station.counts.timers - this.#before.timers;
+    counts.totals.records += station.counts.records - this.#before.records;
+    const effects = new Set<string>();
+    for (const { field, isWrite } of this.#accesses) {
+      add(counts.operations, field, 1);
+      effects.add(`${isWrite ? "write" : "read"} ${field}`);
+    }
+    for (const { destination, handler, payload } of this.#sent) {
+      const message = `${destination.role}.${handler}`;
+      const traffic = entry(counts.sends, message, () => ({ messages: 0, bytes: 0, nodes: new Set<string>() }));
+      traffic.messages++;
+      traffic.bytes += payload.length;
+      traffic.nodes.add(destination.id);
+      effects.add(`send ${message}`);
+    }
+    add(counts.paths, JSON.stringify([...effects].sort()), 1);
+    if (input.kind !== "message") return;
+    const { from, payload } = input.message;
+    counts.totals.bytes += payload.length;
+    entry(counts.senders, from.role, () => new Set<string>()).add(from.id);
+    for (const [column, value] of [["from.id", from.id] as const, ...columnsIn(decodePayload(payload), [])]) {
+      const values = entry(counts.columns, column, () => new Map());
+      const seen = entry(values, value, () => ({ count: 0, first: this.#window, last: 0 }));
+      seen.count++;
+      seen.last = this.#window;
+    }
+  }
+
+  of({ number }: DeployedInstance, times: ReadonlyMap<string, number>): RoleProfile["handlers"] {
+    const per = (total: number): number => total / this.#commands;
+    return record(this.#counts.get(number) ?? new Map<string, HandlerCounts>(), (counts, name): HandlerProfile => {
+      const { activations, bytes, timers, records } = counts.totals;
+      return {
+        activations: per(activations),
+        microseconds: times.get(name) ?? 0,
+        bytes: per(bytes),
+        senders: record(counts.senders, ({ size }) => size),
+        sends: record(counts.sends, (one) => ({ messages: per(one.messages), bytes: per(one.bytes), nodes: one.nodes.size })),
+        operations: record(counts.operations, per),
+        timers: per(timers),
+        records: per(records),
+        paths: [...counts.paths].map(([effects, count]) => ({ effects: JSON.parse(effects) as string[], activations: per(count) })),
+        // A sequence number is frequent for a moment, but spreads evenly over a long run.
+        columns: record(counts.columns, (values) =>
+          [...values]
+            .filter(([, { first, last }]) => first === FIRST_MEASURED && last === WINDOWS - 1)
+            .map(([value, { count }]): HotValue => [value, count / activations])
+            .filter(([, share]) => share >= HOT_SHARE)
+            .sort((a, b) => b[1] - a[1]),
+        ),
+      };
+    });
+  }
+}
+
+function columnsIn(value: unknown, path: readonly string[]): readonly (readonly [string, Value])[] {
+  if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return [[path.join("."), value]];
+  if (typeof value === "bigint") return [[path.join("."), String(value)]];
+  if (typeof value !== "object" || value === null || Symbol.iterator in value || path.length === DEEPEST_COLUMN) return [];
+  return Object.entries(value).flatMap(([name, inner]) => columnsIn(inner, [...path, name]));
+}
+
+function entry<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+  if (!map.has(key)) map.set(key, create());
+  return map.get(key) as V;
+}
+
+function add(totals: Map<string, number>, key: string, amount: number): void {
+  totals.set(key, (totals.get(key) ?? 0) + amount);
+}
+
+function record<V, W>(map: ReadonlyMap<string, V>, convert: (value: V, key: string) => W): { [key: string]: W } {
+  return Object.fromEntries([...map].map(([key, value]) => [key, convert(value, key)]));
+}
+
+export function sum(values: Iterable<number>): number {
+  let total = 0;
+  for (const value of values) total += value;
+  return total;
+}

@@ -1,0 +1,246 @@
+/**
+ * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price, allocate and confirm. The
+ * optimizer is not trusted. Its result is the text of an ordinary plan, which the compiler reads and checks like any other.
+ */
+import { basename } from "node:path";
+import { setImmediate as yieldToSignals } from "node:timers/promises";
+import { count } from "../../plugin/diagnostics/index.ts";
+import {
+  compileProject,
+  type CompileResult,
+  compileWithFix,
+  compileWithPlan,
+  type OpenProject,
+  planFile,
+  type PlanFile,
+  type Prediction,
+} from "../../plugin/internal.ts";
+import type { Protocol } from "../../plugin/model/index.ts";
+import { UsageError } from "../usageError.ts";
+import { allocate, curveOf, evaluate, rank, TOLERANCE, unchanged, type Allocation, type Conditions, type Options, type RoleOption } from "./allocate.ts";
+import { confirming, corrected, unconfirmed, type Measured } from "./confirm.ts";
+import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
+import type { Profile } from "./measure/measurements.ts";
+import type { ProgramOptions } from "./measure/measuringProgram.ts";
+import { busiestPartition, total } from "./price.ts";
+import { optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
+import { busiestOf, suggest, type Fixer } from "./suggest.ts";
+
+/** The most plans that are replayed. */
+const CONFIRMED = 3;
+/** Ends a search in which the compiler refuses one plan after another. */
+const MOST_CAVEATS = 10;
+/** A candidate relieves its role if the role keeps at most this share of its work. */
+const RELIEF = 0.95;
+/** Without a budget, the curve extends to this many machines for each node, and to no fewer than `least`. */
+const CURVE = { perNode: 8, least: 32 };
+
+export interface Request {
+  readonly open: OpenProject;
+  readonly protocol: Protocol;
+  /** The compilation of the existing plan, if there is a legal one. */
+  readonly existing: CompileResult | undefined;
+  readonly profile: Profile;
+  readonly program: Omit<ProgramOptions, "rewritten">;
+  /** If undefined, the budget is the number of machines of the existing plan, or else the end of the curve. */
+  readonly machines: number | "existing" | undefined;
+  readonly inFlight: number;
+  readonly oneAddress: boolean;
+  /** Skips the replay and the quick fixes. */
+  readonly quick: boolean;
+  readonly progress: (text: string) => void;
+}
+
+export interface Optimized {
+  readonly prediction: Prediction;
+  /** The best plan, which the compiler has accepted. Undefined if no plan is better than none. */
+  readonly file: PlanFile | undefined;
+}
+
+/** @throws UsageError when the budget is below the number of nodes, or a replay fails. */
+export async function optimize(request: Request): Promise<Optimized> {
+  const { open, protocol, profile, program, inFlight, oneAddress, quick, progress } = request;
+  const listed: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
+  const profiled = profiledRoles(protocol, profile, oneAddress);
+  const nodes = total(profiled, (one) => one.profile.nodes);
+  const existing = request.existing && priceExisting(profiled, request.existing, listed);
+  const widest = Math.max(CURVE.least, CURVE.perNode * nodes);
+  const budget = request.machines === "existing" ? (existing?.machines ?? nodes) : (request.machines ?? widest);
+  if (budget < nodes) throw tooFewMachines(budget, profiled);
+
+  const roles: SearchedRole[] = [];
+  let trials = 0;
+  for (const one of profiled) {
+    await yieldToSignals();
+    program.signal?.throwIfAborted();
+    roles.push(searchRole(one, () => progress(`searching the plans of ${one.role.name}: ${count(++trials, "trial")} ...`)));
+  }
+  const options = roles.map((one) => one.options);
+  const caveats = [...caveatsOf(roles, profile)];
+  let subject = "";
+  const replay = confirming({ ...program, profile, inFlight, progress: (step) => progress(`${subject}: ${step} ...`) });
+  const measure: Measure = async (name, allocation, build) => {
+    subject = name;
+    return quick ? unconfirmed(allocation, profile) : replay(allocation, build);
+  };
+  const original = await measure("the original", unchanged(options, listed), () => undefined);
+  const measured = await measureFinalists({ request, options, budget, listed, original, measure, caveats });
+  const winner = rank([...measured, original], ({ peak }) => peak)[0] ?? original;
+  const best = describeAllocation(winner, original);
+  const conditions = quick ? listed : corrected(listed, [original, ...measured, winner]);
+  const priced = evaluate(winner.choices, conditions);
+  const curve = curveOf(options, request.machines === undefined ? widest : Math.max(widest, 2 * budget), conditions);
+  const build = (): CompileResult => compileProject(open, { typeCheckOutput: false });
+  const isSame = existing !== undefined && signatureOf(existing) === signatureOf(priced);
+  const current = isSame ? best : existing && describeAllocation(await measure("the existing plan", existing, build), original);
+
+  progress("looking for the next change ...");
+  await yieldToSignals();
+  program.signal?.throwIfAborted();
+  const bottleneck = busiestOf(winner).load.role;
+  const fix = quick ? undefined : fixerFor(open, protocol);
+  const last = curve.at(-1) ?? priced;
+  const prediction: Prediction = {
+    nodes,
+    budget,
+    workload: profile.hasGeneratedClients ? null : basename(program.workload.systemModule ?? ""),
+    inFlight,
+    oneAddress,
+    method: quick ? "profile" : "replay",
+    original: describeAllocation(original, original),
+    best,
+    existing: current ?? null,
+    curve: curve.map(({ machines, peak }) => ({ machines, speedup: (curve[0]?.peak ?? peak) / peak })),
+    withMoreMachines:
+      last.machines > budget && last.peak * TOLERANCE ** 2 < priced.peak
+        ? { machines: last.machines, speedup: (best.speedup * priced.peak) / last.peak }
+        : null,
+    notChosen: notChosen(roles, priced),
+    suggestions: suggest({ roles, best: priced, bottleneck, speedup: best.speedup, budget, conditions, fix }),
+    caveats,
+  };
+  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, priced, best) };
+  return { prediction, file: winner === original ? undefined : planFile(open, protocol, text) };
+}
+
+type Measure = (name: string, allocation: Allocation, build: () => CompileResult | undefined) => Promise<Measured>;
+
+interface Final {
+  readonly request: Request;
+  readonly options: Options;
+  readonly budget: number;
+  /** The conditions with the prices as they are listed, before any correction. */
+  readonly listed: Conditions;
+  readonly original: Measured;
+  readonly measure: Measure;
+  readonly caveats: string[];
+}
+
+/** Builds and measures the most promising plan, corrects the prices by the result, and repeats while a better one is in sight. */
+async function measureFinalists({ request, options, budget, listed, original, measure, caveats }: Final): Promise<readonly Measured[]> {
+  const { open, protocol, quick, progress } = request;
+  const measured: Measured[] = [];
+  const tried = new Set([signatureOf(original)]);
+  while (measured.length < (quick ? 1 : CONFIRMED)) {
+    const conditions = quick ? listed : corrected(listed, [original, ...measured]);
+    const next = allocate(options, budget, conditions).find((one) => !tried.has(signatureOf(one)));
+    if (next === undefined || next.peak > Math.min(...[original, ...measured].map(({ peak }) => peak)) * TOLERANCE) break;
+    tried.add(signatureOf(next));
+    progress("checking a plan ...");
+    // The static checker decides. A plan that it refuses is skipped, whatever its trials said.
+    const compiled = compileWithPlan(open, protocol, planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, next) }));
+    const error = compiled.diagnostics.find(({ severity }) => severity === "error");
+    if (error === undefined) measured.push(await measure(`plan ${String(measured.length + 1)}`, next, () => compiled));
+    else if (caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`) > MOST_CAVEATS) break;
+  }
+  return measured;
+}
+
+export function profiledRoles(protocol: Protocol, { roles, calibration }: Profile, oneAddress: boolean): readonly ProfiledRole[] {
+  return protocol.roles.flatMap((role) => {
+    const profile = Object.hasOwn(roles, role.name) ? roles[role.name] : undefined;
+    return profile === undefined ? [] : [{ protocol, role, profile, calibration, oneAddress }];
+  });
+}
+
+/** Prices a compiled plan with its own numbers of partitions. */
+export function priceExisting(roles: readonly ProfiledRole[], { rewrite, plans }: CompileResult, conditions: Conditions): Allocation {
+  const choices = roles.map((profiled) => {
+    const { name } = profiled.role;
+    const components = rewrite.roles.find(({ role }) => role === name)?.components ?? [];
+    const requests = (plans.find(({ role }) => role === name)?.components ?? []).map((one) => ({
+      name: one.name,
+      ...(one.moves && { moves: one.moves.map(({ text }) => text) }),
+    }));
+    return {
+      option: optionOf(profiled, { requests, components, refusals: [] }),
+      partitions: components.map(({ partitioning }) => partitioning?.partitions ?? 1),
+    };
+  });
+  return evaluate(choices, conditions);
+}
+
+/** Identifies the code, the keys and the partitions of each component. */
+function signatureOf({ choices }: Allocation): string {
+  return JSON.stringify(
+    choices.map(({ option, partitions }) =>
+      option.trial.components
+        .map(({ name, handlers, forwards, partitioning }, i) =>
+          JSON.stringify([name, handlers, forwards.map(({ handler, effects }) => [handler, effects]), partitions[i], partitions[i] !== 1 && partitioning?.keys]),
+        )
+        .sort(),
+    ),
+  );
+}
+
+function tooFewMachines(budget: number, roles: readonly ProfiledRole[]): UsageError {
+  const nodes = total(roles, ({ profile }) => profile.nodes);
+  const each = roles.map(({ role, profile }) => `${String(profile.nodes)} of ${role.name}`).join(", ");
+  return new UsageError(
+    `A budget of ${count(budget, "machine")} is too small: the system has ${count(nodes, "node")} (${each}).`,
+    `Every node needs a machine, including standbys. Use --machines ${String(nodes + 1)} or more to leave room for a rewrite.`,
+  );
+}
+
+function fixerFor(open: OpenProject, protocol: Protocol): Fixer {
+  return (name, components) => {
+    const roles = protocol.roles.filter((role) => role.name === name).map((role) => ({ role, components }));
+    const fixed = compileWithFix(open, planFile(open, protocol, { summary: [], roles }));
+    return fixed && { title: fixed.title, protocol: fixed.compiled.protocol };
+  };
+}
+
+/** Lists the unused candidates that would relieve their role. Others are not worth mentioning. */
+function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Prediction["notChosen"] {
+  return roles.flatMap(({ role, options: [whole, ...options], calibration }, i) => {
+    if (whole === undefined || whole.loads.every(({ isDivisible }) => isDivisible)) return [];
+    const used = choices[i]?.option.trial.requests.flatMap(({ moves = [] }) => moves) ?? [];
+    const peakOf = ({ loads }: RoleOption): number =>
+      Math.max(...loads.map((load) => (load.isDivisible ? 0 : busiestPartition(load, 1, calibration).microseconds)));
+    return options
+      .filter((option) => option.loads.length === 2 && peakOf(option) < peakOf(whole) * RELIEF)
+      .map(({ trial }) => ({ role: role.name, moves: trial.requests.flatMap(({ moves = [] }) => moves) }))
+      .filter(({ moves }) => !moves.some((move) => used.includes(move)));
+  });
+}
+
+function* caveatsOf(roles: readonly SearchedRole[], { problem }: Profile): Generator<string> {
+  const idle = roles.flatMap(({ role, profile }) =>
+    role.handlers
+      .filter(({ name, trigger }) => trigger.kind !== "recover" && !profile.ran.includes(name))
+      .map(({ name }) => `${role.name}.${name}`),
+  );
+  if (idle.length > 0) yield `These handlers never ran, and count as free: ${idle.join(", ")}.`;
+  if (problem !== undefined) yield `The profile includes failures. The first: ${problem}`;
+  for (const { role, isTruncated } of roles) {
+    if (isTruncated) yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;
+  }
+}
+
+function summaryOf({ best, budget, workload, inFlight, oneAddress, method }: Prediction): readonly string[] {
+  const load = `${workload ?? "generated clients"}, ${String(inFlight)} commands in flight`;
+  return [
+    `Predicted speedup: ${printSpeedup(best)}, of a budget of ${String(budget)}. Bottleneck: ${printComponent(best, best.bottleneck)}.`,
+    `Workload: ${load}${oneAddress ? ", one address for clients" : ""}. ${method === "replay" ? "Confirmed" : "Not confirmed"} by replay.`,
+  ];
+}

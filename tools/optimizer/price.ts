@@ -1,0 +1,300 @@
+/**
+ * The fourth pass: predicts the CPU time per command of a component's busiest partition.
+ *
+ *     share(n) × work + flush × links ÷ commands per event-loop iteration
+ *
+ * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the handler,
+ * the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
+ */
+import { describeFragments, type Fragment } from "../../plugin/internal.ts";
+import { type Component, findHandler, type Role } from "../../plugin/model/index.ts";
+import { partitionOf } from "../../runtime/index.ts";
+import type { Calibration, HandlerProfile, HotValue, RoleProfile } from "./measure/measurements.ts";
+import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
+
+/** Prices as ratios to one message in a host. `npm run bench -- optimizer` tests them against measured systems. */
+const PRICES = {
+  hundredBytes: 0.5,
+  stateOperation: 0.15,
+  timer: 0.3,
+  record: 2,
+  /** The costs outside the host, which a profile does not include: framing, encryption, the kernel and the log file. */
+  transportedMessage: 0.45,
+  transportedHundredBytes: 0.25,
+  writtenRecord: 0.5,
+} as const;
+
+/** A forward on a stateful channel is also numbered, retained and acknowledged. */
+const STATEFUL = 1.7;
+
+/** The way in which work is distributed over partitions. */
+type Spread =
+  /** By the hash of keys. The keys that are not hot spread evenly. */
+  | { readonly kind: "keys"; readonly hot: readonly HotValue[] }
+  /** By unknown keys, of which the most frequent has this share. */
+  | { readonly kind: "hottest"; readonly share: number }
+  | { readonly kind: "all" };
+
+const EVEN: Spread = { kind: "hottest", share: 0 };
+const FIRST: Spread = { kind: "hottest", share: 1 };
+
+interface Task {
+  readonly handler: string;
+  readonly microseconds: number;
+  /** The messages sent and received. */
+  readonly messages: number;
+  readonly spread: Spread;
+}
+
+/** The load of one component of a role's busiest node, per command. */
+export interface ComponentLoad {
+  readonly role: string;
+  readonly name: string;
+  readonly isDivisible: boolean;
+  readonly tasks: readonly Task[];
+  /** Present if partitions need a coordinator. A plan that asks for a single partition has one too. */
+  readonly coordinator: { readonly name: string; readonly rounds: number; readonly isAlways: boolean } | undefined;
+  /** The hot messages that the component sends, as `Role.message`, with the number of nodes that receive each. */
+  readonly sends: ReadonlyMap<string, number>;
+  /** The hot messages that it receives, with the number of nodes of each role that send them. */
+  readonly receives: ReadonlyMap<string, { readonly [role: string]: number }>;
+  /** The components that send it hot forwards. */
+  readonly upstream: readonly string[];
+}
+
+/** @param divisible Names a component to be priced as if it had a key that spreads evenly. */
+export function loadsOf(
+  role: Role,
+  profile: RoleProfile,
+  calibration: Calibration,
+  components: readonly Component[],
+  divisible?: string,
+): readonly ComponentLoad[] {
+  const fragments = describeFragments(role, components);
+  const priced = role.handlers.flatMap(({ name }) => {
+    const handler = handlerProfile(profile, name);
+    const own = fragments.filter((fragment) => fragment.handler === name);
+    return handler === undefined ? [] : priceFragments(handler, own, calibration);
+  });
+  return components.map((component): ComponentLoad => {
+    const own = priced.filter(({ fragment }) => fragment.component === component.name);
+    const replication = component.partitioning?.replication;
+    const isReplicated = ({ fragment }: Priced): boolean => Object.hasOwn(replication?.handlers ?? {}, fragment.handler);
+    const keyed = own.filter((one) => keyOf(component, one.fragment) !== undefined).sort((a, b) => b.microseconds - a.microseconds)[0];
+    const tasks = own.flatMap((one): readonly Task[] => {
+      const { fragment, handler, microseconds, messages } = one;
+      const task = { handler: fragment.handler, microseconds, messages };
+      if (component.name === divisible) return [{ ...task, spread: EVEN }];
+      const entries = keyed === undefined ? FIRST : spreadOf(component, keyed);
+      if (isReplicated(one)) {
+        // Each partition runs the whole handler, but iterates only over its own entries.
+        const divided = microseconds * shareOfEntries(handler, replication?.fields ?? [], calibration);
+        return [
+          { ...task, microseconds: microseconds - divided, spread: { kind: "all" } },
+          { ...task, microseconds: divided, messages: 0, spread: entries },
+        ];
+      }
+      // A one-shot timer fires on the partition that set it.
+      const isTimer = fragment.forward === undefined && findHandler(role, fragment.handler)?.trigger.kind === "after";
+      return [{ ...task, spread: isTimer ? entries : spreadOf(component, one) }];
+    });
+    const hot = own.filter(({ activations }) => activations > HOT);
+    return {
+      role: role.name,
+      name: component.name,
+      isDivisible: component.partitioning !== undefined || component.name === divisible,
+      tasks,
+      coordinator: replication && {
+        name: replication.coordinator,
+ isAlways: component.partitioning?.partitions === 1,
+        rounds: total(own.filter(isReplicated), ({ activations }) => activations),
+      },
+      sends: new Map(own.flatMap(({ sends }) => sends)),
+      receives: new Map(
+        hot.flatMap(({ fragment, handler }) => (fragment.forward ? [] : [[`${role.name}.${fragment.handler}`, handler.senders]])),
+      ),
+      upstream: [...new Set(hot.flatMap(({ fragment }) => fragment.forward?.from ?? []))],
+    };
+  });
+}
+
+interface Priced {
+  readonly fragment: Fragment;
+  readonly handler: HandlerProfile;
+  readonly activations: number;
+  readonly microseconds: number;
+  readonly messages: number;
+  readonly sends: readonly (readonly [message: string, nodes: number])[];
+}
+
+/** Divides the measured time of a handler among its fragments, of which the first receives the message. */
+function priceFragments(handler: HandlerProfile, fragments: readonly Fragment[], calibration: Calibration): readonly Priced[] {
+  const [entry, ...moved] = fragments;
+  if (entry === undefined) return [];
+  const received = Object.keys(handler.senders).length > 0 ? handler.activations : 0;
+  // The entry gets whatever the analysis attributes to no fragment, such as the effects of opaque code.
+  const shareOf = (fragment: Fragment, has: (one: Fragment) => boolean): number => {
+    const having = fragments.filter(has);
+    return having.length === 0 ? Number(fragment === entry) : Number(has(fragment)) / having.length;
+  };
+  const counted = fragments.map((fragment) => {
+    const sends = Object.entries(handler.sends).map(([message, traffic]) => {
+      const share = fragment === entry ? 1 - total(moved, (one) => one.sends[message] ?? 0) : (fragment.sends[message] ?? 0);
+      return { message, nodes: traffic.nodes, messages: traffic.messages * share, bytes: traffic.bytes * share };
+    });
+    const sent = total(sends, (one) => one.messages);
+    const messages = sent + (fragment === entry ? received : 0);
+    const bytes = total(sends, (one) => one.bytes) + (fragment === entry ? handler.bytes : 0);
+    const operations = total(Object.entries(handler.operations), ([field, count]) => count * shareOf(fragment, (one) => one.writes.includes(field)));
+    const records = handler.records * shareOf(fragment, (one) => one.logs);
+    const timers = handler.timers * shareOf(fragment, (one) => one.setsTimers);
+    const price = inHost(messages, bytes, calibration) + calibration.message * (operations * PRICES.stateOperation + timers * PRICES.timer + records * PRICES.record);
+    return { fragment, sends, messages, bytes, records, price, activations: activationsOf(handler, fragment, sent) };
+  });
+  const price = total(counted, (one) => one.price);
+  // Time beyond the prices belongs to the functions that the handler calls, if there are any.
+  const computation = entry.functions === undefined ? 0 : Math.max(0, handler.microseconds - price);
+  const forwardCost = ({ fragment, activations, messages, bytes }: (typeof counted)[number]): number => {
+    if (fragment.forward === undefined) return 0;
+    const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
+    const cost = inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
+    return fragment.forward.channel === undefined ? cost : cost * STATEFUL;
+  };
+  return counted.map((one) => {
+    const { fragment, activations } = one;
+    const forwards = fragment === entry ? counted.slice(1) : [one];
+    const share = price === 0 ? Number(fragment === entry) : one.price / price;
+    return {
+      fragment,
+      handler,
+      activations,
+      microseconds:
+        (handler.microseconds - computation) * share +
+        computation * (fragment.functions ?? 0) +
+        inTransport(one.messages, one.bytes, calibration) +
+        one.records * PRICES.writtenRecord * calibration.message +
+        total(forwards, forwardCost),
+      messages: one.messages + total(forwards, (forward) => forward.activations),
+      sends: one.sends.filter(({ messages }) => messages > HOT).map(({ message, nodes }) => [message, nodes] as const),
+    };
+  });
+}
+
+/** Estimates how often a fragment runs, from the effects that it contains. */
+function activationsOf(handler: HandlerProfile, fragment: Fragment, sent: number): number {
+  const { forward, isRepeated, sends, writes, reads } = fragment;
+  if (forward === undefined) return handler.activations;
+  // The sender suppresses a forward with a bound unless it would change the state.
+  const tested = forward.channel === undefined || forward.above !== undefined ? [] : reads.filter((field) => writes.includes(field));
+  const effects = [
+    ...Object.keys(sends).map((message) => `send ${message}`),
+    ...writes.map((field) => `write ${field}`),
+    ...tested.map((field) => `read ${field}`),
+  ];
+  return Math.max(effects.length === 0 ? handler.activations : activationsWith(handler, effects), isRepeated ? sent : 0);
+}
+
+/** Estimates the share of a replicated handler's time that its accesses to partitioned fields take. */
+function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], { message }: Calibration): number {
+  const operations = total(Object.entries(handler.operations), ([field, count]) => (replicas.includes(field) ? 0 : count));
+  const entries = operations * PRICES.stateOperation * message;
+  return entries === 0 ? 0 : entries / (entries + 2 * handler.activations * message);
+}
+
+function inHost(messages: number, bytes: number, { message }: Calibration): number {
+  return message * (messages + (bytes / 100) * PRICES.hundredBytes);
+}
+
+/** Returns a component's most frequent routing key, if it alone is more than half the fair share of a partition. */
+export function hotKeyOf({ tasks }: ComponentLoad, partitions: number): HotValue | undefined {
+  const [busiest] = tasks.toSorted((a, b) => b.microseconds - a.microseconds);
+  const hottest = busiest?.spread.kind === "keys" ? busiest.spread.hot[0] : undefined;
+  return hottest !== undefined && partitions > 1 && hottest[1] > 0.5 / partitions ? hottest : undefined;
+}
+
+/** Returns the microseconds that the transport spends on messages in large batches. */
+export function inTransport(messages: number, bytes: number, { message }: Calibration): number {
+  return message * (messages * PRICES.transportedMessage + (bytes / 100) * PRICES.transportedHundredBytes);
+}
+
+/** Returns the microseconds that writing records to the log file takes, without waiting for the disk. */
+export function inLog(records: number, { message }: Calibration): number {
+  return message * records * PRICES.writtenRecord;
+}
+
+type RoutingKey = NonNullable<Component["partitioning"]>["keys"][string];
+
+function keyOf({ partitioning }: Component, { forward, handler }: Fragment): RoutingKey | undefined {
+  const name = forward?.name ?? handler;
+  const key = partitioning !== undefined && Object.hasOwn(partitioning.keys, name) ? partitioning.keys[name] : undefined;
+  return key?.length === 0 ? undefined : key;
+}
+
+function spreadOf(component: Component, { fragment, handler }: Priced): Spread {
+  const key = keyOf(component, fragment);
+  if (key === undefined) return FIRST;
+  const columnsOf = (segment: RoutingKey[number]): readonly string[] => {
+    if (segment.kind === "applied") return segment.args.flatMap(columnsOf);
+    return segment.kind === "literal" ? [] : [segment.kind === "sender" ? "from.id" : segment.path.join(".")];
+  };
+  const values = key.flatMap(columnsOf).map((column) => hotValues(handler, column) ?? []);
+  if (key.length === 1 && key[0]?.kind !== "applied") return { kind: "keys", hot: values[0] ?? [] };
+  return { kind: "hottest", share: Math.min(1, ...values.map((hot) => hot[0]?.[1] ?? 0)) };
+}
+
+/** The work of a component's busiest partition, per command and without flushes. */
+export interface Busiest {
+  readonly microseconds: number;
+  readonly messages: number;
+}
+
+const known = new WeakMap<ComponentLoad, Busiest[]>();
+
+export function busiestPartition(load: ComponentLoad, partitions: number, calibration: Calibration): Busiest {
+  const cached = known.get(load) ?? [];
+  known.set(load, cached);
+  return (cached[partitions] ??= divide(load, partitions, calibration));
+}
+
+function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calibration: Calibration): Busiest {
+  const shares = tasks.map(({ spread }) => sharesOf(spread, partitions));
+  const each = Array.from({ length: partitions }, (_, partition) => {
+    const weighted = (count: (task: Task) => number): number =>
+      tasks.reduce((sum, task, i) => sum + count(task) * (shares[i]?.[partition] ?? 0), 0);
+    return { microseconds: weighted((task) => task.microseconds), messages: weighted((task) => task.messages) };
+  });
+  const busiest = each.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
+  if (coordinator === undefined || partitions === 1) return busiest;
+  const barrier = barrierCost(coordinator.rounds, 1, calibration);
+  return { microseconds: busiest.microseconds + barrier.microseconds, messages: busiest.messages + barrier.messages };
+}
+
+/** A round exchanges a request, a vote and a commit with each partition, on stateful channels. */
+export function barrierCost(rounds: number, partitions: number, calibration: Calibration): Busiest {
+  const messages = 3 * rounds * partitions;
+  return { messages, microseconds: STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)) };
+}
+
+function sharesOf(spread: Spread, partitions: number): readonly number[] {
+  if (spread.kind === "all") return Array.from({ length: partitions }, () => 1);
+  const hot = spread.kind === "keys" ? spread.hot : [];
+  const rest = 1 - (spread.kind === "keys" ? total(hot, ([, share]) => share) : spread.share);
+  const shares = Array.from({ length: partitions }, (_, i) => rest / partitions + (spread.kind === "hottest" && i === 0 ? spread.share : 0));
+  for (const [value, share] of hot) {
+    const partition = partitionOf(value, partitions);
+    shares[partition] = (shares[partition] ?? 0) + share;
+  }
+  return shares;
+}
+
+/**
+ * Returns the cost of the writes of one partition. Each link takes one write per iteration of the event loop, but no more
+ * than one per message.
+ */
+export function flushCost(links: number, messages: number, commandsPerIteration: number, { flush }: Calibration): number {
+  return flush * Math.min(links / Math.max(1, commandsPerIteration), messages / 2);
+}
+
+export function total<T>(items: readonly T[], count: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + count(item), 0);
+}

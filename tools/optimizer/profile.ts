@@ -1,0 +1,76 @@
+/**
+ * The first pass: measures what each handler of the original protocol costs and does under the workload. A profile is
+ * cached under a digest of the source and the machine, so planning again gives the same result.
+ */
+import { cpus } from "node:os";
+import { deriveSchema, deriveWorkload, findModule, hashFiles, type Heat, nearestConfig, type OpenProject, readCached, readImportedFiles, roleModules, writeCached } from "../../plugin/internal.ts";
+import type { Protocol } from "../../plugin/model/index.ts";
+import type { HandlerProfile, Profile, RoleProfile } from "./measure/measurements.ts";
+import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
+
+/** Code or state is hot above this number of uses per command. Only then can it be worth moving. */
+export const HOT = 0.05;
+
+export interface ProfileOptions extends ProgramOptions {
+  readonly folder: string;
+  /** Riven's version. */
+  readonly version: string;
+  readonly usesCache: boolean;
+}
+
+/** Selects the workload: `bench.ts`, otherwise `run.ts`, otherwise generated clients. */
+export function programOf(open: OpenProject, protocol: Protocol, clients: number): ProgramOptions {
+  const { root, folder } = open;
+  const workload = {
+    spec: deriveWorkload(folder, protocol, deriveSchema(open, protocol)),
+    roleModules: roleModules(root, protocol),
+    systemModule: findModule(folder, "bench.ts") ?? findModule(folder, "run.ts"),
+    clients,
+  };
+  return { workload, tsconfig: nearestConfig(folder) };
+}
+
+/** @throws UsageError when the workload cannot be run, or completes no command. */
+export async function profile(options: ProfileOptions): Promise<Profile> {
+  const { folder, workload, version, usesCache } = options;
+  const modules = [...workload.roleModules, ...(workload.systemModule === undefined ? [] : [workload.systemModule])];
+  const key = [version, process.version, cpus()[0]?.model, workload, modules.map((one) => hashFiles(readImportedFiles(one)))];
+  const known = usesCache ? (readCached(folder, "profile", key) as Profile | undefined) : undefined;
+  if (known !== undefined) return known;
+  const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));
+  writeCached(folder, "profile", key, measured);
+  return measured;
+}
+
+export function handlerProfile({ handlers }: RoleProfile, name: string): HandlerProfile | undefined {
+  return Object.hasOwn(handlers, name) ? handlers[name] : undefined;
+}
+
+/** Returns the activations per command that have any of the given effects. */
+export function activationsWith({ paths }: HandlerProfile, effects: readonly string[]): number {
+  const matching = paths.filter((path) => path.effects.some((effect) => effects.includes(effect)));
+  return matching.reduce((total, { activations }) => total + activations, 0);
+}
+
+export function heatOf(role: RoleProfile): Heat {
+  const isHot = (name: string, uses: (handler: HandlerProfile) => number): boolean => {
+    const handler = handlerProfile(role, name);
+    return handler !== undefined && uses(handler) > HOT;
+  };
+  return {
+    handler: (name) => isHot(name, ({ activations }) => activations),
+    send: (name, { roles, message }) =>
+      roles.some((to) => isHot(name, ({ sends }) => sends[`${to}.${message}`]?.messages ?? 0)),
+    write: (name, field) => isHot(name, (handler) => activationsWith(handler, [`write ${field}`])),
+  };
+}
+
+/** Returns the share of a handler's messages with the most frequent value of a column, or 1 if they lack the column. */
+export function skewOf(role: RoleProfile, handler: string, column: string): number {
+  const values = hotValues(handlerProfile(role, handler), column);
+  return values === undefined ? 1 : (values[0]?.[1] ?? 0);
+}
+
+export function hotValues(handler: HandlerProfile | undefined, column: string) {
+  return handler !== undefined && Object.hasOwn(handler.columns, column) ? handler.columns[column] : undefined;
+}

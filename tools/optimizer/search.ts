@@ -1,0 +1,49 @@
+/** Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as their guide. */
+import { type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
+import type { Protocol, Role } from "../../plugin/model/index.ts";
+import type { RoleOption } from "./allocate.ts";
+import type { Calibration, RoleProfile } from "./measure/measurements.ts";
+import { busiestPartition, loadsOf } from "./price.ts";
+import { heatOf, skewOf } from "./profile.ts";
+
+/** The number of partitions at which keys and plans are compared before machines are allocated. */
+const MANY_PARTITIONS = 8;
+
+/** A role with its profile. */
+export interface ProfiledRole {
+  readonly protocol: Protocol;
+  readonly role: Role;
+  readonly profile: RoleProfile;
+  readonly calibration: Calibration;
+  readonly oneAddress: boolean;
+}
+
+export interface SearchedRole extends ProfiledRole {
+  readonly candidates: Candidates;
+  readonly options: readonly RoleOption[];
+  readonly isTruncated: boolean;
+}
+
+export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () => undefined): SearchedRole {
+  const { protocol, role, profile, calibration, oneAddress } = profiled;
+  const heat = heatOf(profile);
+  const candidates = findCandidates(protocol, role, heat, beforeTrial);
+  const { plans, isTruncated } = enumeratePlans(protocol, role, candidates.legal, {
+    heat,
+    oneAddress,
+    beforeTrial,
+    skew: (handler, column) => skewOf(profile, handler, column),
+    cost: (components, only) =>
+      Math.max(
+        ...loadsOf(role, profile, calibration, components)
+          .filter(({ name }) => only === undefined || name === only)
+          .map((load) => busiestPartition(load, load.isDivisible ? MANY_PARTITIONS : 1, calibration).microseconds),
+      ),
+  });
+  return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated };
+}
+
+/** @param divisible Names a component to be priced as if it could be partitioned evenly. */
+export function optionOf({ role, profile, calibration }: ProfiledRole, trial: Trial, divisible?: string): RoleOption {
+  return { role: role.name, nodes: profile.nodes, trial, loads: loadsOf(role, profile, calibration, trial.components, divisible) };
+}

@@ -1,0 +1,133 @@
+/**
+ * Suggests the next change to the protocol. It prices each refused rewrite of the bottleneck's role as if it were legal,
+ * and then finds what blocks those that would gain the most. None of these plans is ever written.
+ */
+import { helpOf } from "../../plugin/diagnostics/index.ts";
+import {
+  type Blocker,
+  calledByClients,
+  type ComponentRequest,
+  findBlockers,
+  named,
+  type Suggestion,
+  type Trial,
+  tryPlan,
+} from "../../plugin/internal.ts";
+import type { Protocol } from "../../plugin/model/index.ts";
+import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
+import { busiestPartition } from "./price.ts";
+import { optionOf, searchRole, type SearchedRole } from "./search.ts";
+
+const SHOWN = 3;
+/** The number of refused rewrites whose blockers are determined. */
+const EXAMINED = 8;
+/** A smaller gain is within the error of the prices. */
+const LEAST_GAIN = 1.1;
+
+/** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
+export type Fixer = (role: string, requests: readonly ComponentRequest[]) => { readonly title: string; readonly protocol: Protocol } | undefined;
+
+export interface Situation {
+  readonly roles: readonly SearchedRole[];
+  /** The best legal allocation as it was priced, and the role that limits it. */
+  readonly best: Allocation;
+  readonly bottleneck: string;
+  /** The speedup that is reported for `best`. Gains are relative to it. */
+  readonly speedup: number;
+  readonly budget: number;
+  readonly conditions: Conditions;
+  readonly fix?: Fixer | undefined;
+  readonly beforeTrial?: (() => void) | undefined;
+}
+
+/** A refused plan of one role. */
+interface Hypothesis {
+  readonly enables: string;
+  readonly requests: readonly ComponentRequest[];
+  readonly option: RoleOption;
+}
+
+export function suggest(situation: Situation): readonly Suggestion[] {
+  const { roles, best, bottleneck, speedup, budget, conditions, fix, beforeTrial } = situation;
+  const index = roles.findIndex(({ role }) => role.name === bottleneck);
+  const [searched, chosen] = [roles[index], best.choices[index]];
+  if (searched === undefined || chosen === undefined) return [];
+  const allocateWith = (own: readonly RoleOption[]): Allocation =>
+    allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)[0] ?? best;
+  const gainOf = ({ peak }: Allocation): number => best.peak / peak;
+  const blocked = hypothesesOf(searched, chosen.option)
+    .map((hypothesis) => ({ ...hypothesis, allocation: allocateWith([...searched.options, hypothesis.option]) }))
+    .filter(({ allocation }) => gainOf(allocation) >= LEAST_GAIN)
+    .sort((a, b) => a.allocation.peak - b.allocation.peak)
+    .slice(0, EXAMINED)
+    .map((one) => ({ ...one, blockers: findBlockers(searched.protocol, searched.role, one.requests, beforeTrial) ?? [] }))
+    .filter(({ blockers }) => blockers.length > 0);
+  const fewest = Math.min(...blocked.map(({ blockers }) => blockers.length));
+  const ids = blocked.map(({ blockers }) => blockers.map(identify).sort().join());
+  return blocked
+    .filter(({ blockers }, i) => blockers.length === fewest && ids.indexOf(ids[i] ?? "") === i)
+    .slice(0, fewest === 1 ? SHOWN : 1)
+    .map(({ enables, requests, blockers, allocation }): Suggestion => {
+      const fixed = blockers.length === 1 ? fix?.(bottleneck, requests) : undefined;
+      const role = fixed?.protocol.roles.find(({ name }) => name === bottleneck);
+      const replanned = fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }, beforeTrial).options);
+      const exact = replanned !== undefined && gainOf(replanned) >= LEAST_GAIN ? replanned : undefined;
+      const next = busiestOf(exact ?? allocation);
+      return {
+        role: bottleneck,
+        enables,
+        blockers: blockers.map(describeBlocker),
+        speedup: speedup * gainOf(exact ?? allocation),
+        fix: exact === undefined ? null : (fixed?.title ?? null),
+        nextBottleneck: `${next.load.role}.${next.name}`,
+      };
+    })
+    .sort((a, b) => b.speedup - a.speedup);
+}
+
+export function busiestOf({ processes }: Allocation): Process {
+  return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
+}
+
+/** Lists the partitionings of the whole role and of the chosen plan's busiest component, and the refused candidates. */
+function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypothesis[] {
+  const { protocol, role, calibration, options, candidates, oneAddress } = searched;
+  const entries = oneAddress ? calledByClients(protocol, role) : [];
+  const entryComponents = ({ components }: Trial): readonly string[] =>
+    components.filter(({ handlers }) => handlers.some((name) => entries.includes(name))).map(({ name }) => name);
+  const partitionings = [...new Set([...options.slice(0, 1), chosen])].flatMap(({ trial, loads }): readonly Hypothesis[] => {
+    const workOf = (load: (typeof loads)[number]): number => busiestPartition(load, 1, calibration).microseconds;
+    const [busiest] = loads
+      .filter(({ name, isDivisible }) => !isDivisible && !entryComponents(trial).includes(name))
+      .sort((a, b) => workOf(b) - workOf(a));
+    if (busiest === undefined) return [];
+    const { name } = busiest;
+    return [
+      {
+        enables: `partitioning \`${loads.length === 1 ? role.name : `${role.name}.${name}`}\``,
+        requests: trial.requests.map((request) => (request.name === name ? { ...request, into: 2 } : request)),
+        option: optionOf(searched, trial, name),
+      },
+    ];
+  });
+  const decouplings = candidates.refused
+    // These refusals concern the way in which a plan is written, not the protocol.
+    .filter(({ trial }) => trial.refusals.every(({ code }) => code !== "RVN226" && !code.startsWith("RVN4")))
+    .flatMap((candidate): readonly Hypothesis[] => {
+      const forced = tryPlan(protocol, role, named(protocol, role, [candidate]), true);
+      if (forced.components.length < 2 || entryComponents(forced).some((name) => name !== "main")) return [];
+      const moves = candidate.request.moves.map((move) => `\`${move}\``).join(", ");
+      return [{ enables: `decoupling ${moves} from \`${role.name}\``, requests: forced.requests, option: optionOf(searched, forced) }];
+    });
+  return [...partitionings, ...decouplings];
+}
+
+function identify(blocker: Blocker): string {
+  const { file, start } = blocker.refusal.span;
+  return blocker.kind === "field" ? blocker.field : `${file}:${String(start)}`;
+}
+
+function describeBlocker(blocker: Blocker): Suggestion["blockers"][number] {
+  const { code, message, span } = blocker.refusal;
+  return { field: blocker.kind === "field" ? blocker.field : null, code, message, help: helpOf(blocker.refusal), span };
+}

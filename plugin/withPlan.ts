@@ -1,6 +1,7 @@
 /** Compiles a protocol with a plan that is not on disk. */
 import { join } from "node:path";
 import { printPlan, type PlanText } from "./describe/printPlan.ts";
+import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import { defaultEnding, importEnding } from "./emit/text/specifiers.ts";
 import { PLAN_FILE } from "./frontend/config/protocolFolder.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
@@ -33,12 +34,21 @@ export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText):
  *
  * @param protocol The model of the same project, which must have no errors of its own.
  */
-export function compileWithPlan(open: OpenProject, protocol: Protocol, file: PlanFile, options?: CompileOptions): CompileResult {
+export function compileWithPlan(
+  open: OpenProject,
+  protocol: Protocol,
+  file: PlanFile,
+  options?: CompileOptions,
+): CompileResult {
   return withPlan(open, file, (planned) => {
     const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
     const applied = applyPlans(protocol, plans);
     const all = [...diagnostics, ...applied.diagnostics];
-    return withOutput(planned, { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite }, options);
+    return withOutput(
+      planned,
+      { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite },
+      options,
+    );
   });
 }
 
@@ -49,22 +59,24 @@ export function compileWithPlan(open: OpenProject, protocol: Protocol, file: Pla
 export function compileWithFix(
   open: OpenProject,
   file: PlanFile,
-): { readonly title: string; readonly compiled: CompileResult } | undefined {
+): { readonly title: string; readonly refusal: Diagnostic; readonly protocol: Protocol } | undefined {
   return withPlan(open, file, (planned) => {
     const errorsOf = ({ diagnostics }: CompileResult) => diagnostics.filter(({ severity }) => severity === "error");
     const planPath = relativePath(open.root, file.path);
     const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true }))
-      .flatMap((error) => error.fixes)
+      .flatMap((refusal) => refusal.fixes.map((fix) => ({ ...fix, refusal })))
       .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
       .filter(({ edits }) => edits.some(({ span }) => span.file !== planPath));
-    for (const { title, edits } of fixes) {
+    for (const { title, edits, refusal } of fixes) {
       const compiled = withEdits(planned, edits, (edited) => compileProject(edited, { emit: false }));
-      if (errorsOf(compiled).length === 0) return { title, compiled };
+      if (errorsOf(compiled).length === 0) return { title, refusal, protocol: compiled.protocol };
     }
     return undefined;
   });
 }
 
 function withPlan<T>(open: OpenProject, { path, text }: PlanFile, run: (planned: OpenProject) => T): T {
-  return withTexts(open, new Map([[path, text]]), (changed) => run({ ...changed, plan: changed.project.getSourceFile(path) }));
+  return withTexts(open, new Map([[path, text]]), (changed) =>
+    run({ ...changed, plan: changed.project.getSourceFile(path) }),
+  );
 }

@@ -3,11 +3,10 @@
  * `riven cluster plan` can use it without measuring.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { replaceFiles } from "../emit/output/replaceFiles.ts";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
-import type { Rewrite } from "../model/component.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 
@@ -87,28 +86,48 @@ export interface Suggestion {
   readonly nextBottleneck: string;
 }
 
-/** Returns the predicted plan that has the components and partition counts of a rewrite, if there is one. */
-export function findPredictedPlan({ existing, best, original }: Prediction, { roles }: Rewrite): PredictedPlan | undefined {
-  const wanted = roles.flatMap(({ role, components }) =>
-    components.flatMap(({ name, partitioning }) => [
-      [role, name, partitioning?.partitions ?? 1],
-      ...(partitioning?.replication === undefined ? [] : [[role, partitioning.replication.coordinator, 1]]),
-    ]),
-  );
-  const print = (rows: readonly (readonly unknown[])[]): string => rows.map((row) => JSON.stringify(row)).sort().join();
+/** Returns the predicted plan that has exactly these components, including coordinators, if there is one. */
+export function findPredictedPlan(
+  { existing, best, original }: Prediction,
+  components: readonly Pick<PredictedComponent, "role" | "name" | "partitions">[],
+): PredictedPlan | undefined {
+  const print = (some: typeof components): string =>
+    some
+      .map(({ role, name, partitions }) => JSON.stringify([role, name, partitions]))
+      .sort()
+      .join();
   return [existing, best, original].find(
-    (plan): plan is PredictedPlan =>
-      plan !== null && print(plan.components.map(({ role, name, partitions }) => [role, name, partitions])) === print(wanted),
+    (plan): plan is PredictedPlan => plan !== null && print(plan.components) === print(components),
   );
 }
 
-export function storePrediction(folder: string, protocol: Protocol, prediction: Prediction): void {
-  writeCached(folder, "prediction", protocol.modules.map(({ text }) => text), prediction);
+interface StoredPrediction {
+  /** The digest of each module that declares roles, by absolute path. */
+  readonly modules: { readonly [path: string]: string };
+  readonly prediction: Prediction;
 }
 
-/** Returns the latest prediction for the protocol in a folder, unless a module that declares roles has changed since. */
-export function readPrediction(folder: string, protocol: Protocol): Prediction | undefined {
-  return readCached(folder, "prediction", protocol.modules.map(({ text }) => text)) as Prediction | undefined;
+export function storePrediction(root: string, folder: string, { modules }: Protocol, prediction: Prediction): void {
+  const digests = Object.fromEntries(modules.map(({ file, text }) => [join(root, file), hash(text)]));
+  writeCached(folder, "prediction", null, { modules: digests, prediction } satisfies StoredPrediction);
+}
+
+/**
+ * Returns the latest prediction for the protocol in a folder, unless a module that declares roles has changed since.
+ *
+ * @param textOf Returns the current text of a module. By default, it is read from the disk.
+ */
+export function readPrediction(
+  folder: string,
+  textOf: (path: string) => string | undefined = readText,
+): Prediction | undefined {
+  const stored = readCached(folder, "prediction", null) as StoredPrediction | undefined;
+  const isCurrent = Object.entries(stored?.modules ?? {}).every(([path, digest]) => hash(textOf(path)) === digest);
+  return isCurrent ? stored?.prediction : undefined;
+}
+
+function readText(path: string): string | undefined {
+  return existsSync(path) ? readFileSync(path, "utf8").replace(/^\uFEFF/, "") : undefined;
 }
 
 /** Stores a value under `node_modules/.cache`, if the project has a writable one. */
@@ -142,5 +161,7 @@ function cacheFile(folder: string, kind: string): string {
 const FORMAT = 1;
 
 function hash(value: unknown): string {
-  return createHash("sha256").update(JSON.stringify([FORMAT, value])).digest("hex");
+  return createHash("sha256")
+    .update(JSON.stringify([FORMAT, value]))
+    .digest("hex");
 }

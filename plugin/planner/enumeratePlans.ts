@@ -2,7 +2,6 @@
  * The optimizer's third pass: enumerates the legal plans of a role. It combines the candidates, and then finds a key for
  * each component. The number of partitions does not affect legality, so it is left open.
  */
-import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Component } from "../model/component.ts";
@@ -10,7 +9,7 @@ import { printSend } from "../model/effect.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { describeFragments } from "./describeFragments.ts";
-import type { Candidate, Heat } from "./findCandidates.ts";
+import { calledByClients, type Candidate, type Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 
 /** What the search knows about the workload. */
@@ -62,7 +61,10 @@ export function enumeratePlans(
     if (divisions.size > MANY_PLANS && level.length > EXTENDED) {
       isTruncated = true;
       const priced = level.map((one) => ({ one, cost: guide.cost(one.trial.components) }));
-      level = priced.sort((a, b) => a.cost - b.cost).slice(0, EXTENDED).map(({ one }) => one);
+      level = priced
+        .sort((a, b) => a.cost - b.cost)
+        .slice(0, EXTENDED)
+        .map(({ one }) => one);
     }
     level = level.flatMap(({ chosen, next }) =>
       candidates.slice(next).map((candidate, i) => {
@@ -89,14 +91,6 @@ export function enumeratePlans(
   return { plans, isTruncated };
 }
 
-/** Lists the handlers to which an external role may send. */
-export function calledByClients(protocol: Protocol, role: Role): readonly string[] {
-  const flow = inferMessageFlow(protocol);
-  return role.handlers
-    .filter(({ name }) => sendersOf(flow, role.name, name).some(({ kind }) => kind === "external"))
-    .map(({ name }) => name);
-}
-
 type Key = Pick<ComponentRequest, "by">;
 type Attempt = (requests: readonly ComponentRequest[]) => Trial;
 
@@ -104,7 +98,9 @@ type Attempt = (requests: readonly ComponentRequest[]) => Trial;
 function findKey(role: Role, trial: Trial, component: Component, guide: Guide, attempt: Attempt): Key | undefined {
   const { name, handlers, forwards } = component;
   const hot = [...handlers, ...forwards.map(({ handler }) => handler)].filter(guide.heat.handler);
-  const messages = hot.flatMap((one) => findHandler(role, one) ?? []).filter(({ trigger }) => trigger.kind === "message");
+  const messages = hot
+    .flatMap((one) => findHandler(role, one) ?? [])
+    .filter(({ trigger }) => trigger.kind === "message");
   // A handler that writes state without keys would run on every partition, so partitioning would divide nothing.
   const fragments = describeFragments(role, trial.components).filter((one) => one.component === name);
   const isUndivided = (handler: Handler): boolean =>
@@ -148,13 +144,17 @@ function partitionMost(trial: Trial, keyed: readonly (readonly [string, Key])[],
 
 function withKeys({ requests }: Trial, keyed: readonly (readonly [string, Key])[]): readonly ComponentRequest[] {
   const keys = new Map(keyed);
-  return requests.map((request) => (keys.has(request.name) ? { ...request, ...keys.get(request.name), into: INTO } : request));
+  return requests.map((request) =>
+    keys.has(request.name) ? { ...request, ...keys.get(request.name), into: INTO } : request,
+  );
 }
 
 /** Returns the requests for a main component and the candidates, with names that describe them. */
 export function named(protocol: Protocol, role: Role, candidates: readonly Candidate[]): readonly ComponentRequest[] {
   // The class of a component is named after the role and the component, and must differ from every role.
-  const suffixes = protocol.roles.flatMap(({ name }) => (name.startsWith(role.name) ? [name.slice(role.name.length)] : []));
+  const suffixes = protocol.roles.flatMap(({ name }) =>
+    name.startsWith(role.name) ? [name.slice(role.name.length)] : [],
+  );
   const taken = new Set(["main", "coordinator", ...suffixes.map((one) => one.charAt(0).toLowerCase() + one.slice(1))]);
   const requests = candidates.map(({ request }) => {
     const name = freshName(namesFor(protocol, role, request.moves), taken);
@@ -165,7 +165,8 @@ export function named(protocol: Protocol, role: Role, candidates: readonly Candi
 }
 
 function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): readonly string[] {
-  const word = (name: string): string => name.replace(/[^a-zA-Z0-9]/g, "").replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
+  const word = (name: string): string =>
+    name.replace(/[^a-zA-Z0-9]/g, "").replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
   const handlers = moves.flatMap((move) => findHandler(role, move) ?? []);
   const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? handlers[0];
   if (handler !== undefined) {
@@ -182,7 +183,9 @@ function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): rea
   }
   const send = role.handlers
     .flatMap(({ name, body }) =>
-      (body?.effects ?? []).flatMap((one) => (one.kind === "send" && moves.includes(printSend(name, one)) ? [one] : [])),
+      (body?.effects ?? []).flatMap((one) =>
+        one.kind === "send" && moves.includes(printSend(name, one)) ? [one] : [],
+      ),
     )
     .at(0);
   if (send === undefined) return [`${word(moves[0] ?? "")}Store`];

@@ -3,15 +3,14 @@
  * copy of the model and asks again, until the plan is legal. The copy serves only to explain; nothing is built from it.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Protocol, Role } from "../model/protocol.ts";
-import { contains, type Span } from "../model/span.ts";
+import type { Field, Protocol, Role } from "../model/protocol.ts";
+import { contains } from "../model/span.ts";
 import { fieldsAt } from "./findCandidates.ts";
 import { isLegal, tryPlan, type ComponentRequest } from "./trial.ts";
 
 export type Blocker = { readonly refusal: Diagnostic } & (
   | { readonly kind: "field"; readonly field: string }
-  | { readonly kind: "opaque"; readonly span: Span }
-  /** Any other refusal. It cannot be removed from the model, so further blockers may hide behind it. */
+  /** Opaque code, or any other refusal. It cannot be removed from the model, so further blockers may hide behind it. */
   | { readonly kind: "expression" }
 );
 
@@ -31,9 +30,18 @@ export function findBlockers(
     const roles = protocol.roles.map((one) => (one === role ? changed : one));
     // A field that no longer counts as state cannot be moved.
     const moved = requests.map((one) =>
-      one.moves === undefined ? one : { ...one, moves: one.moves.filter((move) => !blockers.some((blocker) => isField(blocker, move))) },
+      one.moves === undefined
+        ? one
+        : { ...one, moves: one.moves.filter((move) => !blockers.some((blocker) => isField(blocker, move))) },
     );
-    return { changed, trial: tryPlan({ ...protocol, roles }, changed, moved.filter(({ moves }) => moves?.length !== 0)) };
+    return {
+      changed,
+      trial: tryPlan(
+        { ...protocol, roles },
+        changed,
+        moved.filter(({ moves }) => moves?.length !== 0),
+      ),
+    };
   };
   let blockers: readonly Blocker[] = [];
   for (;;) {
@@ -42,8 +50,13 @@ export function findBlockers(
     if (refusal === undefined) break;
     if (blockers.length === MOST_BLOCKERS) return undefined;
     const blocker = blockerOf(changed, refusal);
+    if (blocker.kind === "expression") {
+      // The rules report all opaque constructs at once.
+      const others = trial.refusals.slice(1).filter((one) => isOpaque(changed, refusal) && isOpaque(changed, one));
+      const all = [...blockers, blocker, ...others.map((one) => blockerOf(changed, one))];
+      return all.length > MOST_BLOCKERS ? undefined : all;
+    }
     blockers = [...blockers, blocker];
-    if (blocker.kind === "expression") return blockers;
   }
   // The last blocker is needed, but removing it may have made an earlier one harmless.
   for (const blocker of blockers.slice(0, -1)) {
@@ -58,37 +71,22 @@ function isField(blocker: Blocker, name: string): boolean {
 }
 
 function blockerOf(role: Role, refusal: Diagnostic): Blocker {
-  const { span } = refusal;
-  const constructs = role.handlers.flatMap(({ body }) => [...(body?.opaque ?? []), ...(body?.inexact ?? [])]);
-  if (constructs.some((one) => isSameSpan(one.span, span))) return { kind: "opaque", span, refusal };
+  if (isOpaque(role, refusal)) return { kind: "expression", refusal };
   // A span that covers several fields does not say which one is at fault, unless the message names it.
-  const fields = fieldsAt(role, span);
+  const fields = fieldsAt(role, refusal.span);
   const field = fields.find((name) => refusal.message.includes(`\`${name}\``)) ?? fields[0];
   return field === undefined ? { kind: "expression", refusal } : { kind: "field", field, refusal };
 }
 
-function isSameSpan(a: Span, b: Span): boolean {
-  return contains(a, b) && contains(b, a);
+function isOpaque(role: Role, { span }: Diagnostic): boolean {
+  const constructs = role.handlers.flatMap(({ body }) => [...(body?.opaque ?? []), ...(body?.inexact ?? [])]);
+  return constructs.some((one) => contains(one.span, span) && contains(span, one.span));
 }
 
+/** Makes a field count as configuration, which every component may use freely. */
 function without(role: Role, blocker: Blocker): Role {
-  switch (blocker.kind) {
-    case "field":
-      return {
-        ...role,
-        fields: role.fields.map((field) =>
-          field.name === blocker.field ? { ...field, durable: false, is: { kind: "configuration" } } : field,
-        ),
-      };
-    case "opaque": {
-      const isOther = ({ span }: { readonly span: Span }): boolean => !contains(blocker.span, span) && !contains(span, blocker.span);
-      const handlers = role.handlers.map(({ body, ...handler }) => ({
-        ...handler,
-        body: body && { ...body, opaque: body.opaque.filter(isOther), inexact: body.inexact.filter(isOther) },
-      }));
-      return { ...role, handlers };
-    }
-    case "expression":
-      return role;
-  }
+  const fields = role.fields.map((field): Field =>
+    isField(blocker, field.name) ? { ...field, durable: false, is: { kind: "configuration" } } : field,
+  );
+  return { ...role, fields };
 }

@@ -3,6 +3,7 @@
  * most commands use can be worth moving, so the search starts from those.
  */
 import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
@@ -44,7 +45,23 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, befor
   const attempt = trying(protocol, role, beforeTrial);
   const direct = first.flatMap(attempt);
   const extended = direct.flatMap((candidate) => extensionsOf(role, candidate)).flatMap(attempt);
-  return classify([...direct, ...extended]);
+  // Of two candidates that differ only in which part moves, the one that keeps the clients' handlers in place wins.
+  const entries = calledByClients(protocol, role);
+  const movesEntry = ({ request, trial }: Candidate): number =>
+    Number(
+      trial.components.some(
+        ({ name, handlers }) => name === request.name && handlers.some((one) => entries.includes(one)),
+      ),
+    );
+  return classify([...direct, ...extended].sort((a, b) => movesEntry(a) - movesEntry(b)));
+}
+
+/** Lists the handlers to which an external role may send. */
+export function calledByClients(protocol: Protocol, role: Role): readonly string[] {
+  const flow = inferMessageFlow(protocol);
+  return role.handlers
+    .filter(({ name }) => sendersOf(flow, role.name, name).some(({ kind }) => kind === "external"))
+    .map(({ name }) => name);
 }
 
 /** Finds the legal candidates that move several handlers together, as if all code were hot. */
@@ -107,7 +124,9 @@ function classify(candidates: readonly Candidate[]): Candidates {
 function extensionsOf(role: Role, { request: { moves }, trial }: Candidate): readonly (readonly string[])[] {
   const spans = trial.refusals.flatMap(spansOf);
   const handlers = role.handlers
-    .filter((handler) => spans.some((span) => contains(handler.span, span) || accessesAt(role, handler, span).length > 0))
+    .filter((handler) =>
+      spans.some((span) => contains(handler.span, span) || accessesAt(role, handler, span).length > 0),
+    )
     .map(({ name }) => name);
   const fields = spans.flatMap((span) => fieldsAt(role, span));
   // A handler that moves whole takes its sends with it.

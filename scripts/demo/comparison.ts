@@ -1,37 +1,24 @@
-/** Compares a run of the original protocol with a run of the rewritten one. */
+/** Sets the optimizer's prediction beside runs of the original and the rewritten protocol. */
 import { renderTable } from "../../plugin/diagnostics/renderTable.ts";
+import type { PredictedPlan, Prediction } from "../../plugin/internal.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
 
-export function renderComparison(base: RunResult, rewritten: RunResult): string {
-  const row = (title: string, print: (run: RunResult) => string): readonly string[] => [
-    title,
-    print(base),
-    print(rewritten),
-  ];
+export function renderComparison({ original, best }: Prediction, base: RunResult, rewritten: RunResult): string {
+  const predicted = ({ components, bottleneck }: PredictedPlan): string => {
+    const { role = "", name = "", microseconds = 0 } = components[bottleneck] ?? {};
+    return `${role}.${name}, ${microseconds.toFixed(1)} µs`;
+  };
+  const measured = ({ busiest: { name, cpuMicrosecondsPerCommand } }: RunResult): string =>
+    `${name.replace(/\/.*#/, ".").replace(/\.\d+$/, "")}, ${cpuMicrosecondsPerCommand.toFixed(1)} µs`;
+  const speedup = base.busiest.cpuMicrosecondsPerCommand / rewritten.busiest.cpuMicrosecondsPerCommand;
   return renderTable([
-    ["", "as written", "rewritten"],
-    row("processes of the protocol", (run) => String(run.protocolProcesses)),
-    row("commands per second", (run) => String(Math.round(run.commandsPerSecond))),
-    row("latency p50", (run) => milliseconds(run.latency.p50Microseconds)),
-    row("latency p99", (run) => milliseconds(run.latency.p99Microseconds)),
-    row("busiest process", (run) => run.busiest.name),
-    row("its messages per write", (run) => batchSize(run).toFixed(0)),
-    row("its CPU per command", (run) => `${run.busiest.cpuMicrosecondsPerCommand.toFixed(1)} µs`),
+    ["busiest process, per command", "predicted", "measured"],
+    [`as written, ${String(base.protocolProcesses)} processes`, predicted(original), measured(base)],
+    [`rewritten, ${String(rewritten.protocolProcesses)} processes`, predicted(best), measured(rewritten)],
+    [
+      "speedup",
+      `${best.speedup.toFixed(1)} (${best.range.map((one) => one.toFixed(1)).join(" to ")})`,
+      speedup.toFixed(1),
+    ],
   ]);
-}
-
-/** Returns the factor by which the rewrite reduces the busiest process's CPU time per command. */
-export function bottleneckReduction(base: RunResult, rewritten: RunResult): number {
-  return base.busiest.cpuMicrosecondsPerCommand / rewritten.busiest.cpuMicrosecondsPerCommand;
-}
-
-/**
- * Returns the busiest process's messages per write. Larger batches cost less per message, and grow on a busy machine.
- */
-function batchSize(run: RunResult): number {
-  return run.processes.find(({ name }) => name === run.busiest.name)?.messagesPerWrite ?? 0;
-}
-
-function milliseconds(microseconds: number): string {
-  return `${(microseconds / 1000).toFixed(1)} ms`;
 }

@@ -1,27 +1,33 @@
 /**
- * Takes one sample from source to measured processes, using ordinary `riven` commands. `npm run demo -- --seconds 10`
+ * Takes a protocol without a plan to measured processes, using ordinary `riven` commands. `npm run demo -- --seconds 10`
  * measures for longer.
  */
+import { cpSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
+import { join, relative } from "node:path";
 import { isatty } from "node:tty";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import type { Io } from "../../tools/cli/io.ts";
 import { main } from "../../tools/cli/main.ts";
 import { coloursFor, wrap } from "../../plugin/diagnostics/renderText.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
-import { bottleneckReduction, renderComparison } from "./comparison.ts";
+import { readPrediction } from "../../plugin/internal.ts";
+import { renderComparison } from "./comparison.ts";
 
-const SAMPLE = "samples/voting";
-const PARTITIONS = "3";
-const SEEDS = "300";
+const NAME = "voting";
+const MACHINES = "10";
+const SEEDS = "200";
 
-const { values: options } = parseArgs({ options: { seconds: { type: "string", default: "8" } } });
+const repository = fileURLToPath(new URL("../../", import.meta.url));
+
+const { values: options } = parseArgs({ options: { seconds: { type: "string", default: "4" } } });
 const { version } = createRequire(import.meta.url)("../../package.json") as { readonly version: string };
 const io: Io = {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
-  cwd: process.cwd(),
+  // Git ignores this folder, and it lies inside the repository, so that the copy can import the package by name.
+  cwd: join(repository, "bench", "generated"),
   colour: isatty(1) && process.env["NO_COLOR"] === undefined,
   interactive: isatty(2),
   version,
@@ -32,7 +38,7 @@ const colours = coloursFor(io.colour);
 
 /** Prints the introduction and the command line of a step. */
 function announce(text: string, argv: readonly string[]): void {
-  io.out(`\n${wrap(text)}\n\n${colours.bold(`$ riven ${argv.join(" ")}`)}\n`);
+  io.out(`${text === "" ? "" : `\n${wrap(text)}\n\n`}${colours.bold(`$ riven ${argv.join(" ")}`)}\n`);
 }
 
 /** Runs a step and prints its output. A failed step ends the demo. */
@@ -62,65 +68,60 @@ class StepFailed extends Error {
 
 async function demo(): Promise<void> {
   const started = performance.now();
+  const folder = join(io.cwd, NAME);
+  rmSync(folder, { recursive: true, force: true });
+  for (const file of ["protocol.ts", "run.ts"]) cpSync(join(repository, "samples", NAME, file), join(folder, file));
+  await show(
+    `samples/${NAME}/protocol.ts is a leader and three participants, written as plain classes. Riven profiles a copy that ` +
+      `has no plan, and finds the best safe way to spread it over ${MACHINES} machines.`,
+    ...["plan", NAME, "--machines", MACHINES, "--one-address", "--write"],
+  );
+  io.out(
+    `\n${colours.dim(readFileSync(join(folder, "riven.plan.ts"), "utf8").replace(/^[^]*?(?=export default)|^ *\/\/.*\n/gm, ""))}`,
+  );
+  await show(
+    "The compiler proves each step of that plan, tests the result against the original, and writes it.",
+    "build",
+    NAME,
+  );
+  await show(
+    "As an independent check, a simulator reorders and loses messages, and crashes nodes.",
+    "verify",
+    NAME,
+    "--faults",
+    "--seeds",
+    SEEDS,
+  );
   const load = [
     "--transport",
     "tcp",
     "--seconds",
     options.seconds,
     "--warm-up",
-    "4",
+    "3",
     "--clients",
-    "4",
+    "64",
     "--inflight",
-    "128",
+    "32",
   ];
-  await show(
-    `${SAMPLE}/protocol.ts defines a protocol as plain classes, with one process per node. First, check it for errors.`,
-    "check",
-    SAMPLE,
-  );
-  await show(
-    "Riven infers the state and messages of each handler, and the ways to decouple and partition each role.",
-    "explain",
-    SAMPLE,
-  );
-  await show(
-    "The plan requests components and partitions. Riven checks each step, tests the result against the original, and writes it.",
-    "build",
-    SAMPLE,
-  );
-  await show(
-    "As an independent check, Riven runs the result in a simulator that delivers messages in any order, and replays the original against each run.",
-    "verify",
-    SAMPLE,
-    "--seeds",
-    SEEDS,
-  );
   const base = await measure(
-    "Now measure both versions over TCP, with one process per instance. The original protocol:",
+    "Both versions now run over TCP, with one process per instance.",
     "run",
-    SAMPLE,
+    NAME,
     "--base",
     ...load,
   );
-  const rewritten = await measure("The rewritten protocol:", "run", SAMPLE, "--partitions", PARTITIONS, ...load);
-  io.out(`\n${renderComparison(base, rewritten)}\n\n${meaning(bottleneckReduction(base, rewritten))}\n`);
-  io.out(`\n${colours.dim(`The demo took ${((performance.now() - started) / 1000).toFixed(0)} s.`)}\n`);
+  const rewritten = await measure("", "run", NAME, ...load);
+  const prediction = readPrediction(folder);
+  if (prediction === undefined) throw new Error("riven plan stored no prediction.");
+  io.out(`\n${renderComparison(prediction, base, rewritten)}\n\n${wrap(MEANING)}\n`);
+  const seconds = ((performance.now() - started) / 1000).toFixed(0);
+  io.out(`\n${colours.dim(`The demo took ${seconds} s. Its files are in ${relative(repository, folder)}.`)}\n`);
 }
 
-function meaning(relief: number): string {
-  return [
-    wrap(
-      `In a cluster with one core per process, the busiest process's CPU time per command limits throughput. The rewrite ` +
-        `divided it by ${relief.toFixed(1)}, so the cluster could serve about ${relief.toFixed(1)} times as many commands.`,
-    ),
-    wrap(
-      "Throughput and latency were measured on one machine, where all processes and clients compete for the same cores, so " +
-        "those rows do not show the benefit of the rewrite. Batching reduces the CPU time per message, so compare only runs " +
-        "with similar batch sizes. None of these numbers includes a real network.",
-    ),
-  ].join("\n\n");
-}
+const MEANING =
+  "With a core for each process, the busiest process's CPU time per command limits throughput, so the speedup is the " +
+  "ratio of those times. Here all processes share this machine, and none of the figures includes a real network.";
 
 try {
   await demo();

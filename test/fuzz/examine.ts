@@ -248,7 +248,7 @@ export function examineOriginal(tree: ProtocolTree, seeds: number): Failure | un
   }
 }
 
-function violationOf({ violations }: Verification, kind: FailureKind): Failure | undefined {
+export function violationOf({ violations }: Verification, kind: FailureKind): Failure | undefined {
   const [first] = violations;
   if (first === undefined) return undefined;
   return { kind, violation: first.kind, summary: `seed ${first.seed}: ${first.summary}` };

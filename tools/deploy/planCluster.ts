@@ -1,11 +1,13 @@
 /** Writes the first version of a cluster file, and derives the names that the deployment targets use. */
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { findPredictedPlan, type Prediction } from "../../plugin/internal.ts";
 import {
   checkClusterFile,
   type ClusterFile,
   declaredMembership,
   type DeployedInstance,
+  type Deployment,
   deployMembership,
   nodeShapeOf,
   placeProcesses,
@@ -15,6 +17,7 @@ import {
   roleOf,
   serverInstances,
 } from "../../runtime/index.ts";
+import { balance, shareMachines } from "./balance.ts";
 
 export const TARGETS = ["local", "kubernetes", "compose", "systemd"] as const;
 export type Target = (typeof TARGETS)[number];
@@ -32,6 +35,8 @@ export interface PlanOptions {
   readonly port?: number | undefined;
   /** The machines for the target `systemd`. */
   readonly hosts?: readonly string[] | undefined;
+  /** The result of `riven plan`. If it describes this rewrite, instances are placed by their predicted loads. */
+  readonly prediction?: Prediction | undefined;
 }
 
 const PORT = 7400;
@@ -79,19 +84,26 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   };
   const deployment = deployMembership(program, membership);
   const servers = serverInstances(deployment);
-  const groups = [...new Set(servers.map(({ node }) => node))].flatMap((node, position) => {
+  const loadOf = predictedLoads(deployment, options.prediction);
+  const nodes = [...new Set(servers.map(({ node }) => node))].map((node) => {
     const instances = servers.filter((instance) => instance.node === node);
     const count = Math.min(instances.length, options.processes ?? Infinity);
-    return Array.from({ length: count }, (_, index) => {
-      const hosted = instances.filter((__, at) => at % count === index);
+    const packed =
+      count === instances.length ? instances.map((one) => [one]) : balance(instances, count, loadOf ?? (() => 1));
+    return packed.map((hosted, index) => {
       const { component, partition } = hosted[0] as DeployedInstance;
       const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
-      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, position };
+      const load = hosted.reduce((sum, instance) => sum + (loadOf?.(instance) ?? 0), 0);
+      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, load };
     });
   });
-  const processes = groups.map(({ process, hosted, position }, index) => {
+  // Without loads, a node gets one machine. Consecutive nodes get different machines, so the nodes of a role fail
+  // independently if there are enough.
+  const machines = shareMachines(nodes, loadOf === undefined ? 0 : hosts.length, ({ load }) => load).flat();
+  const processes = nodes.flat().map((group, index) => {
+    const { process, hosted } = group;
     const hasOwnHost = target === "kubernetes" || target === "compose";
-    // Consecutive nodes get different machines, so the nodes of a role fail independently if there are enough.
+    const position = machines.findIndex((some) => some.includes(group));
     const host = hasOwnHost ? hostOf(target, name, process) : (hosts[position % hosts.length] ?? "");
     const first = hasOwnHost ? port : port + 2 * index;
     return {
@@ -104,6 +116,22 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   return checkClusterFile(
     { riven: 1, name, id: options.id ?? randomUUID(), ...membership, processes },
     "that was planned",
+  );
+}
+
+/** Returns the predicted CPU time per command of each instance, or undefined if the prediction is for another plan. */
+function predictedLoads(
+  deployment: Deployment,
+  prediction: Prediction | undefined,
+): ((instance: DeployedInstance) => number) | undefined {
+  const components = [...deployment.roles.values()].flatMap(({ name: role, external, components: own }) =>
+    external ? [] : own.map(({ name, partitions }) => ({ role, name, partitions })),
+  );
+  const plan = prediction && findPredictedPlan(prediction, components);
+  return (
+    plan &&
+    (({ role, component }) =>
+      plan.components.find((one) => one.role === role && one.name === component)?.microseconds ?? 0)
   );
 }
 

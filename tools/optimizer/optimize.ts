@@ -17,7 +17,18 @@ import {
 } from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
 import { UsageError } from "../usageError.ts";
-import { allocate, curveOf, evaluate, rank, TOLERANCE, unchanged, type Allocation, type Conditions, type Options, type RoleOption } from "./allocate.ts";
+import {
+  allocate,
+  curveOf,
+  evaluate,
+  rank,
+  TOLERANCE,
+  unchanged,
+  type Allocation,
+  type Conditions,
+  type Options,
+  type RoleOption,
+} from "./allocate.ts";
 import { confirming, corrected, unconfirmed, type Measured } from "./confirm.ts";
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "./measure/measurements.ts";
@@ -46,8 +57,10 @@ export interface Request {
   readonly machines: number | "existing" | undefined;
   readonly inFlight: number;
   readonly oneAddress: boolean;
-  /** Skips the replay and the quick fixes. */
+  /** Skips the replay. */
   readonly quick: boolean;
+  /** Applies quick fixes in memory, which costs several compilations for each suggestion. */
+  readonly triesFixes: boolean;
   readonly progress: (text: string) => void;
 }
 
@@ -73,7 +86,9 @@ export async function optimize(request: Request): Promise<Optimized> {
   for (const one of profiled) {
     await yieldToSignals();
     program.signal?.throwIfAborted();
-    roles.push(searchRole(one, () => progress(`searching the plans of ${one.role.name}: ${count(++trials, "trial")} ...`)));
+    roles.push(
+      searchRole(one, () => progress(`searching the plans of ${one.role.name}: ${count(++trials, "trial")} ...`)),
+    );
   }
   const options = roles.map((one) => one.options);
   const caveats = [...caveatsOf(roles, profile)];
@@ -92,13 +107,15 @@ export async function optimize(request: Request): Promise<Optimized> {
   const curve = curveOf(options, request.machines === undefined ? widest : Math.max(widest, 2 * budget), conditions);
   const build = (): CompileResult => compileProject(open, { typeCheckOutput: false });
   const isSame = existing !== undefined && signatureOf(existing) === signatureOf(priced);
-  const current = isSame ? best : existing && describeAllocation(await measure("the existing plan", existing, build), original);
+  const current = isSame
+    ? best
+    : existing && describeAllocation(await measure("the existing plan", existing, build), original);
 
   progress("looking for the next change ...");
   await yieldToSignals();
   program.signal?.throwIfAborted();
   const bottleneck = busiestOf(winner).load.role;
-  const fix = quick ? undefined : fixerFor(open, protocol);
+  const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
   const last = curve.at(-1) ?? priced;
   const prediction: Prediction = {
     nodes,
@@ -137,26 +154,47 @@ interface Final {
 }
 
 /** Builds and measures the most promising plan, corrects the prices by the result, and repeats while a better one is in sight. */
-async function measureFinalists({ request, options, budget, listed, original, measure, caveats }: Final): Promise<readonly Measured[]> {
+async function measureFinalists({
+  request,
+  options,
+  budget,
+  listed,
+  original,
+  measure,
+  caveats,
+}: Final): Promise<readonly Measured[]> {
   const { open, protocol, quick, progress } = request;
   const measured: Measured[] = [];
   const tried = new Set([signatureOf(original)]);
   while (measured.length < (quick ? 1 : CONFIRMED)) {
     const conditions = quick ? listed : corrected(listed, [original, ...measured]);
     const next = allocate(options, budget, conditions).find((one) => !tried.has(signatureOf(one)));
-    if (next === undefined || next.peak > Math.min(...[original, ...measured].map(({ peak }) => peak)) * TOLERANCE) break;
+    if (next === undefined || next.peak > Math.min(...[original, ...measured].map(({ peak }) => peak)) * TOLERANCE)
+      break;
     tried.add(signatureOf(next));
     progress("checking a plan ...");
     // The static checker decides. A plan that it refuses is skipped, whatever its trials said.
-    const compiled = compileWithPlan(open, protocol, planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, next) }));
+    const compiled = compileWithPlan(
+      open,
+      protocol,
+      planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, next) }),
+    );
     const error = compiled.diagnostics.find(({ severity }) => severity === "error");
     if (error === undefined) measured.push(await measure(`plan ${String(measured.length + 1)}`, next, () => compiled));
-    else if (caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`) > MOST_CAVEATS) break;
+    else if (
+      caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`) >
+      MOST_CAVEATS
+    )
+      break;
   }
   return measured;
 }
 
-export function profiledRoles(protocol: Protocol, { roles, calibration }: Profile, oneAddress: boolean): readonly ProfiledRole[] {
+export function profiledRoles(
+  protocol: Protocol,
+  { roles, calibration }: Profile,
+  oneAddress: boolean,
+): readonly ProfiledRole[] {
   return protocol.roles.flatMap((role) => {
     const profile = Object.hasOwn(roles, role.name) ? roles[role.name] : undefined;
     return profile === undefined ? [] : [{ protocol, role, profile, calibration, oneAddress }];
@@ -164,7 +202,11 @@ export function profiledRoles(protocol: Protocol, { roles, calibration }: Profil
 }
 
 /** Prices a compiled plan with its own numbers of partitions. */
-export function priceExisting(roles: readonly ProfiledRole[], { rewrite, plans }: CompileResult, conditions: Conditions): Allocation {
+export function priceExisting(
+  roles: readonly ProfiledRole[],
+  { rewrite, plans }: CompileResult,
+  conditions: Conditions,
+): Allocation {
   const choices = roles.map((profiled) => {
     const { name } = profiled.role;
     const components = rewrite.roles.find(({ role }) => role === name)?.components ?? [];
@@ -186,7 +228,13 @@ function signatureOf({ choices }: Allocation): string {
     choices.map(({ option, partitions }) =>
       option.trial.components
         .map(({ name, handlers, forwards, partitioning }, i) =>
-          JSON.stringify([name, handlers, forwards.map(({ handler, effects }) => [handler, effects]), partitions[i], partitions[i] !== 1 && partitioning?.keys]),
+          JSON.stringify([
+            name,
+            handlers,
+            forwards.map(({ handler, effects }) => [handler, effects]),
+            partitions[i],
+            partitions[i] !== 1 && partitioning?.keys,
+          ]),
         )
         .sort(),
     ),
@@ -205,8 +253,7 @@ function tooFewMachines(budget: number, roles: readonly ProfiledRole[]): UsageEr
 function fixerFor(open: OpenProject, protocol: Protocol): Fixer {
   return (name, components) => {
     const roles = protocol.roles.filter((role) => role.name === name).map((role) => ({ role, components }));
-    const fixed = compileWithFix(open, planFile(open, protocol, { summary: [], roles }));
-    return fixed && { title: fixed.title, protocol: fixed.compiled.protocol };
+    return compileWithFix(open, planFile(open, protocol, { summary: [], roles }));
   };
 }
 

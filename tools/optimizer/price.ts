@@ -79,8 +79,11 @@ export function loadsOf(
   return components.map((component): ComponentLoad => {
     const own = priced.filter(({ fragment }) => fragment.component === component.name);
     const replication = component.partitioning?.replication;
-    const isReplicated = ({ fragment }: Priced): boolean => Object.hasOwn(replication?.handlers ?? {}, fragment.handler);
-    const keyed = own.filter((one) => keyOf(component, one.fragment) !== undefined).sort((a, b) => b.microseconds - a.microseconds)[0];
+    const isReplicated = ({ fragment }: Priced): boolean =>
+      Object.hasOwn(replication?.handlers ?? {}, fragment.handler);
+    const keyed = own
+      .filter((one) => keyOf(component, one.fragment) !== undefined)
+      .sort((a, b) => b.microseconds - a.microseconds)[0];
     const tasks = own.flatMap((one): readonly Task[] => {
       const { fragment, handler, microseconds, messages } = one;
       const task = { handler: fragment.handler, microseconds, messages };
@@ -106,12 +109,21 @@ export function loadsOf(
       tasks,
       coordinator: replication && {
         name: replication.coordinator,
- isAlways: component.partitioning?.partitions === 1,
+        isAlways: component.partitioning?.partitions === 1,
         rounds: total(own.filter(isReplicated), ({ activations }) => activations),
       },
       sends: new Map(own.flatMap(({ sends }) => sends)),
       receives: new Map(
-        hot.flatMap(({ fragment, handler }) => (fragment.forward ? [] : [[`${role.name}.${fragment.handler}`, handler.senders]])),
+        hot.flatMap(({ fragment, handler }) =>
+          fragment.forward
+            ? []
+            : [
+                [
+                  `${role.name}.${findHandler(role, fragment.handler)?.variant?.message ?? fragment.handler}`,
+                  handler.senders,
+                ],
+              ],
+        ),
       ),
       upstream: [...new Set(hot.flatMap(({ fragment }) => fragment.forward?.from ?? []))],
     };
@@ -128,7 +140,11 @@ interface Priced {
 }
 
 /** Divides the measured time of a handler among its fragments, of which the first receives the message. */
-function priceFragments(handler: HandlerProfile, fragments: readonly Fragment[], calibration: Calibration): readonly Priced[] {
+function priceFragments(
+  handler: HandlerProfile,
+  fragments: readonly Fragment[],
+  calibration: Calibration,
+): readonly Priced[] {
   const [entry, ...moved] = fragments;
   if (entry === undefined) return [];
   const received = Object.keys(handler.senders).length > 0 ? handler.activations : 0;
@@ -139,16 +155,22 @@ function priceFragments(handler: HandlerProfile, fragments: readonly Fragment[],
   };
   const counted = fragments.map((fragment) => {
     const sends = Object.entries(handler.sends).map(([message, traffic]) => {
-      const share = fragment === entry ? 1 - total(moved, (one) => one.sends[message] ?? 0) : (fragment.sends[message] ?? 0);
+      const share =
+        fragment === entry ? 1 - total(moved, (one) => one.sends[message] ?? 0) : (fragment.sends[message] ?? 0);
       return { message, nodes: traffic.nodes, messages: traffic.messages * share, bytes: traffic.bytes * share };
     });
     const sent = total(sends, (one) => one.messages);
     const messages = sent + (fragment === entry ? received : 0);
     const bytes = total(sends, (one) => one.bytes) + (fragment === entry ? handler.bytes : 0);
-    const operations = total(Object.entries(handler.operations), ([field, count]) => count * shareOf(fragment, (one) => one.writes.includes(field)));
+    const operations = total(
+      Object.entries(handler.operations),
+      ([field, count]) => count * shareOf(fragment, (one) => one.writes.includes(field)),
+    );
     const records = handler.records * shareOf(fragment, (one) => one.logs);
     const timers = handler.timers * shareOf(fragment, (one) => one.setsTimers);
-    const price = inHost(messages, bytes, calibration) + calibration.message * (operations * PRICES.stateOperation + timers * PRICES.timer + records * PRICES.record);
+    const price =
+      inHost(messages, bytes, calibration) +
+      calibration.message * (operations * PRICES.stateOperation + timers * PRICES.timer + records * PRICES.record);
     return { fragment, sends, messages, bytes, records, price, activations: activationsOf(handler, fragment, sent) };
   });
   const price = total(counted, (one) => one.price);
@@ -157,7 +179,8 @@ function priceFragments(handler: HandlerProfile, fragments: readonly Fragment[],
   const forwardCost = ({ fragment, activations, messages, bytes }: (typeof counted)[number]): number => {
     if (fragment.forward === undefined) return 0;
     const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
-    const cost = inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
+    const cost =
+      inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
     return fragment.forward.channel === undefined ? cost : cost * STATEFUL;
   };
   return counted.map((one) => {
@@ -185,18 +208,24 @@ function activationsOf(handler: HandlerProfile, fragment: Fragment, sent: number
   const { forward, isRepeated, sends, writes, reads } = fragment;
   if (forward === undefined) return handler.activations;
   // The sender suppresses a forward with a bound unless it would change the state.
-  const tested = forward.channel === undefined || forward.above !== undefined ? [] : reads.filter((field) => writes.includes(field));
+  const tested =
+    forward.channel === undefined || forward.above !== undefined ? [] : reads.filter((field) => writes.includes(field));
   const effects = [
     ...Object.keys(sends).map((message) => `send ${message}`),
     ...writes.map((field) => `write ${field}`),
     ...tested.map((field) => `read ${field}`),
   ];
-  return Math.max(effects.length === 0 ? handler.activations : activationsWith(handler, effects), isRepeated ? sent : 0);
+  return Math.max(
+    effects.length === 0 ? handler.activations : activationsWith(handler, effects),
+    isRepeated ? sent : 0,
+  );
 }
 
 /** Estimates the share of a replicated handler's time that its accesses to partitioned fields take. */
 function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], { message }: Calibration): number {
-  const operations = total(Object.entries(handler.operations), ([field, count]) => (replicas.includes(field) ? 0 : count));
+  const operations = total(Object.entries(handler.operations), ([field, count]) =>
+    replicas.includes(field) ? 0 : count,
+  );
   const entries = operations * PRICES.stateOperation * message;
   return entries === 0 ? 0 : entries / (entries + 2 * handler.activations * message);
 }
@@ -226,7 +255,8 @@ type RoutingKey = NonNullable<Component["partitioning"]>["keys"][string];
 
 function keyOf({ partitioning }: Component, { forward, handler }: Fragment): RoutingKey | undefined {
   const name = forward?.name ?? handler;
-  const key = partitioning !== undefined && Object.hasOwn(partitioning.keys, name) ? partitioning.keys[name] : undefined;
+  const key =
+    partitioning !== undefined && Object.hasOwn(partitioning.keys, name) ? partitioning.keys[name] : undefined;
   return key?.length === 0 ? undefined : key;
 }
 
@@ -272,14 +302,20 @@ function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calib
 /** A round exchanges a request, a vote and a commit with each partition, on stateful channels. */
 export function barrierCost(rounds: number, partitions: number, calibration: Calibration): Busiest {
   const messages = 3 * rounds * partitions;
-  return { messages, microseconds: STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)) };
+  return {
+    messages,
+    microseconds: STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)),
+  };
 }
 
 function sharesOf(spread: Spread, partitions: number): readonly number[] {
   if (spread.kind === "all") return Array.from({ length: partitions }, () => 1);
   const hot = spread.kind === "keys" ? spread.hot : [];
   const rest = 1 - (spread.kind === "keys" ? total(hot, ([, share]) => share) : spread.share);
-  const shares = Array.from({ length: partitions }, (_, i) => rest / partitions + (spread.kind === "hottest" && i === 0 ? spread.share : 0));
+  const shares = Array.from(
+    { length: partitions },
+    (_, i) => rest / partitions + (spread.kind === "hottest" && i === 0 ? spread.share : 0),
+  );
   for (const [value, share] of hot) {
     const partition = partitionOf(value, partitions);
     shares[partition] = (shares[partition] ?? 0) + share;
@@ -291,7 +327,12 @@ function sharesOf(spread: Spread, partitions: number): readonly number[] {
  * Returns the cost of the writes of one partition. Each link takes one write per iteration of the event loop, but no more
  * than one per message.
  */
-export function flushCost(links: number, messages: number, commandsPerIteration: number, { flush }: Calibration): number {
+export function flushCost(
+  links: number,
+  messages: number,
+  commandsPerIteration: number,
+  { flush }: Calibration,
+): number {
   return flush * Math.min(links / Math.max(1, commandsPerIteration), messages / 2);
 }
 

@@ -3,7 +3,19 @@
  * cached under a digest of the source and the machine, so planning again gives the same result.
  */
 import { cpus } from "node:os";
-import { deriveSchema, deriveWorkload, findModule, hashFiles, type Heat, nearestConfig, type OpenProject, readCached, readImportedFiles, roleModules, writeCached } from "../../plugin/internal.ts";
+import {
+  deriveSchema,
+  deriveWorkload,
+  findModule,
+  hashFiles,
+  type Heat,
+  nearestConfig,
+  type OpenProject,
+  readCached,
+  readImportedFiles,
+  roleModules,
+  writeCached,
+} from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
 import type { HandlerProfile, Profile, RoleProfile } from "./measure/measurements.ts";
 import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
@@ -26,6 +38,9 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
     roleModules: roleModules(root, protocol),
     systemModule: findModule(folder, "bench.ts") ?? findModule(folder, "run.ts"),
     clients,
+    variants: protocol.roles.flatMap(({ name: role, handlers }) =>
+      handlers.flatMap(({ name, variant }) => (variant === undefined ? [] : [{ role, name, ...variant }])),
+    ),
   };
   return { workload, tsconfig: nearestConfig(folder) };
 }
@@ -34,7 +49,13 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
 export async function profile(options: ProfileOptions): Promise<Profile> {
   const { folder, workload, version, usesCache } = options;
   const modules = [...workload.roleModules, ...(workload.systemModule === undefined ? [] : [workload.systemModule])];
-  const key = [version, process.version, cpus()[0]?.model, workload, modules.map((one) => hashFiles(readImportedFiles(one)))];
+  const key = [
+    version,
+    process.version,
+    cpus()[0]?.model,
+    workload,
+    modules.map((one) => hashFiles(readImportedFiles(one))),
+  ];
   const known = usesCache ? (readCached(folder, "profile", key) as Profile | undefined) : undefined;
   if (known !== undefined) return known;
   const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));

@@ -2,7 +2,7 @@
  * Suggests the next change to the protocol. It prices each refused rewrite of the bottleneck's role as if it were legal,
  * and then finds what blocks those that would gain the most. None of these plans is ever written.
  */
-import { helpOf } from "../../plugin/diagnostics/index.ts";
+import { type Diagnostic, helpOf } from "../../plugin/diagnostics/index.ts";
 import {
   type Blocker,
   calledByClients,
@@ -16,16 +16,22 @@ import {
 import type { Protocol } from "../../plugin/model/index.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
 import { busiestPartition } from "./price.ts";
+import { handlerProfile, skewOf } from "./profile.ts";
 import { optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 const SHOWN = 3;
 /** The number of refused rewrites whose blockers are determined. */
 const EXAMINED = 8;
+/** The number of keys for which a quick fix is sought. */
+const FIXES_TRIED = 3;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
-export type Fixer = (role: string, requests: readonly ComponentRequest[]) => { readonly title: string; readonly protocol: Protocol } | undefined;
+export type Fixer = (
+  role: string,
+  requests: readonly ComponentRequest[],
+) => { readonly title: string; readonly refusal: Diagnostic; readonly protocol: Protocol } | undefined;
 
 export interface Situation {
   readonly roles: readonly SearchedRole[];
@@ -45,6 +51,8 @@ interface Hypothesis {
   readonly enables: string;
   readonly requests: readonly ComponentRequest[];
   readonly option: RoleOption;
+  /** The requests for which a quick fix may exist. A fix for a partitioning needs to know the key. */
+  readonly fixable: readonly (readonly ComponentRequest[])[];
 }
 
 export function suggest(situation: Situation): readonly Suggestion[] {
@@ -60,23 +68,33 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     .filter(({ allocation }) => gainOf(allocation) >= LEAST_GAIN)
     .sort((a, b) => a.allocation.peak - b.allocation.peak)
     .slice(0, EXAMINED)
-    .map((one) => ({ ...one, blockers: findBlockers(searched.protocol, searched.role, one.requests, beforeTrial) ?? [] }))
+    .map((one) => ({
+      ...one,
+      blockers: findBlockers(searched.protocol, searched.role, one.requests, beforeTrial) ?? [],
+    }))
     .filter(({ blockers }) => blockers.length > 0);
   const fewest = Math.min(...blocked.map(({ blockers }) => blockers.length));
   const ids = blocked.map(({ blockers }) => blockers.map(identify).sort().join());
   return blocked
     .filter(({ blockers }, i) => blockers.length === fewest && ids.indexOf(ids[i] ?? "") === i)
     .slice(0, fewest === 1 ? SHOWN : 1)
-    .map(({ enables, requests, blockers, allocation }): Suggestion => {
-      const fixed = blockers.length === 1 ? fix?.(bottleneck, requests) : undefined;
+    .map(({ enables, fixable, blockers, allocation }): Suggestion => {
+      const fixed =
+        blockers.length > 1
+          ? undefined
+          : fixable.reduce<ReturnType<Fixer>>((found, requests) => found ?? fix?.(bottleneck, requests), undefined);
       const role = fixed?.protocol.roles.find(({ name }) => name === bottleneck);
-      const replanned = fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }, beforeTrial).options);
+      const replanned =
+        fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }, beforeTrial).options);
       const exact = replanned !== undefined && gainOf(replanned) >= LEAST_GAIN ? replanned : undefined;
       const next = busiestOf(exact ?? allocation);
       return {
         role: bottleneck,
         enables,
-        blockers: blockers.map(describeBlocker),
+        blockers:
+          fixed && exact
+            ? [describeBlocker({ kind: "expression", refusal: fixed.refusal })]
+            : blockers.map(describeBlocker),
         speedup: speedup * gainOf(exact ?? allocation),
         fix: exact === undefined ? null : (fixed?.title ?? null),
         nextBottleneck: `${next.load.role}.${next.name}`,
@@ -91,25 +109,39 @@ export function busiestOf({ processes }: Allocation): Process {
 
 /** Lists the partitionings of the whole role and of the chosen plan's busiest component, and the refused candidates. */
 function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypothesis[] {
-  const { protocol, role, calibration, options, candidates, oneAddress } = searched;
+  const { protocol, role, profile, calibration, options, candidates, oneAddress } = searched;
   const entries = oneAddress ? calledByClients(protocol, role) : [];
   const entryComponents = ({ components }: Trial): readonly string[] =>
     components.filter(({ handlers }) => handlers.some((name) => entries.includes(name))).map(({ name }) => name);
-  const partitionings = [...new Set([...options.slice(0, 1), chosen])].flatMap(({ trial, loads }): readonly Hypothesis[] => {
-    const workOf = (load: (typeof loads)[number]): number => busiestPartition(load, 1, calibration).microseconds;
-    const [busiest] = loads
-      .filter(({ name, isDivisible }) => !isDivisible && !entryComponents(trial).includes(name))
-      .sort((a, b) => workOf(b) - workOf(a));
-    if (busiest === undefined) return [];
-    const { name } = busiest;
-    return [
-      {
-        enables: `partitioning \`${loads.length === 1 ? role.name : `${role.name}.${name}`}\``,
-        requests: trial.requests.map((request) => (request.name === name ? { ...request, into: 2 } : request)),
-        option: optionOf(searched, trial, name),
-      },
-    ];
-  });
+  const partitionings = [...new Set([...options.slice(0, 1), chosen])].flatMap(
+    ({ trial, loads }): readonly Hypothesis[] => {
+      const workOf = (load: (typeof loads)[number]): number => busiestPartition(load, 1, calibration).microseconds;
+      const [busiest] = loads
+        .filter(({ name, isDivisible }) => !isDivisible && !entryComponents(trial).includes(name))
+        .sort((a, b) => workOf(b) - workOf(a));
+      if (busiest === undefined) return [];
+      const { name, tasks } = busiest;
+      const partitioned = (key: Pick<ComponentRequest, "by">): readonly ComponentRequest[] =>
+        trial.requests.map((request) => (request.name === name ? { ...request, ...key, into: 2 } : request));
+      const columns = tasks
+        .flatMap(({ handler }) =>
+          Object.keys(handlerProfile(profile, handler)?.columns ?? {}).map((by) => ({
+            by,
+            skew: skewOf(profile, handler, by),
+          })),
+        )
+        .sort((a, b) => a.skew - b.skew)
+        .map(({ by }) => by);
+      return [
+        {
+          enables: `partitioning \`${loads.length === 1 ? role.name : `${role.name}.${name}`}\``,
+          requests: partitioned({}),
+          fixable: [...new Set(columns)].map((by) => partitioned({ by })).slice(0, FIXES_TRIED),
+          option: optionOf(searched, trial, name),
+        },
+      ];
+    },
+  );
   const decouplings = candidates.refused
     // These refusals concern the way in which a plan is written, not the protocol.
     .filter(({ trial }) => trial.refusals.every(({ code }) => code !== "RVN226" && !code.startsWith("RVN4")))
@@ -117,7 +149,14 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
       const forced = tryPlan(protocol, role, named(protocol, role, [candidate]), true);
       if (forced.components.length < 2 || entryComponents(forced).some((name) => name !== "main")) return [];
       const moves = candidate.request.moves.map((move) => `\`${move}\``).join(", ");
-      return [{ enables: `decoupling ${moves} from \`${role.name}\``, requests: forced.requests, option: optionOf(searched, forced) }];
+      return [
+        {
+          enables: `decoupling ${moves} from \`${role.name}\``,
+          requests: forced.requests,
+          fixable: [forced.requests],
+          option: optionOf(searched, forced),
+        },
+      ];
     });
   return [...partitionings, ...decouplings];
 }

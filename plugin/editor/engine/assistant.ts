@@ -14,7 +14,7 @@ import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { describeAt, type Hover } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
 import { LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
-import { hintsOf, lensesOf, type Note } from "./notes.ts";
+import { hintsOf, lensesOf, predictionLensesOf, type Note } from "./notes.ts";
 import { planSteps } from "./planSteps.ts";
 
 /** The diagnostics of a protocol, with absolute file names in all spans. */
@@ -104,9 +104,10 @@ export class Assistant {
 
   /** Returns the code lenses of a file, which list the possible rewrites of its roles and handlers. */
   lenses(file: string): readonly Note[] {
-    return this.#notes(file, (result) =>
-      lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role)),
-    );
+    return this.#notes(file, (result) => [
+      ...lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role)),
+      ...predictionLensesOf(result, relativeTo(result, file)),
+    ]);
   }
 
   /** Returns the inlay hints of a file, which name the component of each handler. */

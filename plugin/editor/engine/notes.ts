@@ -1,4 +1,6 @@
 /** Code lenses and inlay hints. */
+import { join } from "node:path";
+import { readPrediction } from "../../describe/prediction.ts";
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -33,6 +35,33 @@ export function lensesOf(
       });
       return [...(keys === undefined ? [] : [{ span: role.nameSpan, text: keys, detail: "" }]), ...notes];
     });
+}
+
+/** Returns lenses for the bottleneck and the next change that `riven plan` found, while the protocol is unchanged. */
+export function predictionLensesOf({ root, folder, protocol }: CompileResult, file: string): readonly Note[] {
+  const prediction = readPrediction(
+    folder,
+    (path) => protocol.modules.find((one) => join(root, one.file) === path)?.text,
+  );
+  if (prediction === undefined) return [];
+  const { best, budget, suggestions } = prediction;
+  const busiest = best.components[best.bottleneck];
+  const role = protocol.roles.find(({ name }) => name === busiest?.role);
+  const handler = role?.handlers.find(({ name }) => name === busiest?.busiestHandler);
+  const text = `bottleneck of the best plan for ${String(budget)} machines, which has a speedup of ${best.speedup.toFixed(1)}`;
+  const changes = suggestions.flatMap(({ enables, blockers, speedup, fix }) =>
+    blockers.map(({ span, message, help }, i): Note => {
+      const part = blockers.length === 1 ? "" : ` (${String(i + 1)} of ${String(blockers.length)})`;
+      const gain = `${fix === null ? "up to " : ""}${speedup.toFixed(1)}`;
+      return {
+        span,
+        text: `next change${part}: this prevents ${enables.replaceAll("`", "")}, with a speedup of ${gain}`,
+        detail: `${message}\n\n${help}`,
+      };
+    }),
+  );
+  const bottleneck = role === undefined ? [] : [{ span: (handler ?? role).nameSpan, text, detail: "" }];
+  return [...bottleneck, ...changes].filter(({ span }) => span.file === file);
 }
 
 /** Formats the legal keys, for example `can be partitioned by id | by client, id`. */

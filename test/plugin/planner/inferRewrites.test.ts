@@ -98,3 +98,25 @@ describe("inferRewrites", () => {
     );
   });
 });
+
+it("lists handlers that can leave their group only together", () => {
+  const [proposer] = inferRewrites(
+    readSource(`
+@Role({ external: true }) export abstract class Client { abstract told(m: { id: string; highest: number }): void; }
+@Role() export class Proposer {
+  private highest = 0;
+  private readonly votes = new Map<string, number>();
+  private readonly timers = timers<"votes">();
+  private readonly clients = peers(() => Client);
+  @On() ask(m: { id: string }, from: Ref<Client>): void { from.told({ id: m.id, highest: this.highest }); }
+  @On() voted(m: { id: string; ballot: number }): void {
+    if (m.ballot > this.highest) this.highest = m.ballot;
+    this.votes.set(m.id, (this.votes.get(m.id) ?? 0) + 1);
+    this.timers.votes.set(1000, m.id);
+  }
+  @After("votes") overdue(id: string): void { this.votes.delete(id); }
+}`).protocol,
+  );
+  expect(proposer?.groups).toHaveLength(1);
+  expect(proposer?.sets.map(({ handlers }) => handlers)).toContainEqual(["voted", "overdue"]);
+});

@@ -4,7 +4,6 @@ import { renderVerification } from "../../../tools/cli/verify/renderVerification
 import { coloursFor } from "../../../plugin/diagnostics/renderText.ts";
 import type { Coverage } from "../../../tools/verify/index.ts";
 import type { ProcessResult, RunResult } from "../../../tools/cluster/runResult.ts";
-import { bottleneckReduction, renderComparison } from "../../../scripts/demo/comparison.ts";
 
 const plain = coloursFor(false);
 
@@ -61,19 +60,6 @@ Server/b#main.0                  5.0          2000                 12.3
 Server/b#main.0: 1 activation failed and had no effect
 Server/b#main.0: 2 messages had no recipient
 Server/b#main.0: 3 messages dropped`);
-});
-
-test("renders a comparison of two runs", () => {
-  const [base, rewritten] = [run(false, [process("base", 12)]), run(true, [process("part", 4), process("other", 3)])];
-  expect(bottleneckReduction(base, rewritten)).toBe(3);
-  expect(renderComparison(base, rewritten)).toBe(`                            as written   rewritten
-processes of the protocol            1           2
-commands per second               1000        1000
-latency p50                     1.5 ms      1.5 ms
-latency p99                    20.0 ms     20.0 ms
-busiest process                   base        part
-its messages per write              12          12
-its CPU per command            12.0 µs      4.0 µs`);
 });
 
 const coverage: Coverage = {

@@ -1,7 +1,7 @@
 /** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
 import { compileProject, type OpenProject, openProject } from "../../../plugin/internal.ts";
 import { deploy, type SystemDefinition } from "../../../runtime/index.ts";
-import type { Profile } from "../../../tools/optimizer/measure/measurements.ts";
+import type { Profile, Variant } from "../../../tools/optimizer/measure/measurements.ts";
 import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
 import { optimize, type Optimized, type Request } from "../../../tools/optimizer/optimize.ts";
 import { programOf } from "../../../tools/optimizer/profile.ts";
@@ -10,8 +10,12 @@ import { generateSystem } from "../../../tools/workload/generateSystem.ts";
 export const CALIBRATION = { message: 1, flush: 20 };
 
 /** An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. */
-export function fixedProfile(system: SystemDefinition, extra: { readonly [handler: string]: number } = {}): Profile {
-  const untimed = takeProfile(deploy(system, { clients: 16 }), (_, commands) => ({
+export function fixedProfile(
+  system: SystemDefinition,
+  extra: { readonly [handler: string]: number } = {},
+  variants: readonly Variant[] = [],
+): Profile {
+  const untimed = takeProfile(deploy(system, { clients: 16 }), variants, (_, commands) => ({
     commands,
     totalMicroseconds: 1,
     of: () => new Map(),
@@ -31,7 +35,10 @@ export function fixedProfile(system: SystemDefinition, extra: { readonly [handle
   return { ...untimed, roles, calibration: CALIBRATION, hasGeneratedClients: system.generated !== undefined };
 }
 
-function mapValues<T>(record: { readonly [key: string]: T }, change: (value: T, key: string) => T): { [key: string]: T } {
+function mapValues<T>(
+  record: { readonly [key: string]: T },
+  change: (value: T, key: string) => T,
+): { [key: string]: T } {
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]));
 }
 
@@ -44,13 +51,28 @@ export function openFolder(folder: string): OpenProject {
 export type Planner = (options: Partial<Request>) => Promise<Optimized>;
 
 /** @param system The system, or the module of the roles if the clients are to be generated. */
-export function plannerFor(open: OpenProject, system: SystemDefinition | { readonly module: object }, extra?: { readonly [handler: string]: number }): Planner {
+export function plannerFor(
+  open: OpenProject,
+  system: SystemDefinition | { readonly module: object },
+  extra?: { readonly [handler: string]: number },
+): Planner {
   const compiled = compileProject(open, { emit: false });
   const { protocol } = compiled;
   const program = programOf(open, protocol, 16);
-  const profile = fixedProfile("module" in system ? generateSystem(program.workload.spec, [system.module], "load") : system, extra);
+  const profile = fixedProfile(
+    "module" in system ? generateSystem(program.workload.spec, [system.module], "load") : system,
+    extra,
+    program.workload.variants,
+  );
   const existing = compiled.plans.length === 0 ? undefined : compiled;
-  const defaults = { machines: 16, inFlight: 2048, oneAddress: false, quick: true, progress: () => undefined };
+  const defaults = {
+    machines: 16,
+    inFlight: 2048,
+    oneAddress: false,
+    quick: true,
+    triesFixes: false,
+    progress: () => undefined,
+  };
   return (options) => optimize({ open, protocol, existing, program, profile, ...defaults, ...options });
 }
 

@@ -54,10 +54,19 @@ describe("Multi-Paxos", () => {
     const plan = plannerFor(openFolder("samples/paxos"), paxos, { commit: 4 });
     const optimized = await plan({ machines: 40, oneAddress: true });
     const { best, withMoreMachines, caveats } = optimized.prediction;
-    expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Proposer.collector: p2b, votesOverdue by slot/));
+    expect(componentsOf(optimized)).toContainEqual(
+      expect.stringMatching(/^Proposer.collector: p2b, votesOverdue by slot/),
+    );
     expect(best.components[best.bottleneck]?.role).toBe("Replica");
     expect(best.machines).toBeLessThan(29);
     expect(withMoreMachines).toBeNull();
     expect(caveats).toEqual(["These handlers never ran, and count as free: Proposer.preempted, Replica.install."]);
   });
+});
+
+it("profiles and plans the variants of a handler separately", async () => {
+  const folder = "test/fixtures/optimizer/union";
+  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  const optimized = await plannerFor(openFolder(folder), { module }, { "receive:count": 50 })({ machines: 4 });
+  expect(componentsOf(optimized)).toMatchInlineSnapshot();
 });

@@ -25,6 +25,22 @@ it.each([
 
 it("names the smallest set of blockers if removing one enables nothing", async () => {
   const module = (await import(join(folderOf("two-blockers"), "protocol.ts"))) as object;
-  const { prediction } = await plannerFor(openFolder(folderOf("two-blockers")), { module }, { put: 50 })({ machines: 4 });
-  expect(prediction.suggestions.map(({ blockers }) => blockers.map(({ field }) => field).sort())).toEqual([["previous", "writes"]]);
+  const { prediction } = await plannerFor(
+    openFolder(folderOf("two-blockers")),
+    { module },
+    { put: 50 },
+  )({ machines: 4 });
+  expect(prediction.suggestions.map(({ blockers }) => blockers.map(({ field }) => field).sort())).toEqual([
+    ["previous", "writes"],
+  ]);
+});
+
+it("applies a quick fix in memory, and plans again", async () => {
+  const module = (await import(join(folderOf("missing-column"), "protocol.ts"))) as object;
+  const plan = plannerFor(openFolder(folderOf("missing-column")), { module }, { write: 40, saved: 40 });
+  const [first] = (await plan({ machines: 7, triesFixes: true })).prediction.suggestions;
+  expect(first).toMatchObject({
+    fix: expect.stringContaining("Add `key` to `saved`") as string,
+    blockers: [{ code: "RVN305" }],
+  });
 });

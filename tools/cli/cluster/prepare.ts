@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Option, type Command } from "commander";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import { readPrediction } from "../../../plugin/internal.ts";
 import { readClusterFile } from "../../../runtime/index.ts";
 import { CERTIFICATE_DAYS } from "../../cluster/certificates.ts";
 import { compareVersions } from "../../deploy/diff.ts";
@@ -73,6 +74,7 @@ async function plan(folder: string, options: PlanCommandOptions, context: Contex
     const file = planCluster(program, {
       ...options,
       target: options.for,
+      prediction: readPrediction(resolve(context.io.cwd, folder)),
       id: before?.id,
       name: options.name ?? before?.name,
     });

@@ -43,7 +43,11 @@ export function declarePlan(program: Command, run: Run): void {
         "the most. The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
-    .option("--machines <n>", "the budget, counting every node (default: print the speedup for each budget)", wholeNumber(1, 1024))
+    .option(
+      "--machines <n>",
+      "the budget, counting every node (default: print the speedup for each budget)",
+      wholeNumber(1, 1024),
+    )
     .option("--in-flight <n>", "commands in flight in the whole system", wholeNumber(1, 1_000_000), 2048)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
     .option("--one-address", "keep the handlers that clients call at one address, for clients that cannot route")
@@ -63,7 +67,13 @@ export function declarePlan(program: Command, run: Run): void {
         void context.io.interrupted().then(() => interruption.abort());
         return plan(folder, options, context, interruption.signal).catch((error: unknown): Outcome => {
           if (!interruption.signal.aborted) throw error;
-          return { diagnostics: [], root: context.io.cwd, text: "Interrupted. Nothing was written.", result: null, failed: true };
+          return {
+            diagnostics: [],
+            root: context.io.cwd,
+            text: "Interrupted. Nothing was written.",
+            result: null,
+            failed: true,
+          };
         });
       }),
     );
@@ -75,10 +85,14 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const path = existingFolder(folder, io.cwd);
   if (options.force === true && options.write === undefined) throw new UsageError("--force requires --write.");
   if (options.write === true && machines === undefined)
-    throw new UsageError("--write requires --machines.", "Run riven plan without both to see the speedup for each budget.");
+    throw new UsageError(
+      "--write requires --machines.",
+      "Run riven plan without both to see the speedup for each budget.",
+    );
   progress("analyzing the protocol ...");
   const opened = openProject(path);
-  if (opened.diagnostics !== undefined) return { diagnostics: opened.diagnostics, root: io.cwd, text: "", result: null };
+  if (opened.diagnostics !== undefined)
+    return { diagnostics: opened.diagnostics, root: io.cwd, text: "", result: null };
   const open = opened.project;
   const planPath = open.plan?.getFilePath();
   const requireReplaceable = (): void => {
@@ -95,7 +109,10 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const planned = compileProject(open, { emit: false });
   const existing = planPath === undefined || hasError(planned) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
-  const compiled = isPlanBroken && options.check === undefined ? compileProject({ ...open, plan: undefined }, { emit: false }) : planned;
+  const compiled =
+    isPlanBroken && options.check === undefined
+      ? compileProject({ ...open, plan: undefined }, { emit: false })
+      : planned;
   const { root, protocol, diagnostics } = compiled;
   if (hasError(compiled)) return { diagnostics, root, text: "", result: null };
 
@@ -110,19 +127,26 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     machines: machines ?? (options.check && "existing"),
     inFlight,
     oneAddress: options.oneAddress === true,
+    triesFixes: options.quick === undefined,
     quick: options.quick === true || (machines ?? options.check) === undefined,
     progress,
   });
   const { file } = optimized;
-  const broken = isPlanBroken ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`] : [];
+  const broken = isPlanBroken
+    ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`]
+    : [];
   const prediction = { ...optimized.prediction, caveats: [...broken, ...optimized.prediction.caveats] };
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
   requireReplaceable(); // the author may have edited the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
-  storePrediction(path, protocol, written === null ? prediction : { ...prediction, existing: prediction.best });
+  storePrediction(root, path, protocol, written === null ? prediction : { ...prediction, existing: prediction.best });
 
   const shortfall = options.check === true ? findShortfall(prediction) : undefined;
-  const rendering = { showsCurve: (machines ?? options.check) === undefined, name: sourceFiles(root, io.cwd).name, colours };
+  const rendering = {
+    showsCurve: (machines ?? options.check) === undefined,
+    name: sourceFiles(root, io.cwd).name,
+    colours,
+  };
   const closing =
     options.check === true
       ? (shortfall ?? "The existing plan is within 15 % of the best.")
@@ -146,7 +170,8 @@ function hasError({ diagnostics }: CompileResult): boolean {
 
 function findShortfall({ existing, original, best, budget }: Prediction): string | undefined {
   const { machines, speedup } = existing ?? original;
-  if (machines > budget) return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
+  if (machines > budget)
+    return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
   if (speedup >= best.speedup * GOOD_ENOUGH) return undefined;
   const behind = Math.round((1 - speedup / best.speedup) * 100);
   return `${existing === null ? "There is no plan, which" : "The existing plan"} is ${String(behind)} % behind the best.`;

@@ -1,7 +1,7 @@
 import { basename, resolve } from "node:path";
 import { Option, type Command } from "commander";
 import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index.ts";
-import { compile } from "../../../plugin/internal.ts";
+import { compile, findPredictedPlan, readPrediction } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { displayPath } from "../folder.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
@@ -15,7 +15,7 @@ import type { View } from "../../viz/layout/scene.ts";
 import { toMermaid } from "../../viz/mermaid.ts";
 import { openFile } from "../../viz/openFile.ts";
 import { describePicture } from "../../viz/picture/describePicture.ts";
-import type { Picture } from "../../viz/picture/picture.ts";
+import type { Forecast, Picture } from "../../viz/picture/picture.ts";
 import { folderOf, recordRequestedRun, type RunOptions } from "../viz/recordRequestedRun.ts";
 
 const FORMATS = ["html", "svg", "mermaid"] as const;
@@ -99,7 +99,12 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   const { root, protocol, diagnostics } = compiled;
   if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const names = { name, folder: displayPath(path, io.cwd), file: sourceFiles(root, path).name };
-  const picture = { ...describePicture(compiled, names), run: await recordRequestedRun(path, options, io) };
+  const described = describePicture(compiled, names);
+  const picture = {
+    ...described,
+    run: await recordRequestedRun(path, options, io),
+    forecast: forecastOf(path, described),
+  };
   progress("drawing ...");
   // The JSON output needs no layout, so it works without Graphviz.
   const text = file === undefined && options.json === true ? "" : await draw(picture, options);
@@ -120,6 +125,15 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
     text: lines.join("\n"),
     result: { picture, written: displayPath(resolve(io.cwd, file), io.cwd) },
   };
+}
+
+function forecastOf(folder: string, { cards, roles }: Picture): Forecast | undefined {
+  const prediction = readPrediction(folder);
+  if (prediction === undefined) return undefined;
+  const components = cards
+    .filter(({ role }) => roles.some(({ name, external }) => name === role && !external))
+    .map(({ role, component, partitions }) => ({ role, name: component, partitions }));
+  return { curve: prediction.curve, best: prediction.best, shown: findPredictedPlan(prediction, components) ?? null };
 }
 
 async function draw(picture: Picture, { format, view }: VizOptions): Promise<string> {

@@ -15,7 +15,10 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
   for (const method of ["log", "info", "debug", "warn", "error", "trace"] as const) console[method] = () => undefined;
   const answer: Answer = await perform((await json(process.stdin)) as Job, importModule).then(
     (result) => ({ result }),
-    (error: unknown) => ({ error: error instanceof Error ? error.message : String(error), isStalled: error instanceof Stalled }),
+    (error: unknown) => ({
+      error: error instanceof Error ? error.message : String(error),
+      isStalled: error instanceof Stalled,
+    }),
   );
   writeFileSync(3, JSON.stringify(answer));
   // The author's modules may have left timers or sockets open.
@@ -29,7 +32,11 @@ async function perform(job: Job, importModule: ImportModule): Promise<Results[Jo
   const deployment = deploy(system, { rewritten, clients: job.workload.clients });
   switch (job.kind) {
     case "profile":
-      return { ...takeProfile(deployment), calibration: await calibrate(), hasGeneratedClients: system.generated !== undefined };
+      return {
+        ...takeProfile(deployment, job.workload.variants),
+        calibration: await calibrate(),
+        hasGeneratedClients: system.generated !== undefined,
+      };
     case "record":
       record(deployment, job.load, job.components);
       return null;
@@ -39,7 +46,10 @@ async function perform(job: Job, importModule: ImportModule): Promise<Results[Jo
 }
 
 /** Loads the declared system. Clients are generated if there is none, or if it has no driver. */
-async function loadSystem({ spec, roleModules, systemModule }: Workload, importModule: ImportModule): Promise<SystemDefinition> {
+async function loadSystem(
+  { spec, roleModules, systemModule }: Workload,
+  importModule: ImportModule,
+): Promise<SystemDefinition> {
   const declared = systemModule === undefined ? undefined : defaultOf(await importModule(systemModule));
   if (systemModule !== undefined && !isSystem(declared)) throw new Error("Its default export is not a system.");
   if (isSystem(declared) && declared.clients !== undefined) return { ...declared, schema: spec.schema };

@@ -10,6 +10,16 @@ export interface Workload {
   /** The absolute path of `bench.ts` or `run.ts`, if there is one. */
   readonly systemModule: string | undefined;
   readonly clients: number;
+  readonly variants: readonly Variant[];
+}
+
+/** The part of a handler that runs if the column at `path` has a certain value. The compiler treats it as a handler. */
+export interface Variant {
+  readonly role: string;
+  readonly name: string;
+  readonly message: string;
+  readonly path: readonly string[];
+  readonly value: unknown;
 }
 
 export type Job = { readonly workload: Workload } & (
@@ -39,8 +49,7 @@ export interface Results {
 }
 
 export type Answer =
-  | { readonly result: Results[Job["kind"]] }
-  | { readonly error: string; readonly isStalled: boolean };
+  { readonly result: Results[Job["kind"]] } | { readonly error: string; readonly isStalled: boolean };
 
 export interface Profile {
   /** The busiest node of each role. */
@@ -108,8 +117,8 @@ export interface Replay {
   /** The CPU time in each measured window, in microseconds. */
   readonly windows: readonly number[];
   /** False if the instance behaved differently than in the recording. The windows are then those of the recording. */
- readonly isFaithful: boolean;
- readonly records: number;
+  readonly isFaithful: boolean;
+  readonly records: number;
   /** The messages sent and received, and their payloads. */
   readonly messages: number;
   readonly bytes: number;

@@ -1,7 +1,7 @@
 /** Profiles the original protocol. One run times the handlers, and another counts, because counting slows them down. */
 import { decodePayload, type Deployment, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
 import { median } from "../../bench/statistics.ts";
-import type { HandlerProfile, HotValue, Profile, RoleProfile } from "./measurements.ts";
+import type { HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
 import { FIRST_MEASURED, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
@@ -18,14 +18,21 @@ const HOT_SHARE = 0.005;
 const DEEPEST_COLUMN = 3;
 
 /** @param time Times a run. Tests supply fixed times. */
-export function takeProfile(deployment: Deployment, time = timeHandlers): Omit<Profile, "calibration" | "hasGeneratedClients"> {
-  let timed = time(deployment, TIMED_COMMANDS[0] ?? 0);
+export function takeProfile(
+  deployment: Deployment,
+  variants: readonly Variant[],
+  time = timeHandlers,
+): Omit<Profile, "calibration" | "hasGeneratedClients"> {
+  let timed = time(deployment, TIMED_COMMANDS[0] ?? 0, variants);
   for (const commands of TIMED_COMMANDS.slice(1)) {
     const affordable = Math.min(commands, Math.floor(BUDGET_MICROSECONDS / timed.totalMicroseconds));
-    if (affordable >= 2 * timed.commands) timed = time(deployment, affordable);
+    if (affordable >= 2 * timed.commands) timed = time(deployment, affordable, variants);
   }
-  const counter = new Counter();
-  const load = { commands: timed.commands < COUNTED_COMMANDS.usual ? COUNTED_COMMANDS.expensive : COUNTED_COMMANDS.usual, inFlight: Infinity };
+  const counter = new Counter(variants);
+  const load = {
+    commands: timed.commands < COUNTED_COMMANDS.usual ? COUNTED_COMMANDS.expensive : COUNTED_COMMANDS.usual,
+    inFlight: Infinity,
+  };
   const { hops, problem } = steadyRun(deployment, load, counter);
   const roles = [...deployment.roles.values()]
     .filter(({ external }) => !external)
@@ -49,7 +56,7 @@ interface Timed {
   readonly rangeOf: (instance: DeployedInstance) => readonly [number, number];
 }
 
-export function timeHandlers(deployment: Deployment, commands: number): Timed {
+export function timeHandlers(deployment: Deployment, commands: number, variants: readonly Variant[] = []): Timed {
   const stopwatch = new Stopwatch();
   const empty = (): Map<string, number>[] => deployment.instances.map(() => new Map<string, number>());
   const windows: { readonly times: Map<string, number>[]; readonly commands: number; readonly cpu: number }[] = [];
@@ -59,7 +66,11 @@ export function timeHandlers(deployment: Deployment, commands: number): Timed {
     { commands, inFlight: Infinity },
     {
       beginTurn: () => void stopwatch.lap(),
-      applied: ({ host }, input) => add(times[host.instance.number] as Map<string, number>, handlerOf(input), stopwatch.lap()),
+      applied: (station, input) => {
+        const elapsed = stopwatch.lap();
+        add(times[station.host.instance.number] as Map<string, number>, handlerOf(station, input, variants), elapsed);
+        if (variants.length > 0) stopwatch.lap();
+      },
       endWindow: (completed) => {
         windows.push({ times, commands: completed, cpu: cpuTime() - begun });
         [times, begun] = [empty(), cpuTime()];
@@ -67,11 +78,12 @@ export function timeHandlers(deployment: Deployment, commands: number): Timed {
     },
   );
   const measured = windows.slice(FIRST_MEASURED);
-  
+
   const of = ({ number }: DeployedInstance): ReadonlyMap<string, number> => {
     const handlers = new Set(measured.flatMap((window) => [...(window.times[number]?.keys() ?? [])]));
     // The median ignores a window in which the handler was compiled, or the old generation was collected.
-    const timeOf = (handler: string): number => median(measured.map((one) => (one.times[number]?.get(handler) ?? 0) / one.commands));
+    const timeOf = (handler: string): number =>
+      median(measured.map((one) => (one.times[number]?.get(handler) ?? 0) / one.commands));
     return new Map([...handlers].map((handler) => [handler, timeOf(handler)]));
   };
   const rangeOf = (instance: DeployedInstance): readonly [number, number] => {
@@ -82,9 +94,15 @@ export function timeHandlers(deployment: Deployment, commands: number): Timed {
   return { commands, totalMicroseconds: median(measured.map((one) => one.cpu / one.commands)), of, rangeOf };
 }
 
-function handlerOf(input: Input): string {
-  if (input.kind === "message") return input.message.handler;
-  return input.kind === "tick" || input.kind === "expiry" ? input.handler : "";
+function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]): string {
+  if (input.kind !== "message") return input.kind === "tick" || input.kind === "expiry" ? input.handler : "";
+  const { handler, payload } = input.message;
+  if (variants.length === 0) return handler;
+  const own = variants.filter(({ role, message }) => role === host.instance.role && message === handler);
+  const decoded = own.length === 0 ? undefined : decodePayload(payload);
+  const columnAt = (path: readonly string[]): unknown =>
+    path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
+  return own.find(({ path, value }) => columnAt(path) === value)?.name ?? handler;
 }
 
 type Value = HotValue[0];
@@ -109,6 +127,12 @@ class Counter implements Probe {
   #accesses: { readonly field: string; readonly isWrite: boolean }[] = [];
   #sent: Outgoing[] = [];
 
+  readonly #variants: readonly Variant[];
+
+  constructor(variants: readonly Variant[]) {
+    this.#variants = variants;
+  }
+
   readonly observer = {
     onRead: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: false }),
     onWrite: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: true }),
@@ -125,11 +149,16 @@ class Counter implements Probe {
   readonly applied = (station: Station, input: Input): void => {
     station.sync(); // so that the messages leave with the activation that sent them
     const { role, number } = station.host.instance;
+    const handler = handlerOf(station, input, this.#variants);
     const ran = entry(this.ran, role, () => new Set<string>());
-    for (const name of input.kind === "start" ? station.host.startHandlers : [handlerOf(input)]) ran.add(name);
+    for (const name of input.kind === "start" ? station.host.startHandlers : [handler]) ran.add(name);
     if (this.#window >= FIRST_MEASURED) {
       const handlers = entry(this.#counts, number, () => new Map<string, HandlerCounts>());
-      this.#count(entry(handlers, handlerOf(input), () => new HandlerCounts()), station, input);
+      this.#count(
+        entry(handlers, handler, () => new HandlerCounts()),
+        station,
+        input,
+      );
     }
     this.beginTurn(station);
   };
@@ -177,11 +206,18 @@ class Counter implements Probe {
         microseconds: times.get(name) ?? 0,
         bytes: per(bytes),
         senders: record(counts.senders, ({ size }) => size),
-        sends: record(counts.sends, (one) => ({ messages: per(one.messages), bytes: per(one.bytes), nodes: one.nodes.size })),
+        sends: record(counts.sends, (one) => ({
+          messages: per(one.messages),
+          bytes: per(one.bytes),
+          nodes: one.nodes.size,
+        })),
         operations: record(counts.operations, per),
         timers: per(timers),
         records: per(records),
-        paths: [...counts.paths].map(([effects, count]) => ({ effects: JSON.parse(effects) as string[], activations: per(count) })),
+        paths: [...counts.paths].map(([effects, count]) => ({
+          effects: JSON.parse(effects) as string[],
+          activations: per(count),
+        })),
         // A sequence number is frequent for a moment, but spreads evenly over a long run.
         columns: record(counts.columns, (values) =>
           [...values]
@@ -196,9 +232,11 @@ class Counter implements Probe {
 }
 
 function columnsIn(value: unknown, path: readonly string[]): readonly (readonly [string, Value])[] {
-  if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return [[path.join("."), value]];
+  if (typeof value === "string" || typeof value === "number" || typeof value === "boolean")
+    return [[path.join("."), value]];
   if (typeof value === "bigint") return [[path.join("."), String(value)]];
-  if (typeof value !== "object" || value === null || Symbol.iterator in value || path.length === DEEPEST_COLUMN) return [];
+  if (typeof value !== "object" || value === null || Symbol.iterator in value || path.length === DEEPEST_COLUMN)
+    return [];
   return Object.entries(value).flatMap(([name, inner]) => columnsIn(inner, [...path, name]));
 }
 

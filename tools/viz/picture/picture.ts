@@ -2,7 +2,13 @@
  * The data behind the HTML, SVG and Mermaid output, as plain JSON. `riven viz --json` prints it. The page imports this
  * module in a browser, so it must not depend on Node.
  */
-import type { HandlerDescription, PlannedComponent, Refusal } from "../../../plugin/internal.ts";
+import type {
+  HandlerDescription,
+  PlannedComponent,
+  PredictedPlan,
+  Prediction,
+  Refusal,
+} from "../../../plugin/internal.ts";
 import type { Recording } from "../run/recording.ts";
 
 export interface Picture {
@@ -17,6 +23,13 @@ export interface Picture {
   readonly problems: readonly Reason[];
   /** The simulated run, if one was requested. */
   readonly run: Recording | null;
+  /** The latest result of `riven plan`, if the protocol has not changed since. */
+  readonly forecast?: Forecast | undefined;
+}
+
+export interface Forecast extends Pick<Prediction, "curve" | "best"> {
+  /** The prediction for the plan in the picture, or null if `riven plan` has not priced that plan. */
+  readonly shown: PredictedPlan | null;
 }
 
 /** A diagnostic as the page shows it. */

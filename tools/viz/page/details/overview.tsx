@@ -4,6 +4,7 @@ import type { Card, Picture } from "../../picture/picture.ts";
 import { markOf } from "../palette.ts";
 import { Prose } from "../prose.tsx";
 import { hrefOf } from "../selection.ts";
+import { ForecastSection } from "./forecast.tsx";
 import { Reasons, StepList } from "./steps.tsx";
 
 export function Overview({ picture }: { readonly picture: Picture }): JSX.Element {
@@ -19,6 +20,7 @@ export function Overview({ picture }: { readonly picture: Picture }): JSX.Elemen
           <Reasons reasons={problems} />
         </section>
       )}
+      {picture.forecast !== undefined && <ForecastSection forecast={picture.forecast} />}
       <section>
         <h2>Applied rewrites</h2>
         {changed.length === 0 ? (

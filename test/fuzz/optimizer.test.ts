@@ -1,0 +1,43 @@
+/** Every plan that the optimizer finds for a generated protocol must pass the static checker and the verifier. */
+import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
+import type { SystemDefinition } from "../../runtime/index.ts";
+import { Stalled } from "../../tools/optimizer/measure/steadyRun.ts";
+import { byTier } from "../support/tier.ts";
+import { plannerFor, type Planner } from "../tools/optimizer/fixedProfile.ts";
+import { verifyTree, violationOf, Workbench } from "./examine.ts";
+import { generateProtocol } from "./generate/generateProtocol.ts";
+import { ModulesInMemory } from "./inMemory.ts";
+import { printProtocol } from "./printProtocol.ts";
+
+/** `RIVEN_PROTOCOLS=1000` runs a longer campaign. */
+const PROTOCOLS = Number(process.env["RIVEN_PROTOCOLS"] ?? byTier({ standard: 3, long: 100 }));
+const FIRST_SEED = 20;
+const outcomes = { planned: 0, unchanged: 0, stalled: 0, invalid: 0 };
+
+it.each(Array.from({ length: PROTOCOLS }, (_, i) => FIRST_SEED + i))("plans the protocol of seed %i", async (seed) => {
+  const tree = generateProtocol(seed);
+  if (new Workbench(tree).errors.length > 0) return void outcomes.invalid++;
+  const files = printProtocol(tree);
+  const system = new ModulesInMemory(Object.entries(files)).loadDefault("run.ts") as SystemDefinition;
+  let plan: Planner;
+  try {
+    plan = plannerFor(openInMemory({ "protocol.ts": files["protocol.ts"] }), system);
+  } catch (error) {
+    if (error instanceof Stalled) return void outcomes.stalled++;
+    throw error;
+  }
+  const { file, prediction } = await plan({ machines: 3 * system.roles.flatMap(({ ids }) => ids).length });
+  expect(prediction.caveats.filter((caveat) => caveat.startsWith("A plan was skipped"))).toEqual([]);
+  if (file === undefined) return void outcomes.unchanged++;
+  const built = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"], "riven.plan.ts": file.text }));
+  expect(built.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  const compiled = { errors: [], files: built.files, rules: [] };
+  expect(violationOf(verifyTree({ tree, compiled, seeds: 8, faults: true }), "violation")).toBeUndefined();
+  return void outcomes.planned++;
+});
+
+it("finds a plan for some of the protocols", () => {
+  if (process.env["RIVEN_PROTOCOLS"] !== undefined) console.log(outcomes);
+  expect(outcomes.planned).toBeGreaterThan(0);
+});

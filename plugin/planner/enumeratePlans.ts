@@ -36,6 +36,8 @@ const MANY_PLANS = 400;
 const EXTENDED = 50;
 /** The number of columns that are tried as the key of a component, besides the compiler's choice. */
 const COLUMNS_TRIED = 3;
+/** Another column replaces the compiler's choice only if its hottest value has a share that is this much smaller. */
+const HARMLESS_SKEW = 0.05;
 /** Stands for any number of partitions above one. */
 const INTO = 2;
 
@@ -117,8 +119,9 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const columns = [...new Set(messages.flatMap(routableKeys).map(printKey))]
     .map((by) => ({ by, skew: Math.max(...messages.map((handler) => guide.skew(handler.name, by))) }))
     .filter(({ skew }) => skew < 1)
-    .sort((a, b) => a.skew - b.skew || Number(chosen.includes(b.by)) - Number(chosen.includes(a.by)))
-    .slice(0, COLUMNS_TRIED);
+    .map(({ by, skew }) => ({ by, rank: chosen.includes(by) ? skew - HARMLESS_SKEW : skew }))
+    .sort((a, b) => a.rank - b.rank)
+    .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by));
   const limit = guide.cost(automatic.components, name);
   for (const { by } of columns) {
     const explicit = partitioned({ by });
@@ -166,7 +169,9 @@ export function named(protocol: Protocol, role: Role, candidates: readonly Candi
 
 function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): readonly string[] {
   const word = (name: string): string =>
-    name.replace(/[^a-zA-Z0-9]/g, "").replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
+    name
+      .replace(/[^a-zA-Z0-9]+(.?)/g, (_, next: string) => next.toUpperCase())
+      .replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
   const handlers = moves.flatMap((move) => findHandler(role, move) ?? []);
   const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? handlers[0];
   if (handler !== undefined) {

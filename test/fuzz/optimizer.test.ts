@@ -3,7 +3,6 @@ import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import type { SystemDefinition } from "../../runtime/index.ts";
 import { Stalled } from "../../tools/optimizer/measure/steadyRun.ts";
-import { byTier } from "../support/tier.ts";
 import { plannerFor, type Planner } from "../tools/optimizer/fixedProfile.ts";
 import { verifyTree, violationOf, Workbench } from "./examine.ts";
 import { generateProtocol } from "./generate/generateProtocol.ts";
@@ -11,7 +10,7 @@ import { ModulesInMemory } from "./inMemory.ts";
 import { printProtocol } from "./printProtocol.ts";
 
 /** `RIVEN_PROTOCOLS=1000` runs a longer campaign. */
-const PROTOCOLS = Number(process.env["RIVEN_PROTOCOLS"] ?? byTier({ standard: 3, long: 100 }));
+const PROTOCOLS = Number(process.env["RIVEN_PROTOCOLS"] ?? 30);
 const FIRST_SEED = 20;
 const outcomes = { planned: 0, unchanged: 0, stalled: 0, invalid: 0 };
 

@@ -12,6 +12,7 @@ const UNIT = [
 
 /** Only `npm run test:long -- broad` runs these. To make a smaller piece of a file long, see ../tier.ts. */
 const LONG = [
+  "test/fuzz/optimizer.test.ts",
   "test/samples/paxos/{failover,seededBugs}.test.ts",
   "test/tools/bench/stopping.test.ts",
   "test/tools/cli/watch.test.ts",

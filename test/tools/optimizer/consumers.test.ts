@@ -25,7 +25,18 @@ it("shows the bottleneck, the next change and the loads until the protocol chang
       text.slice(lens.span.start, lens.span.end),
       lens.text,
     ]);
-    expect(lenses).toMatchInlineSnapshot();
+    expect(lenses).toMatchInlineSnapshot(`
+     [
+       [
+         "put",
+         "bottleneck of the best plan for 4 machines, which has a speedup of 1.0",
+       ],
+       [
+         "this.values.size",
+         "next change: this prevents partitioning Store, with a speedup of up to 4.0",
+       ],
+     ]
+    `);
     expect(JSON.parse((await riven(["viz", "--json"], { cwd })).out)).toMatchObject({
       result: {
         picture: { forecast: { shown: { components: [{ role: "Store", load: 1 }] }, curve: prediction.curve } },

@@ -15,14 +15,38 @@ describe("voting", () => {
 
   it("keeps the handler that clients call at one address", async () => {
     const optimized = await plan({ machines: 13, oneAddress: true });
-    expect(componentsOf(optimized)).toMatchInlineSnapshot();
+    expect(componentsOf(optimized)).toMatchInlineSnapshot(`
+     [
+       "Leader.main",
+       "Leader.collector: voted by id × 4",
+       "Leader.broadcaster: propose -> Participant.vote by id × 2",
+       "Participant.main",
+     ]
+    `);
     expect(optimized.prediction.withMoreMachines).toBeNull();
   });
 
   it("writes a commented plan that the compiler accepts, and recognizes it until someone edits it", async () => {
     const { file } = await plan({ machines: 13, oneAddress: true });
     if (file === undefined) throw new Error("There is no plan.");
-    expect(file.text).toMatchInlineSnapshot();
+    expect(file.text).toMatchInlineSnapshot(`
+     "// Written by \`riven plan\` (65789dcd). You may edit this file; replacing it then takes --force.
+     // Predicted speedup: 4.9 (4.1 to 6.0) on 10 machines, of a budget of 13. Bottleneck:
+     // Leader.broadcaster.
+     // Workload: run.ts, 2048 commands in flight, one address for clients. Not confirmed by replay.
+     import { plan } from "riven";
+     import { Leader } from "./protocol.ts";
+
+     export default [
+       plan(Leader, {
+         // Load: 83 % of the bottleneck's. Rules: mutually independent decoupling, co-hashing.
+         collector: { moves: ["voted"], by: "id", into: 4 },
+         // Load: 100 % of the bottleneck's. Rules: functional decoupling, co-hashing.
+         broadcaster: { moves: ["propose -> Participant.vote"], by: "id", into: 2 },
+       }),
+     ];
+     "
+    `);
     expect(withTexts(open, new Map([[file.path, file.text]]), compileProject).diagnostics).toEqual([]);
     expect(isUneditedPlan(file.text)).toBe(true);
     expect(isUneditedPlan(file.text.replaceAll('"', "'").replaceAll("\n", "\r\n"))).toBe(true);
@@ -68,5 +92,10 @@ it("profiles and plans the variants of a handler separately", async () => {
   const folder = "test/fixtures/optimizer/union";
   const module = (await import(`../../../${folder}/protocol.ts`)) as object;
   const optimized = await plannerFor(openFolder(folder), { module }, { "receive:count": 50 })({ machines: 4 });
-  expect(componentsOf(optimized)).toMatchInlineSnapshot();
+  expect(componentsOf(optimized)).toMatchInlineSnapshot(`
+   [
+     "Server.main",
+     "Server.receiveCountHandler: receive:count by key × 3",
+   ]
+  `);
 });

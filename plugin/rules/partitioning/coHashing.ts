@@ -31,6 +31,13 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
+ * Continuations. The accesses and sends of a timer callback, or of code after an `await`, count as those of the handler
+ * that created it, so they use its key. It runs on that handler's partition, in an activation of one of three kinds. A
+ * timer or a reply is addressed to that instance, and is consumed after it was armed or sent. Otherwise another handler
+ * settles a promise, which is a cell that both access, so both have the same key. In each case the activation has one
+ * fragment and one key, and the four arguments above apply. Timers have no order, so none is lost between partitions. A
+ * pending continuation is volatile state: a crash of its partition restarts the node.
+ *
  * Recovery. The original recovery handler is one activation r, which here runs as one fragment r_p on each partition p.
  * Its iterations commute, because they access cells under different keys and pass nothing to each other, so r equals
  * the iterations of all r_p in any order. Each r_p is the first thing that p runs in an incarnation. Every activation

@@ -32,7 +32,7 @@ export const validateAsync: Validator = (check) => {
   }
 };
 
-function checkCall(node: CallExpression | NewExpression, { report, ask }: Check): void {
+function checkCall(node: CallExpression | NewExpression, { report, ask, open }: Check): void {
   const callee = node.getExpression();
   if (Node.isPropertyAccessExpression(callee)) {
     const receiver = callee.getExpression();
@@ -44,13 +44,16 @@ function checkCall(node: CallExpression | NewExpression, { report, ask }: Check)
       return report("RVN171", `\`${name}\` sends no reply to wait for`, node);
     }
   }
-  if (ask(node, "is a foreign promise", () => yieldsForeignPromise(node)))
+  if (
+    ask(node, "is a foreign promise", () =>
+      yieldsForeignPromise(node, open.project.getProgram().compilerObject.getTypeChecker()),
+    )
+  )
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
 }
 
 /** Tests for a function without source whose declared result is a promise, unless the runtime implements it. */
-function yieldsForeignPromise(node: CallExpression | NewExpression): boolean {
-  const checker = node.getProject().getTypeChecker().compilerObject;
+function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.TypeChecker): boolean {
   const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
   if (declaration === undefined || ts.isJSDocSignature(declaration)) return false;
   if (!declaration.getSourceFile().isDeclarationFile) return false;

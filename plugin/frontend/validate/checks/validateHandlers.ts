@@ -135,7 +135,7 @@ function checkSender(parameter: ParameterDeclaration, handler: string, { report 
 
 function checkResult(method: MethodDeclaration, { report, open }: Check): void {
   if (method.isGenerator()) return;
-  const checker = method.getProject().getTypeChecker().compilerObject;
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const type = checker.getAwaitedType(method.getReturnType().compilerType);
   const nothing = TypeFlags.Void | TypeFlags.Undefined | TypeFlags.Never;
   if (type !== undefined && (type.isUnion() ? type.types : [type]).every(({ flags }) => flags & nothing)) return;

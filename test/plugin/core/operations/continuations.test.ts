@@ -29,7 +29,7 @@ class Refused extends Error { constructor(readonly retry: () => void) { super("r
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN }), {
     emit: false,
   });
-  return diagnostics.filter(({ severity, code }) => severity === "error" && code !== "RVN122").map(({ code }) => code);
+  return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
 }
 
 /** Each of these uses the key `KEY` in a continuation. */

@@ -38,7 +38,8 @@ export {
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
 export { plan, type Plan, type ComponentStep, type Key } from "./plan.ts";
 export { quorum } from "./quorum.ts";
-export { injective, pure } from "./pure.ts";
+export { inert, injective, pure } from "./pure.ts";
+export { sink, type Sink } from "./sink.ts";
 export { GrowSet } from "./growSet.ts";
 export { MaxReg, type Ordered } from "./maxReg.ts";
 export { GrowMap } from "./growMap.ts";

@@ -27,3 +27,20 @@ export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (.
 export function injective<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
   return fn;
 }
+
+/**
+ * Declares the assumption that a decorator, or each decorator that a factory returns, leaves its class and the instances as
+ * they are. It may record metadata that no handler reads. Use it for a decorator that the compiler cannot analyse.
+ *
+ * @returns `decorator` itself.
+ * @example
+ * ```ts
+ * export const Documented = inert(ApiOperation);
+ *
+ * // In a role:
+ * @On() @Documented({ summary: "Stores a parcel" }) store(m: Parcel): void {}
+ * ```
+ */
+export function inert<D extends (...args: never[]) => unknown>(decorator: D): D {
+  return decorator;
+}

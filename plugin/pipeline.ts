@@ -5,6 +5,8 @@
 import type { ProtocolSchema } from "../decorators/schema.ts";
 import { basename, join } from "node:path";
 import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
+import { hintAtLoggedState } from "./planner/hintAtLoggedState.ts";
+import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
@@ -20,6 +22,7 @@ import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { unreadableCode } from "./frontend/unreadableCode.ts";
+import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/read/readPlans.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
@@ -33,7 +36,7 @@ import { textsOf } from "./frontend/project/withEdits.ts";
 import { offerFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
-import { contains } from "./model/span.ts";
+import { contains, type Span } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers } from "./rules/warnOfLostTimers.ts";
@@ -159,9 +162,10 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
 
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const timed = timer(options);
-  const protocol = timed("readProtocol", () => readProtocol(open));
+  const read = timed("readProtocol", () => readProtocol(open));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
+  const protocol = dropSinks(read, requested.plans);
   const exploration = options.explore === true ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
   const applied = timed("applyPlans", () => applyPlans(protocol, requested.plans, { force: isForced(options) }));
   const unreadable = unreadableCode(open, language);
@@ -172,6 +176,8 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...language,
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
+        ...(language.some(explainsOpacity) ? [] : warnOfOpaqueRoles(protocol, errorsIn(applied.diagnostics))),
+        ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...applied.diagnostics.filter(
           (one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested),
@@ -200,6 +206,15 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
+}
+
+/** Tests for a violation of the language after which other code is opaque too, which says nothing new. */
+function explainsOpacity({ severity, code }: Diagnostic): boolean {
+  return severity === "error" || code === "RVN129" || code === "RVN138";
+}
+
+function errorsIn(diagnostics: readonly Diagnostic[]): readonly Span[] {
+  return diagnostics.filter(({ severity }) => severity === "error").map(({ span }) => span);
 }
 
 function isForced({ forceUnsafe = false }: CompileOptions): boolean {

@@ -115,6 +115,8 @@ export interface AnalysedRole {
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
   readonly handlers: ReadonlyMap<string, Analysed>;
+  /** Those of the whole program. */
+  readonly decorators: World["decorators"];
   /** The reasons why the role as a whole cannot be rewritten. */
   readonly opaque: readonly OpaqueConstruct[];
 }
@@ -252,6 +254,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
       return reply && declaredType(reply, { ...declaration, definitions: declarations.definitions() });
     },
     roles: declarations.roles.map(({ slot }) => slot),
+    decorators: [],
     clock: 0,
     violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
     called: new Set(),
@@ -381,6 +384,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     return {
       fields,
       handlers,
+      decorators: world.decorators,
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),

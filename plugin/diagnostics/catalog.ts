@@ -46,13 +46,6 @@ const entries = {
     label: "handlers cannot perform I/O",
     help: "move the I/O to an external role, and send that role a message.",
   },
-  RVN104: {
-    name: "console-output",
-    severity: "warning",
-    group: "language",
-    label: "this output is a side effect",
-    help: "remove the call, or send the information to an external role.",
-  },
   RVN105: {
     name: "locale-dependent",
     severity: "error",
@@ -358,8 +351,8 @@ const entries = {
     name: "foreign-decorator",
     severity: "error",
     group: "language",
-    label: "the compiler does not analyse this decorator",
-    help: "write the decorator's logic in the handler, or remove the role from the plan.",
+    label: "this may change the class or its instances",
+    help: "if the decorator only records metadata, wrap it in `inert`. Otherwise write its logic in the handler.",
   },
   RVN165: {
     name: "timer-lost-on-restart",
@@ -416,6 +409,20 @@ const entries = {
     group: "language",
     label: "another component writes the same object",
     help: "move the handlers together, or keep the two parts in two durable fields.",
+  },
+  RVN185: {
+    name: "opaque-role",
+    severity: "warning",
+    group: "language",
+    label: "this code may access any state and send any message",
+    help: "replace it with code that the compiler can analyse; `riven explain RVN185` lists the usual ways.",
+  },
+  RVN186: {
+    name: "logged-state-differs",
+    severity: "hint",
+    group: "language",
+    label: "the rewrite changes this value",
+    help: "add up the values of all instances where you read the log, or report the changes to a metric behind `sink`.",
   },
   RVN190: {
     name: "random-key",

@@ -48,7 +48,7 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const work = workOf(role, rewritten, component);
     const found = analysis.role(node)?.handlers ?? new Map<string, never>();
     const at = spanOf(node.getNameNode() ?? node, open.root);
-    const owned = new Set(work.flatMap(({ fields, forgetting }) => [...fields, ...forgetting]));
+    const owned = new Set(work.flatMap(({ fields, forgetting, sinks }) => [...fields, ...forgetting, ...sinks]));
     const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),

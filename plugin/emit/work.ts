@@ -9,11 +9,15 @@ import { contains } from "../model/span.ts";
 export interface Work {
   /** The name of the method. */
   readonly name: string;
+  /** The handler of the original role. */
+  readonly handler: string;
   readonly effects: readonly Effect[];
   /** The state fields and timers that it reads or writes. */
   readonly fields: ReadonlySet<string>;
   /** The fields that the `@Forget` conditions of its writes access. */
   readonly forgetting: ReadonlySet<string>;
+  /** The fields that the whole handler logs or counts in. */
+  readonly sinks: readonly string[];
   /** The forwards that it sends. */
   readonly forwards: readonly Forward[];
   /** False if the analysis does not know all that the handler does. */
@@ -48,7 +52,8 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
       [],
       forgets.flatMap((one) => one.reads),
     );
-    return [{ name, effects, fields, forgetting, forwards, isUnderstood: body.opaque.length === 0 }];
+    const { sinks = [] } = body;
+    return [{ name, handler, effects, fields, forgetting, sinks, forwards, isUnderstood: body.opaque.length === 0 }];
   });
 }
 

@@ -52,7 +52,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN101: ["another message could be handled in between and see a partial update."],
   RVN102: ["the same message in the same state could give a different result, so runs cannot be replayed."],
   RVN103: ["a replay would repeat the I/O, and a rollback could not undo it."],
-  RVN104: ["every replay and simulation repeats the output, and a rollback cannot undo it."],
   RVN105: ["two nodes that handle the same messages could reach different states."],
   RVN106: ["nodes in one process would share the state, and nodes in different processes would not."],
   RVN108: ["nodes in one process would share the variable, and nodes in different processes would not."],

@@ -299,6 +299,18 @@ export function joinValues(values: readonly ValueFacts[]): ValueFacts {
   };
 }
 
+/**
+ * A statement that always completes normally, and changes nothing but sinks and the cells of `writes`. Unless a handler
+ * observes those cells, nothing depends on what the statement reads.
+ */
+export interface InertStatement {
+  readonly span: Span;
+  /** The reads of state and of the clock that cannot make it throw, whichever values they find. */
+  readonly reads: readonly Access[];
+  /** Ids of effects. */
+  readonly writes: readonly number[];
+}
+
 /** The result of lowering a handler. */
 export interface HandlerBody {
   readonly effects: readonly Effect[];
@@ -306,6 +318,8 @@ export interface HandlerBody {
   readonly reads: readonly Access[];
   /** The inputs on which anything but a sink may depend. @defaultValue none */
   readonly inputs?: readonly InputSite[];
+  /** The statements that may be inert. `dropSinks` decides, and leaves only those that are. @defaultValue none */
+  readonly inert?: readonly InertStatement[];
   /** The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none */
   readonly sinks?: readonly string[];
   /** The first timer or request whose continuation may outlive the activation. It is volatile state of the component. */

@@ -74,8 +74,8 @@ export function printApplication(
     }
     case undefined:
       return tight(
-        /^\.\w+$/.test(name) && args.length > 0
-          ? `${arg(0, TIGHT)}${name}(${list(1)})`
+        /^\.\w+(?:\(\))?$/.test(name) && args.length > 0
+          ? `${arg(0, TIGHT)}${name.replace("()", "")}(${list(1)})`
           : `${shortName(name)}(${list(0)})`,
       );
   }

@@ -157,8 +157,10 @@ export interface Role {
   readonly members: readonly Member[];
   /** Riven's decorators on the class itself, which the emitter removes. */
   readonly decorators: readonly Span[];
-  /** Other decorators, anywhere on the class or its base classes. `opaque` lists them too. */
+  /** Other decorators, anywhere on the class or its base classes. `opaque` lists those that the analysis cannot follow. */
   readonly foreignDecorators: readonly Span[];
+  /** The foreign decorators that may replace their member by code that uses any other. @defaultValue none */
+  readonly wrappers?: readonly Span[];
   /**
    * Nonempty if the class itself is outside the supported language, for example because a base class was not found.
    * Such a role runs, but cannot be rewritten.

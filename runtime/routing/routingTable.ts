@@ -126,6 +126,10 @@ export interface ComponentRoute {
   readonly iterates?: { readonly [handler: string]: readonly string[] };
   /** For each handler, the fields that it may use freely, because no other instance and no output depends on the result. */
   readonly unchecked?: { readonly [handler: string]: readonly string[] };
+  /** For each handler of the original, the fields that its code here only logs or counts in. The verifier ignores those accesses. */
+  readonly sinks?: { readonly [handler: string]: readonly string[] };
+  /** For each handler of the original, the fields that its code here uses, and of which it also logs parts that it may not own. */
+  readonly logs?: { readonly [handler: string]: readonly string[] };
 }
 
 /**

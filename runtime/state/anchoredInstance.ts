@@ -4,6 +4,7 @@
  * that copy, with an accessor for each property.
  */
 import { isBound } from "../../decorators/binding.ts";
+import { sink } from "../../decorators/sink.ts";
 import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import { interceptLateProperties } from "./membraneFields.ts";
@@ -76,6 +77,7 @@ export function anchorInitial(
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
+    if (isNestLogger(value)) return sink(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {
       known.traps = undefined;
@@ -99,4 +101,10 @@ export function anchorInitial(
       else Reflect.set(holder, String(key), raw);
     }
   }
+}
+
+/** The compiler treats the `Logger` of `@nestjs/common` as a sink. This package does not depend on that one. */
+function isNestLogger(value: object): boolean {
+  const { constructor } = (Object.getPrototypeOf(value) ?? {}) as { readonly constructor?: { readonly name: string } };
+  return constructor?.name === "Logger" && "overrideLogger" in constructor && "attachBuffer" in constructor;
 }

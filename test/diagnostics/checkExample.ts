@@ -14,7 +14,7 @@ import { writeTemporaryProject } from "../support/temporaryProject.ts";
 const SECONDARY_CODES: Partial<Record<Code, readonly Code[]>> = {
   RVN116: ["RVN100"],
   RVN150: ["RVN106"],
-  RVN152: ["RVN104"],
+  RVN152: ["RVN185"],
   RVN431: ["RVN130"],
 };
 

@@ -73,6 +73,8 @@ export interface Binding {
 export interface Closure {
   readonly code: () => Code;
   readonly bindings: ReadonlyMap<Slot, Binding>;
+  /** The decorator that has put this function in place of a method. */
+  readonly wraps?: Span;
 }
 
 /** An object as the log of the writes to it. */

@@ -33,6 +33,7 @@ import { define, has, load, remove, store } from "../operations/properties.ts";
 import { callAsync } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct, type Inline } from "./calls.ts";
+import { noteIfInert } from "./inertStatements.ts";
 
 /** One call of a function. */
 interface Frame {
@@ -67,6 +68,8 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   const isModel = code.span.file === LIBRARY_FILE;
   if (run.phase !== "module") run.world.called.add(code.span);
   run.world.executed.add(code.span);
+  // A forward cannot replace a statement that a wrapper surrounds.
+  if (closure.wraps !== undefined) run.inexact("a decorator that wraps a method", closure.wraps);
   const [frame, stack, context, span, instruction] = [run.frame, run.stack, run.context, run.span, run.instruction];
   const { operands, entry } = run;
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
@@ -276,6 +279,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "loop":
       // Senders may evaluate a module's function to route a message, and must not hang.
       if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
+      if (!instruction.terminates) run.record({ kind: "progress", born: 0 });
       return repeat(
         run,
         { target: targetOf(frame, instruction.label), span: run.span },
@@ -304,11 +308,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       run.record({ kind: "throw", site: { ...site, causes: [] }, guard: run.guard, explicit: !run.frame.isModel });
       return run.exit(undefined, value(instruction.value), run.span);
     }
-    case "statement":
+    case "statement": {
+      const mark = run.mark();
       run.entry = run.guard;
       enterTrace(run, instruction.span, { kind: "statement" }, instruction.uses, frame);
       for (const inner of instruction.body) if (isReachable(run)) step(run, frame, inner);
+      if (run.traces && instruction.yields !== true) noteIfInert(run, mark, instruction.span);
       if (run.traces) run.record({ kind: "leave" });
+    }
   }
 }
 

@@ -13,6 +13,7 @@ import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
+import { finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { construct } from "./calls.ts";
@@ -49,6 +50,7 @@ export function initializeModules(world: World, span: Span): void {
     }
     return { run: own, result: undefined };
   });
+  world.decorators = finishDecorators(run);
   for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
   finish(run);
 }

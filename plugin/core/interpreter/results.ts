@@ -5,6 +5,7 @@ import {
   type Condition,
   type Effect,
   type HandlerBody,
+  type InertStatement,
   type OpaqueConstruct,
 } from "../../model/effect.ts";
 import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
@@ -76,10 +77,12 @@ export function resultsOf(run: Activation): Analysed {
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
   );
   const continues = events.find(({ kind }) => kind === "continues")?.span;
+  const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   return {
     ...(continues && { continues }),
     ...(staleCheck && { staleCheck }),
     effects,
+    ...(inert.length > 0 && { inert }),
     ...(inputs.length > 0 && { inputs }),
     reads: [...accesses.values()],
     throws: [...traced.values()].flat().flatMap((event) => (event.kind === "throw" ? [event.site] : [])),
@@ -113,6 +116,18 @@ export function shareWrite(variants: readonly (Analysed | undefined)[], fields: 
     ),
   ]);
   return new Set(spans).size < spans.length;
+}
+
+function describeInert(
+  { span, events }: Extract<Event, { kind: "inert" }>,
+  traced: ReadonlyMap<Event, readonly TraceEvent[]>,
+): InertStatement {
+  const inside = events.flatMap((event) => traced.get(event) ?? []);
+  return {
+    span,
+    reads: inside.flatMap((event) => (event.kind === "read" ? [event.access] : [])),
+    writes: inside.flatMap((event) => (event.kind === "effect" ? [event.id] : [])),
+  };
 }
 
 function copiesByOriginal(

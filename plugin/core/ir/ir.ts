@@ -183,9 +183,15 @@ type Control =
   | { readonly op: "throw"; readonly value: Temp }
   /**
    * Delimits a source statement, which is the unit of slicing. It is not a scope: its temporaries stay visible. `uses` lists
-   * the local variables that occur anywhere in the statement and are declared outside it.
+   * the local variables that occur anywhere in the statement and are declared outside it. `yields` marks an
+   * operand, whose value is used outside.
    */
-  | { readonly op: "statement"; readonly body: readonly Instruction[]; readonly uses: readonly Slot[] };
+  | {
+      readonly op: "statement";
+      readonly body: readonly Instruction[];
+      readonly uses: readonly Slot[];
+      readonly yields?: true;
+    };
 
 /**
  * A function. A call copies the captured bindings, declares and initialises the slots below, and runs `region`. A `br` to

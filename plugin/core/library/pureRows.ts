@@ -26,7 +26,7 @@ export function rows(prefix: string, names: string, row: Row): Entries {
 
 type Details = Omit<PureRow, "class" | "result" | "total">;
 
-function pure(result: Result | readonly Result[], total?: Test, details: Details = {}): PureRow {
+export function pure(result: Result | readonly Result[], total?: Test, details: Details = {}): PureRow {
   return { class: "pure", result: [result].flat(), ...(total && { total }), ...details };
 }
 
@@ -54,6 +54,13 @@ const STRINGS: Entries = [
   ...rows(STRING, "padStart padEnd", pure("string", takes(string, smallLength, primitive))),
   ...rows(STRING, "repeat", pure("string", takes(string, smallLength))),
   ...rows(STRING, "normalize", pure("string", takes(string, either(absent, oneOf("NFC", "NFD", "NFKC", "NFKD"))))),
+  ...rows(
+    STRING,
+    "localeCompare",
+    pure("number", takes(string, primitive, oneOf("en"), absent), {
+      applies: takes(anything, anything, oneOf("en", "en-US")),
+    }),
+  ),
   ...rows(STRING, "search", pure("number", takes(string, regexp))),
   ...rows(
     STRING,
@@ -134,8 +141,8 @@ const NUMBERS: Entries = [
   ...rows("Boolean.prototype.", "toString", pure("string", takes(is("boolean")))),
 ];
 
-const CONTAINERS = ["array", "object", "bytes"];
-const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS];
+const CONTAINERS = ["array", "object", "bytes", "Buffer", "Date"];
+const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS, "stack"];
 const CLONED_TYPES = [...PRIMITIVE_TYPES, ...CONTAINERS];
 const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
@@ -156,7 +163,8 @@ const DATA: Entries = [
     pure(
       ["data", ...PRIMITIVES],
       (receiver, args) =>
-        args?.length === 1 && takes(anything, holding(CLONED_TYPES, [...CLONED_TYPES, "cycle"]))(receiver, args),
+        args?.length === 1 &&
+        takes(anything, holding(CLONED_TYPES, [...CLONED_TYPES, "cycle", "stack"]))(receiver, args),
       {
         // The second argument transfers buffers.
         applies: takes(anything, anything, absent),
@@ -178,7 +186,7 @@ const DATA: Entries = [
 
 /** The members that do not change a typed array. `type` is its name among the types of an operand. */
 function typedArray(name: string, type: string, made: Result, element: "number" | "bigint"): Entries {
-  const self = is(type);
+  const self = type === "bytes" ? is(type, "Buffer") : is(type);
   const convertible = element === "number" ? NUMERIC_TYPES : ["bigint"];
   const list = holding(["array"], convertible);
   const prototype = `${name}.prototype.`;
@@ -189,7 +197,7 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
     ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)))),
     ...rows(prototype, type === "bytes" ? "byteLength" : "length byteLength", getter("number")),
     ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric))),
-    ...rows(prototype, "slice toReversed", pure(made, takes(self, numeric, numeric))),
+    ...rows(prototype, "slice toReversed", pure(made, takes(is(type), numeric, numeric))),
     ...rows(prototype, "toSorted", pure(made, takes(self, absent))),
     ...rows(prototype, "with", pure(made)),
     ...rows(prototype, "includes", pure("boolean", takes(self, anything, numeric))),
@@ -230,7 +238,7 @@ const INSTANCES: Entries = [
   ...rows(
     "TextDecoder.prototype.",
     "decode",
-    pure("string", takes(is("TextDecoder"), is("bytes")), { applies: takes(anything, anything, absent) }),
+    pure("string", takes(is("TextDecoder"), is("bytes", "Buffer")), { applies: takes(anything, anything, absent) }),
   ),
   ...rows("new ", "URL", pure({ instance: "URL" })),
   ...rows(
@@ -263,15 +271,4 @@ const DATES: Entries = [
   ),
 ];
 
-export const PURE_ROWS: Entries = [
-  ...STRINGS,
-  ...NUMBERS,
-  ...DATA,
-  ...INSTANCES,
-  ...DATES,
-  ...rows(
-    "Buffer.prototype.",
-    "toString",
-    pure("string", takes(is("Buffer"), either(absent, oneOf("hex", "base64", "base64url")))),
-  ),
-];
+export const PURE_ROWS: Entries = [...STRINGS, ...NUMBERS, ...DATA, ...INSTANCES, ...DATES];

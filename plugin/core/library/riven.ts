@@ -1,6 +1,8 @@
 /** The rows of Riven's own API. A lattice is a map, a set or a record with the lattice's methods. */
 import type { Primitive, Row } from "./row.ts";
 
+export const SINK = "$sink";
+
 const PRIMITIVES: { readonly [name: string]: Primitive } = {
   "riven#peers": "peers",
   "riven#peer": "peer",
@@ -11,6 +13,9 @@ const PRIMITIVES: { readonly [name: string]: Primitive } = {
   "riven#pure": "pure",
   "riven#injective": "injective",
   "riven#plan": "inert",
+  "riven#sink": "sink",
+  // The runtime wraps a logger of NestJS in a field as `sink` would.
+  "new @nestjs/common#Logger": "sink",
   "Peers.prototype.at": "at",
   "Journal.prototype.append": "append",
   "Timer.prototype.set": "setTimer",
@@ -46,6 +51,8 @@ export const LATTICES = {
 
 export const RIVEN_ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ["riven#", { class: "namespace" }],
+  ["@nestjs/common#Logger", { class: "namespace" }],
+  [SINK, { class: "sink" }],
   ...Object.entries(PRIMITIVES).map(([name, primitive]) => [name, { class: "memory", primitive }] as const),
   ...Object.keys(LATTICES).flatMap((name) => [
     [`riven#${name}`, { class: "namespace" }] as const,

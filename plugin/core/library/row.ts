@@ -39,10 +39,12 @@ export interface Operand {
    * for a `Uint8Array` and the name of an `instance` for that instance.
    */
   readonly types: ReadonlySet<string>;
-  /** The types of everything that is nested inside, and `cycle` if the value may be cyclic. Absent if they are unknown. */
+  /** The types of everything that is nested inside, `cycle` if the value may be cyclic, and `stack` if it is or holds an error. Absent if they are unknown. */
   readonly contents?: ReadonlySet<string>;
   /** Present if the value is a constant. */
   readonly constant?: { readonly value: string | number | bigint | boolean | null | undefined };
+  /** Set for a hash that this activation has created and has not finished. */
+  readonly isOpen?: true;
   /** Set for a `Date` that holds a reading of the clock, and is therefore valid. */
   readonly isNow?: true;
   /** Present if the value is a regular expression literal. */
@@ -87,6 +89,15 @@ export interface PureRow {
   readonly term?: string;
 }
 
+/** A member of a hash, which is a mutable object. Its content is the list of the calls that it has received. */
+export interface DigestRow {
+  readonly class: "digest";
+  /** `start` returns a new hash, and `update` returns its receiver. After `finish`, every call may throw. */
+  readonly step: "start" | "update" | "finish";
+  /** The call as a function of its operands. For `start`, the result names the class of the hash. */
+  readonly call: PureRow;
+}
+
 /** The clock or a random source. The host supplies the result, and records it for replays. */
 export interface InputRow {
   readonly class: "input";
@@ -117,6 +128,8 @@ export interface RearrangeRow {
   readonly repeats?: true;
   /** The member reads the elements of its first argument, and throws if they do not fit. */
   readonly copies?: true;
+  /** The member changes its first argument, and reads its receiver instead. */
+  readonly into?: true;
 }
 
 /** The operations that the analysis implements itself. Every other member is built from them. */
@@ -144,6 +157,10 @@ export type Primitive =
   | "allKeys"
   /** `$define(object, key, value)` is the `define` instruction. */
   | "define"
+  /** `subarray`, whose result shares the memory of its receiver. */
+  | "view"
+  /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */
+  | ("decorate" | "metadata")
   /** `Function.prototype.call` */
   | "call"
   /** `$ownKeys(object)`, `$ownValues(object)` and `$ownEntries(object)` iterate as `Object.entries` does. */
@@ -164,7 +181,7 @@ export type Primitive =
   | RivenPrimitive;
 
 export type RivenPrimitive =
-  | ("peers" | "peer" | "component" | "self" | "journal" | "timers" | "pure" | "injective" | "inert")
+  | ("peers" | "peer" | "component" | "self" | "journal" | "timers" | "pure" | "injective" | "inert" | "sink")
   | ("at" | "append" | "setTimer" | "clearTimer")
   | ("lattice" | "growMapAt" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
   | ("tallyAdd" | "tallyHas" | "tallyCount");
@@ -186,5 +203,9 @@ export type Row =
   /** A primitive such as `Math.PI` or `Infinity`. */
   | { readonly class: "constant"; readonly value: number | undefined }
   | InputRow
-  /** Reads its arguments for a log, and returns undefined. */
+  | DigestRow
+  /**
+   * Reads its arguments for a log. A member of `console` returns undefined. `$sink` stands for whatever `sink` has wrapped,
+   * and is also each of its own members and results.
+   */
   | { readonly class: "sink" };

@@ -1,5 +1,7 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
 import { isBuiltin } from "node:module";
+import { DECORATOR_ROWS } from "./decoratorRows.ts";
+import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
 import { NEW_DATE, PURE_ROWS, rows, type Entries } from "./pureRows.ts";
 import { CONTINUATION_ROWS } from "./continuationModels.ts";
 import { RIVEN_ROWS } from "./riven.ts";
@@ -78,7 +80,7 @@ const OUTSIDE: Entries = [
   ...rows("Math.", "random", { class: "input", source: "random", result: "number", bits: 52 }),
   ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
   ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
-  ...rows("console.", "log info warn error debug trace", { class: "sink" }),
+  ...rows("console.", "log info warn error debug trace dir table group groupEnd assert", { class: "sink" }),
 ];
 
 const VALUES: Entries = [
@@ -99,6 +101,8 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...REARRANGING,
   ...MODELLED,
   ...CONTINUATION_ROWS,
+  ...NODE_ROWS,
+  ...DECORATOR_ROWS,
   ...OUTSIDE,
   ...VALUES,
   ...RIVEN_ROWS,
@@ -109,6 +113,10 @@ const GLOBAL_EXPORTS = /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(
 
 /** Returns the one name under which the table knows a value. The default export of a module of Node is the module. */
 export function canonicalName(name: string): string {
+  if (name === "$isDeepStrictEqual") return "util#isDeepStrictEqual";
+  if (INHERITED_BY_BUFFER.some((member) => name === `Buffer.prototype.${member}`))
+    return name.replace("Buffer", "Uint8Array");
+  if (/^(?:node:)?assert(?:\/strict)?#strict$/.test(name)) return "assert/strict#";
   const [specifier = "", member] = name.split("#");
   if (member === undefined || !isBuiltin(specifier)) return name;
   return `${specifier.replace("node:", "")}#${member === "default" ? "" : member}`.replace(GLOBAL_EXPORTS, "");

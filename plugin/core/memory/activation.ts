@@ -47,6 +47,8 @@ export interface World {
   readonly sharedVariables: Map<Slot, HeapObject>;
   /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */
   readonly roles: readonly Slot[];
+  /** The decorators that wrap their methods or, with `why`, are opaque. All others have no effect on their classes. */
+  decorators: readonly { readonly span: Span; readonly why?: string }[];
   /** Orders the creation and the use of variables and objects. */
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
@@ -97,6 +99,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly scope: Iteration | undefined;
       readonly copyOf?: Access;
       dropped?: true;
+      /** The code relies on an earlier access for the presence of the value. */
+      assumed?: true;
     }
   | {
       readonly kind: "throw";
@@ -105,6 +109,11 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly explicit: boolean;
     }
   | { readonly kind: "comparison" }
+  | { readonly kind: "sink" }
+  /** A loop that may not end, or the progress of an iterator. It concerns all code that began after `born`. */
+  | { readonly kind: "progress"; readonly born: number }
+  /** The statement that has just ended has had no effect but these; see `InertStatement`. */
+  | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, or a request sent. */
   | { readonly kind: "continues" }
@@ -209,6 +218,8 @@ export class Activation {
   traces = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */
   variant: Variant | undefined;
+  /** Observes the reads of variables and local objects. */
+  onRead: ((subject: Binding | Local) => void) | undefined;
   #probes = false;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
@@ -412,7 +423,9 @@ export class Activation {
 
   /** Notes that a variable or a local object has been read. */
   noteRead(subject: Binding | Local): void {
-    if (!this.#probes) subject.read = this.world.clock;
+    if (this.#probes) return;
+    subject.read = this.world.clock;
+    this.onRead?.(subject);
   }
 
   /** Inspects values without leaving any sign of it. */

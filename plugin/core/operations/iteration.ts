@@ -164,6 +164,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     if (cursor.used === true || iterable.object.scope !== run.scope)
       run.inexact("an iterator that is used more than once");
     cursor.used = true;
+    run.record({ kind: "progress", born: iterable.object.born });
   }
   const collection = resolve(run, required(run, cursor?.source ?? iterable));
   const filled = leavesOf(run.terms, collection).filter(

@@ -6,16 +6,19 @@ import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { peek } from "../memory/observe.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
+import { callDigest, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
+import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { binary, boolean, checkKnown, isArray, objectsOf, operand, toText, unanalysed } from "./operators.ts";
 import { define, has, kindOf, load, moveElements } from "./properties.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
+import { callSink } from "./sinks.ts";
 
 /** @param prototype The prototype of the result, if a subclass calls the member as its base constructor. */
 export function callLibrary(
@@ -29,8 +32,15 @@ export function callLibrary(
   switch (row.class) {
     case "pure":
       return callPure(run, name, row, receiver, args);
-    case "rearrange":
-      return dispatch(run, required(run, receiver), (array) => collections.rearrange(run, row, array, args), true);
+    case "rearrange": {
+      if (row.into === true && "spread" in args)
+        return unanalysed(run, `this call of \`${name}\``, [receiver, args.spread]);
+      const [target, given] =
+        row.into === true ? [argumentAt(run, args, 0), [receiver, ...allArguments(args).slice(1)]] : [receiver, args];
+      return dispatch(run, required(run, target), (array) => collections.rearrange(run, row, array, given), true);
+    }
+    case "digest":
+      return callDigest(run, name, row, receiver, args);
     case "continuation":
       return callContinuation(run, row.primitive, receiver, argumentAt(run, args, 0));
     case "memory":
@@ -38,12 +48,7 @@ export function callLibrary(
     case "input":
       return callInput(run, name, row, args);
     case "sink":
-      for (const value of allArguments(args)) {
-        const code = isPrimitive(value) ? undefined : codeWithin(contentsOf(run, value));
-        if (code !== undefined) unanalysed(run, `a log of ${code}`, [value]);
-        else observe(run, value);
-      }
-      return run.undefined;
+      return callSink(run, name, args);
     case "namespace":
     case "constant":
       return unanalysed(run, `a call of \`${name}\``, allArguments(args));
@@ -136,6 +141,12 @@ function callPrimitive(
         define(run, result, run.constant(property), value);
       return result;
     }
+    case "view":
+      return on(["bytes"], false, (bytes) => view(run, bytes, args));
+    case "decorate":
+      return decorate(run, args);
+    case "metadata":
+      return inertDecorator(run, name, args);
     case "newMap":
       return allocate(run, "map");
     case "newSet":
@@ -201,6 +212,7 @@ function hole(run: Activation): Value {
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */
 function isOwnMethod(name: string, one: Case): boolean {
   const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+  if (prototype === "Buffer" && name.startsWith("Uint8Array.")) return true;
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 

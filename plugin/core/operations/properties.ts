@@ -18,6 +18,7 @@ import {
   type Type,
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
+import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
@@ -42,12 +43,17 @@ function propertyKey(run: Activation, container: Case, given: Value): Data {
   const key = operand(run, given);
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
   if (key.term.kind === "literal") return isNumber ? key : run.constant(nameOf(key));
-  if (isNumber && isIndexed(container)) return key;
+  if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   if (kindOf(container) !== "record")
     return unanalysed(run, "a computed property name on a value that is not a record", [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
+}
+
+function isSink(one: Case): boolean {
+  const callee = one.kind === "data" ? one.objects[0]?.callee : undefined;
+  return callee?.kind === "library" && callee.name === SINK;
 }
 
 function isRoot(run: Activation, one: Case): boolean {
@@ -173,6 +179,7 @@ function find(run: Activation, one: Case, key: Data): Value {
   if (first.handle !== undefined) return handleMember(run, one, first, first.handle, name ?? "") ?? run.undefined;
   if (first.callee?.kind === "library") {
     const own = first.callee.name;
+    if (isSink(one)) return name === "then" ? run.undefined : libraryValue(run, SINK);
     return name !== undefined && ["call", "apply", "bind"].includes(name)
       ? (inherited(run, first.prototype, key) ?? run.undefined)
       : libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);

@@ -1,4 +1,5 @@
 /** Calls of the library's pure members. */
+import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -21,6 +22,7 @@ import { between } from "../library/operands.ts";
 import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
+import { liveEntries } from "../memory/locals.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
@@ -28,10 +30,18 @@ import { allocate } from "./objects.ts";
 import { noteComparison, unanalysed } from "./operators.ts";
 import { moveElements } from "./properties.ts";
 
-export function callPure(run: Activation, name: string, row: PureRow, receiver: Value, args: Given): Value {
+/** @param finish Builds the result from its possible kinds and its term. */
+export function callPure(
+  run: Activation,
+  name: string,
+  row: PureRow,
+  receiver: Value,
+  args: Given,
+  finish = resultOf,
+): Value {
   const { terms } = run;
   const isMethod = name.includes(".prototype.");
-  const short = isMethod ? name.slice(name.lastIndexOf(".") + 1) : name;
+  const short = isMethod ? name.slice(name.lastIndexOf(".") + 1) : name.slice(name.indexOf("#") + 1);
   const operands = [...(isMethod ? [receiver] : []), ...allArguments(args)].map((value) => run.refine(value));
   const self = describe(run, isMethod ? receiver : run.undefined);
   const listed = "spread" in args ? undefined : args.map((arg) => describe(run, arg));
@@ -66,10 +76,13 @@ export function callPure(run: Activation, name: string, row: PureRow, receiver: 
   const [only] = observed;
   if (name === "Math.trunc" && only?.kind === "literal" && typeof only.value === "number")
     return run.constant(Math.trunc(only.value));
+  // A method that senders cannot print must not pass for a property.
+  const isMistakable = row.getter !== true && pureForm(`.${short}`, observed.length)?.kind === "property";
+  const method = isMistakable ? `.${short}()` : `.${short}`;
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
-    : terms.pure(row.term ?? (isMethod ? `.${short}` : name), observed);
-  return resultOf(run, row.narrow?.(self, listed) ?? row.result, term);
+    : terms.pure(row.term ?? (isMethod ? method : name.replace("#", ".")), observed);
+  return finish(run, row.narrow?.(self, listed) ?? row.result, term);
 }
 
 /** Takes a reading of the clock, or a draw. No replay supplies the inputs of a module, so those are not analysed. */
@@ -181,13 +194,24 @@ function describe(run: Activation, given: Value): Operand {
   const { bits, inner, mayBeCyclic, hasHoles } = contentsOf(run, value);
   const contents = names(bits | (hasHoles ? UNDEFINED : 0), inner);
   const [only] = value.kind === "data" && value.bits === 0 && value.objects.length === 1 ? value.objects : [];
+  if ([...objects, ...inner].some(isError)) contents.add("stack");
+  const isOpen =
+    value.kind === "local" &&
+    value.object.kind === "instance" &&
+    liveEntries(run, value.object).every(({ kind }) => kind === "put");
   const isNow = value.kind === "data" && only?.prototype === "Date" && holdsNow(value.term);
   return {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,
     ...only?.regexp,
     ...(isNow && { isNow }),
+    ...(isOpen && { isOpen }),
   };
+}
+
+/** An instance of the program's own class may be an error too. */
+function isError({ prototype }: Local | HeapObject): boolean {
+  return typeof prototype === "object" || prototype?.endsWith("Error") === true;
 }
 
 function holdsNow(date: Term): boolean {

@@ -17,6 +17,7 @@ import { promise, suspend } from "./continuations.ts";
 import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { define, load, writable } from "./properties.ts";
+import { createSink } from "./sinks.ts";
 
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
@@ -96,6 +97,8 @@ export function callRiven(
     }
     case "inert":
       return run.undefined;
+    case "sink":
+      return createSink(run, name, args);
     case "lattice":
       return createLattice(run, name.slice(name.indexOf("#") + 1), args);
     case "at":

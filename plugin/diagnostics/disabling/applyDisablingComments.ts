@@ -77,7 +77,7 @@ function unknownComment({ name, removal }: DisablingComment): Diagnostic {
 
 function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
   return createDiagnostic("RVN152", "the comment names no diagnostic to disable", span, {
-    help: "name the codes, as in `// riven-disable-next-line RVN104 -- reason`, or remove the comment.",
+    help: "name the codes, as in `// riven-disable-next-line RVN185 -- reason`, or remove the comment.",
     fixes: [{ title: "Remove the comment", edits: [removal] }],
   });
 }

@@ -1,7 +1,7 @@
 /** Removes or renames the parameters that become unused, so that the output compiles under `noUnusedParameters`. */
 import { ts } from "ts-morph";
 import { boundNames } from "../../frontend/syntax/references.ts";
-import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, removeFromList, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 
 export interface ParameterUse {
@@ -21,8 +21,7 @@ export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUs
   const taken = new Set(findNodes([rangeOf(method)], ts.isIdentifier).map(({ text }) => text));
   const edits = parameters.slice(0, retained).flatMap((parameter) => {
     if (use.isField(parameter)) return [];
-    const range = rangeOf(parameter);
-    const modifiers = parameter.modifiers === undefined ? [] : [{ ...range, end: parameter.name.getStart(), text: "" }];
+    const modifiers = (ts.getModifiers(parameter) ?? []).map((modifier) => removeWithSpace(rangeOf(modifier)));
     return [...modifiers, ...dropUnused(parameter.name, use, taken)];
   });
   if (retained === parameters.length) return edits;
@@ -31,9 +30,9 @@ export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUs
   return [...edits, { file: method.getSourceFile(), start, end: close?.getStart() ?? parameters.end, text: "" }];
 }
 
-/** A default value or a nested pattern is evaluated, and may throw or have effects. */
-function isRemovable({ name, initializer }: ts.ParameterDeclaration | ts.BindingElement): boolean {
-  if (initializer !== undefined) return false;
+/** A default value, a decorator or a nested pattern is evaluated, and may throw or have effects. */
+function isRemovable({ name, initializer, modifiers }: ts.ParameterDeclaration): boolean {
+  if (initializer !== undefined || modifiers?.some(ts.isDecorator) === true) return false;
   return ts.isIdentifier(name) || (ts.isObjectBindingPattern(name) && name.elements.every(isSimple));
 }
 

@@ -42,8 +42,12 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
   const classes = lineage(sources.classOf(role), sources.checker).toReversed();
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
-  const mentionsOf = (member: Member): readonly Mention[] =>
-    mentionsIn(remainingRanges(rangeOf(member), outgoing), classes);
+  const mentionsOf = (member: Member): readonly Mention[] => [
+    ...mentionsIn(remainingRanges(rangeOf(member), outgoing), classes),
+    ...(role.wrappers?.some((span) => within(rangeOf(member), sources.rangeAt(span))) === true
+      ? [{ name: undefined, node: member, isSuper: false }]
+      : []),
+  ];
   const named = ({ name }: Pick<Mention, "name">): readonly Member[] =>
     all.filter((member) => name === undefined || [name, undefined].includes(nameOf(member)));
   const close = (start: Iterable<Member>, next: (mention: Mention) => readonly Member[]): Set<Member> => {
@@ -92,6 +96,11 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     ...work.flatMap(({ fields }) => [...fields]),
     ...helpers,
   ]);
+
+  // A component stores no field that it only logs.
+  for (const { name } of role.fields.filter(({ durable }) => durable))
+    if (work.some(({ sinks }) => sinks.includes(name)) && !work.some(({ fields }) => fields.has(name)))
+      used.delete(name);
 
   const constructors = all.filter(ts.isConstructorDeclaration);
   const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);

@@ -31,7 +31,7 @@ import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
-import { printShares } from "./stateShares.ts";
+import { printShares, printSinks } from "./stateShares.ts";
 import type { ImportEnding } from "../text/specifiers.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 
@@ -92,8 +92,10 @@ function printRole(
 ): readonly string[] {
   const members = new Map(components.map((component) => [component, membersOf(role, component)]));
   const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
-  const sharesOf = (component: Component): readonly string[] =>
-    checksOwnership ? printShares(role, component, components, names, membersIn) : [];
+  const sharesOf = (component: Component): readonly string[] => [
+    ...(checksOwnership ? printShares(role, component, components, names, membersIn) : []),
+    ...printSinks(role, component, components),
+  ];
   return [
     `    ${printTableKey(role.name)}: {`,
     ...printProperty(

@@ -13,6 +13,7 @@ import {
 } from "../../model/protocol.ts";
 import { printTableKey } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
+import { workOf } from "../work.ts";
 import { printOwner } from "./owners.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
@@ -57,6 +58,19 @@ export function printShares(
     ...printExceptions("iterates", findIterated(role, component)),
     ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),
   ];
+}
+
+/** Prints the properties `sinks` and `logs` of a component's route. */
+export function printSinks(role: Role, component: Component, components: readonly Component[]): readonly string[] {
+  if (components.length === 1 && component.partitioning === undefined) return [];
+  const work = workOf(role, { role: role.name, components }, component);
+  const listed = (isUsed: boolean): Exceptions =>
+    [...new Set(work.map(({ handler }) => handler))].map((name) => {
+      const own = work.filter(({ handler }) => handler === name);
+      const fields = own[0]?.sinks ?? [];
+      return [name, fields.filter((field) => own.some((one) => one.fields.has(field)) === isUsed)];
+    });
+  return [...printExceptions("sinks", listed(false)), ...printExceptions("logs", listed(true))];
 }
 
 function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {

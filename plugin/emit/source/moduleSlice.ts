@@ -4,7 +4,7 @@
  * can be changed or compared may be reachable both as a copy and as the original.
  */
 import { ts } from "ts-morph";
-import { isAssigned, isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
+import { isAssigned, isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { isConstant, isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
@@ -66,6 +66,7 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
     if (copied.size === before) for (const item of missingItems(copied, imported, scope)) copied.add(item);
     if (copied.size > before) continue;
     for (const item of copied) assertConstant(item, scope);
+    for (const item of copied) assertNoSink(item, scope);
     return { copied, uses, loadsOriginal: isFilledElsewhere(imported, graph) };
   }
 }
@@ -151,6 +152,18 @@ function assertConstant(item: Item, { sources }: SliceScope): void {
   throw new EmissionError(`components cannot share the module-level variable \`${name}\``, sources.spanOf(item), {
     label: "each component would have its own variable",
     help: `make \`${name}\` a \`const\`, or a field of the role.`,
+  });
+}
+
+/** Refuses to create the object behind a sink a second time. A metric, for example, can be registered only once. */
+function assertNoSink(item: Item, { sources }: SliceScope): void {
+  if (!ts.isVariableDeclaration(item) || item.initializer === undefined) return;
+  const value = unwrapped(item.initializer);
+  if (!ts.isCallExpression(value) || sources.libraryName(value.expression) !== "sink") return;
+  const name = item.name.getText();
+  throw new EmissionError(`the sink \`${name}\` is not exported`, sources.spanOf(item.name), {
+    label: "each component would create this object again",
+    help: `export \`${name}\`, so that the components import it.`,
   });
 }
 

@@ -10,6 +10,15 @@ declare class URL {
   href: string; origin: string; protocol: string; username: string; password: string; host: string; hostname: string;
   port: string; pathname: string; search: string; hash: string;
 }
+interface Buffer extends Uint8Array {
+  toString(encoding?: string): string; equals(other: Uint8Array): boolean; compare(other: Uint8Array): number;
+  subarray(start?: number, end?: number): Buffer; copy(target: Uint8Array, at?: number): number;
+  readUInt32BE(at?: number): number; writeUInt32BE(value: number, at?: number): number;
+}
+declare var Buffer: {
+  from(data: string | Uint8Array | readonly number[], encoding?: string): Buffer; alloc(size: number): Buffer;
+  concat(parts: readonly Uint8Array[]): Buffer; byteLength(text: string): number; compare(a: Uint8Array, b: Uint8Array): number;
+};
 declare var console: Record<"log" | "info" | "warn" | "error" | "debug" | "trace", (...data: unknown[]) => void>;
 declare var performance: { now(): number };
 declare var process: {
@@ -37,8 +46,21 @@ declare module "net" { export * from "node:net" }
 declare module "node:crypto" {
   export function randomUUID(): string;
   export function randomInt(max: number): number;
-  export function randomBytes(size: number): Uint8Array;
-  export function createHash(name: string): { update(text: string): { digest(encoding: "hex"): string } };
+  export function randomBytes(size: number): Buffer;
+  export function randomInt(limit: number): number;
+  interface Hash { update(data: string | Uint8Array): Hash; copy(): Hash; digest(): Buffer; digest(encoding: string): string }
+  export function createHash(name: string): Hash;
+  export function createHmac(name: string, key: string | Uint8Array): Hash;
+  export class KeyObject { type: string }
+  export function createPrivateKey(key: string | object): KeyObject;
+  export function createPublicKey(key: string | object): KeyObject;
+  export function sign(algorithm: string | null, data: Uint8Array, key: string | KeyObject): Buffer;
+  export function verify(algorithm: string | null, data: Uint8Array, key: string | KeyObject, signature: Uint8Array): boolean;
+  export function timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean;
+}
+declare module "node:assert" {
+  function assert(value: unknown, message?: string | Error): asserts value;
+  export default assert;
 }
 declare module "node:os" { export function hostname(): string }
 `;

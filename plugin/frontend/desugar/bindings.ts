@@ -20,7 +20,7 @@ type Hidden = "this" | "new.target" | "super" | "class" | "key" | "argument" | "
 
 /** The globals that Node adds to the language. A declaration file cannot change what they are. */
 const NODE_GLOBALS: ReadonlySet<string> = new Set([
-  ...["console", "process", "performance", "crypto", "fetch", "Buffer", "URL", "URLSearchParams"],
+  ...["globalThis", "console", "process", "performance", "crypto", "fetch", "Buffer", "URL", "URLSearchParams"],
   ...["TextEncoder", "TextDecoder", "structuredClone", "atob", "btoa", "queueMicrotask"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
 ]);
@@ -59,6 +59,7 @@ export class Bindings {
     if (ts.isIdentifier(node)) return this.ofName(node);
     if (!ts.isPropertyAccessExpression(node)) return undefined;
     const owner = this.ofPath(node.expression);
+    if (owner?.kind === "library" && owner.name === "globalThis") return { kind: "library", name: node.name.text };
     if (owner?.kind === "namespace") return this.exportOf(owner.symbol, node.name.text, new Set());
     if (owner?.kind !== "library" || !owner.name.endsWith("#")) return undefined;
     return { kind: "library", name: owner.name + node.name.text };

@@ -23,7 +23,7 @@ export interface Unit {
   readonly expression: (b: Builder, node: ts.Expression) => Temp;
   readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;
   /** Returns a function, or the constructor of a class. */
-  readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration) => Code;
+  readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration | ts.Decorator) => Code;
 }
 
 type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never;
@@ -131,7 +131,7 @@ export class Builder {
     return this.compute(node, { op: "call", callee: this.compute(node, { op: "library", name }), args: [argument] });
   }
 
-  closure(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration): Temp {
+  closure(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration | ts.Decorator): Temp {
     const { unit } = this;
     return this.compute(node, { op: "closure", code: () => unit.code(node) });
   }
@@ -171,7 +171,7 @@ export class Builder {
     if (this.bindings.isLibrary) return build();
     const { body, result } = this.region(build);
     const uses = this.unit.mentions.free(node).filter((slot) => slot.global === undefined && !declared.includes(slot));
-    this.emit(node, { op: "statement", body, uses });
+    this.emit(node, { op: "statement", body, uses, ...(result !== undefined && { yields: true }) });
     return result as T;
   }
 }

@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
+import { applyDecorators } from "./decorators.ts";
 import {
   bindParameters,
   completeCode,
@@ -44,6 +45,7 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   b.initialize(node, inner, constructs);
   // A global class has one slot, which also serves as the binding inside its body.
   if (outer?.global !== undefined) b.initialize(node, outer, constructs);
+  applyDecorators(b, node, constructs, prototype);
   for (const member of members.filter(isStatic)) {
     if (ts.isPropertyDeclaration(member)) defineField(b, constructs, member);
     if (!ts.isClassStaticBlockDeclaration(member)) continue;
@@ -52,22 +54,10 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   }
   if (outer !== undefined && outer.global === undefined) b.initialize(node, outer, constructs);
   let result = constructs;
-  for (const [part, why] of unsupportedParts(b, node)) {
-    result = b.opaque(part, why, [result], [...b.unit.mentions.free(part), ...(outer ? [outer] : [])]);
+  for (const part of node.members.filter((member) => hasModifier(member, ts.SyntaxKind.AccessorKeyword))) {
+    result = b.opaque(part, "an `accessor` field", [result], [...b.unit.mentions.free(part), ...(outer ? [outer] : [])]);
   }
   return result;
-}
-
-function unsupportedParts(b: Builder, node: ts.ClassLikeDeclaration): readonly (readonly [ts.Node, string])[] {
-  const parameters = node.members.flatMap((member) => (ts.isFunctionLike(member) ? member.parameters : []));
-  const decorators = [node, ...node.members, ...parameters]
-    .flatMap((part) => (ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : []))
-    .filter((decorator) => !b.unit.mentions.isRivenDecorator(decorator));
-  const accessors = node.members.filter((member) => hasModifier(member, ts.SyntaxKind.AccessorKeyword));
-  return [
-    ...decorators.map((part) => [part, "a decorator that is not Riven's"] as const),
-    ...accessors.map((part) => [part, "an `accessor` field"] as const),
-  ];
 }
 
 /** Tests whether fields have the semantics of JavaScript, rather than being assignments in the constructor. */

@@ -7,6 +7,7 @@ import { ts } from "ts-morph";
 import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
 import { CONTINUATION_MODELS } from "../../core/library/continuationModels.ts";
 import { MODELS } from "../../core/library/models.ts";
+import { NODE_MODELS } from "../../core/library/nodeLibrary.ts";
 import type { Span } from "../../model/span.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
@@ -91,7 +92,10 @@ function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>): Unit {
     mentions: new Mentions(bindings),
     expression,
     defineClass,
-    code: memoize((node) => (ts.isClassLike(node) ? constructorCode(unit, node) : functionCode(unit, node))),
+    code: memoize((node) => {
+      if (ts.isDecorator(node)) return topLevel(unit, node, (b) => b.value(node.expression));
+      return ts.isClassLike(node) ? constructorCode(unit, node) : functionCode(unit, node);
+    }),
     span: memoize((node) => {
       const file = node.getSourceFile();
       const span = placeIn(file, node.getStart(file), node.end, bindings.pathOf(file));
@@ -115,7 +119,7 @@ function parseModels(): ReadonlyMap<string, () => Code> {
   const fileName = "/models.ts";
   const file = ts.createSourceFile(
     fileName,
-    `${MODELS}${CONTINUATION_MODELS}\nexport {};`,
+    `${MODELS}${CONTINUATION_MODELS}${NODE_MODELS}\nexport {};`,
     ts.ScriptTarget.ES2022,
     true,
   );

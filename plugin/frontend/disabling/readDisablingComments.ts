@@ -1,4 +1,4 @@
-/** Finds disabling comments, such as `// riven-disable-next-line RVN104 -- why`. */
+/** Finds disabling comments, such as `// riven-disable-next-line RVN185 -- why`. */
 import type { SourceFile } from "ts-morph";
 import type { DisablingComment, Word } from "../../diagnostics/disabling/disablingComment.ts";
 import type { Edit, Diagnostic } from "../../diagnostics/diagnostic.ts";

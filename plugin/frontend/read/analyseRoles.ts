@@ -250,7 +250,8 @@ export function analyseClasses(
       root,
       payload,
     };
-    const isOwn = trace !== undefined && desugared.nodeOf(trace.span) === method.compilerNode;
+    // The trace of a wrapped handler begins in the wrapper.
+    const isOwn = trace !== undefined && (desugared.nodeOf(trace.span) === method.compilerNode || rest.inexact.length > 0);
     return {
       ...rest,
       root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),

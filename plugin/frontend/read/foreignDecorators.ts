@@ -1,4 +1,4 @@
-/** Finds the decorators that are not Riven's. Such a decorator may replace or initialise anything, and it is not analysed. */
+/** Finds the decorators that are not Riven's. */
 import { Node, type ClassDeclaration, type Decorator } from "ts-morph";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { lineageOf } from "../syntax/lineage.ts";

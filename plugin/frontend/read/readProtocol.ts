@@ -1,7 +1,7 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
 import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { Node } from "ts-morph";
-import type { Span } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
 import { askNamesAnew } from "../syntax/ask.ts";
@@ -41,6 +41,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
   const analysed = analysis.role(owner);
   const durable = durableFields(owner);
   const foreign = foreignDecorators(owner).map(span);
+  const active = (analysed?.decorators ?? []).filter((one) => foreign.some((own) => contains(own, one.span)));
 
   /** Reads a field and, if it holds a helper object, that object's properties. */
   function readFields(field: FieldDeclaration, name = field.getName()): readonly Field[] {
@@ -118,8 +119,9 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     members,
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
+    ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [
-      ...(declaration.external ? [] : foreign.map((at) => ({ why: "a decorator that is not Riven's", span: at }))),
+      ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),
       ...inheritanceBlockers(owner, span),
       ...(analysed?.opaque ?? []),
     ],

@@ -58,6 +58,7 @@ function search(
   const inside = (part: Type, step: string): NotPlain | undefined =>
     search(part, at, [...path, step], declaration, walk);
   if (isRef(type) && !type.isUnion()) return found("a Ref", "ref");
+  if (walk.use === "volatile" && isSink(type)) return undefined;
   if (isPeers(type)) return found("a membership", "ref");
   const lattice = latticeOf(type);
   if (lattice !== undefined) return found(`a ${lattice}`, "lattice");
@@ -123,6 +124,14 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   if (property.hasFlags(SymbolFlags.GetAccessor) || property.hasFlags(SymbolFlags.SetAccessor))
     return { what: "an accessor", kind: "other", path: here, declaration };
   return search(type, at, here, declaration, walk);
+}
+
+/** Tests for the result of `sink`, or for the logger of NestJS, which the runtime wraps itself. */
+function isSink(type: Type): boolean {
+  if (type.isIntersection()) return type.getProperties().some((property) => property.getName().startsWith("__@IS_SINK@"));
+  const isOfNest = (node: Node): boolean => node.getSourceFile().getFilePath().includes("/@nestjs/common/");
+  const symbol = type.getSymbol();
+  return symbol?.getName() === "Logger" && symbol.getDeclarations().some(isOfNest);
 }
 
 function isBehaviour(property: MorphSymbol): boolean {

@@ -1,7 +1,8 @@
 import { Node, ts } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
+import { rivenName } from "./riven/rivenName.ts";
 
-/** Visits a node and its evaluated descendants. Skips types, decorators and invariants, which no handler runs. */
+/** Visits a node and its evaluated descendants. Skips types, decorators, invariants and what sinks wrap, which no handler runs. */
 function walk(root: Node, visit: (node: Node) => void): void {
   if (isNotEvaluated(root)) return;
   visit(root);
@@ -11,7 +12,20 @@ function walk(root: Node, visit: (node: Node) => void): void {
 }
 
 export function isNotEvaluated(node: Node): boolean {
-  return ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode) || isInvariant(node);
+  return (
+    ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode) || isInvariant(node) || isBehindSink(node)
+  );
+}
+
+/** Tests for the argument of `sink` or `inert`, which is outside the protocol and may do I/O. */
+function isBehindSink(node: Node): boolean {
+  const { parent } = node.compilerNode;
+  if (Node.isSourceFile(node) || !ts.isCallExpression(parent) || parent.arguments[0] !== node.compilerNode)
+    return false;
+  // Handlers cannot call either function, and resolving the callee of each of their calls would be slow.
+  if (ts.findAncestor(parent, ts.isMethodDeclaration) !== undefined) return false;
+  const call = node.getParent();
+  return Node.isCallExpression(call) && ["sink", "inert"].includes(rivenName(call.getExpression()) ?? "");
 }
 
 /** Tests whether a node or any evaluated descendant satisfies a predicate. */

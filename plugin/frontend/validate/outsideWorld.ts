@@ -7,7 +7,7 @@ import type { ExternalName } from "../syntax/externalName.ts";
 
 /** The diagnostic code for a forbidden API, and a verb phrase that follows its name in the headline. */
 export interface Restriction {
-  readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN104" | "RVN105" | "RVN128">;
+  readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN105" | "RVN128">;
   readonly because: string;
 }
 
@@ -37,7 +37,6 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   XMLHttpRequest: { code: "RVN103", because: outside },
   localStorage: { code: "RVN103", because: outside },
   sessionStorage: { code: "RVN103", because: outside },
-  console: { code: "RVN104", because: "writes to the console" },
   Intl: { code: "RVN105", because: "depends on the machine's locale data" },
   eval: { code: "RVN128", because: code },
   Function: { code: "RVN128", because: code },

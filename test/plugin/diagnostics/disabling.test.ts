@@ -19,30 +19,26 @@ const locations = (diagnostics: readonly Diagnostic[]): readonly string[] =>
 
 describe("a comment disables", () => {
   test.each([
-    ["the next line", ["// riven-disable-next-line RVN104 -- why", "console.log(m.id);"], []],
-    ["its own line", ["console.log(m.id); // riven-disable-line RVN104 -- why"], []],
-    ["its own line, as a block", ["/* riven-disable-line RVN104 -- why */ console.log(m.id);"], []],
-    ["the whole file", ["console.log(m.id);", "console.log(1); // riven-disable-file RVN104 -- why"], []],
+    ["the next line", ["// riven-disable-next-line RVN185 -- why", "escape(m.id);"], []],
+    ["its own line", ["escape(m.id); // riven-disable-line RVN185 -- why"], []],
+    ["its own line, as a block", ["/* riven-disable-line RVN185 -- why */ escape(m.id);"], []],
+    ["the whole file", ["escape(m.id);", "escape(m.id); // riven-disable-file RVN185 -- why"], []],
     [
       "only the next line",
-      ["// riven-disable-next-line RVN104 -- why", "console.log(1);", "console.log(2);"],
-      ["RVN104 6:1"],
+      ["// riven-disable-next-line RVN185 -- why", "escape(m.id);", "unescape(m.id);"],
+      ["RVN185 6:1"],
     ],
     [
       "the next line that has code",
-      ["// riven-disable-next-line RVN104 -- why", "// and because", "", "console.log(m.id);"],
+      ["// riven-disable-next-line RVN185 -- why", "// and because", "", "escape(m.id);"],
       [],
     ],
     [
       "nothing from inside a template literal",
-      ["console.log(`", "// riven-disable-next-line RVN104 -- why", "`, 1);"],
-      ["RVN104 4:1"],
+      ["escape(`", "// riven-disable-next-line RVN185 -- why", "`);"],
+      ["RVN185 4:1"],
     ],
-    [
-      "nothing if it only mentions a directive",
-      ["// Not riven-disable-line RVN104.", "console.log(1);"],
-      ["RVN104 5:1"],
-    ],
+    ["nothing if it only mentions a directive", ["// Not riven-disable-line RVN185.", "escape(m.id);"], ["RVN185 5:1"]],
   ])("%s", (_, lines, remaining) => {
     expect(locations(check(role(...lines)))).toEqual(remaining);
   });
@@ -67,18 +63,18 @@ describe("a comment disables", () => {
 /** Snapshots the diagnostics of each invalid comment, and the result of each fix. */
 test.each([
   ["an error code", "// riven-disable-next-line RVN102 -- why", "Date();"],
-  ["an error code among warning codes", "// riven-disable-next-line RVN102, RVN104 -- why", "console.log(Date());"],
-  ["no reason", "// riven-disable-next-line RVN104", "console.log(1);"],
-  ["no dashes", "// riven-disable-next-line RVN104 for the workshop", "console.log(1);"],
-  ["an unknown code", "// riven-disable-next-line RVN140404 -- why", "console.log(1);"],
-  ["a lower-case code", "// riven-disable-next-line rvn104 -- why", "console.log(1);"],
-  ["a name instead of a code", "// riven-disable-next-line console-output -- why", "console.log(1);"],
-  ["no code", "// riven-disable-next-line -- why", "console.log(1);"],
-  ["neither code nor reason", "// riven-disable-next-line", "console.log(1);"],
-  ["a misspelt directive", "// riven-disable-nextline RVN104 -- why", "console.log(1);"],
-  ["an unknown directive", "// riven-trust-me", "console.log(1);"],
-  ["nothing to disable", "// riven-disable-next-line RVN104 -- why", "m.id;"],
-  ["one unused code of two", "// riven-disable-next-line RVN127, RVN104 -- why", "console.log(1);"],
+  ["an error code among warning codes", "// riven-disable-next-line RVN102, RVN185 -- why", "escape(Date());"],
+  ["no reason", "// riven-disable-next-line RVN185", "escape(m.id);"],
+  ["no dashes", "// riven-disable-next-line RVN185 for the workshop", "escape(m.id);"],
+  ["an unknown code", "// riven-disable-next-line RVN140404 -- why", "escape(m.id);"],
+  ["a lower-case code", "// riven-disable-next-line rvn185 -- why", "escape(m.id);"],
+  ["a name instead of a code", "// riven-disable-next-line opaque-role -- why", "escape(m.id);"],
+  ["no code", "// riven-disable-next-line -- why", "escape(m.id);"],
+  ["neither code nor reason", "// riven-disable-next-line", "escape(m.id);"],
+  ["a misspelt directive", "// riven-disable-nextline RVN185 -- why", "escape(m.id);"],
+  ["an unknown directive", "// riven-trust-me", "escape(m.id);"],
+  ["nothing to disable", "// riven-disable-next-line RVN185 -- why", "m.id;"],
+  ["one unused code of two", "// riven-disable-next-line RVN127, RVN185 -- why", "escape(m.id);"],
   ["the code of a comment diagnostic", "// riven-disable-next-line RVN153 -- why", "m.id;"],
 ])("reports a comment with %s", (_, ...lines) => {
   const text = role(...lines);
@@ -94,24 +90,24 @@ test.each([
 
 describe("the fix that disables a warning", () => {
   test("inserts a comment that still needs a reason", () => {
-    const text = role("  console.log(m.id);");
+    const text = role("  escape(m.id);");
     const fixes = check(text)[0]?.fixes.filter(({ suppresses }) => suppresses === true) ?? [];
-    expect(fixes.map(({ title }) => title)).toEqual(["Disable RVN104 for this line"]);
+    expect(fixes.map(({ title }) => title)).toEqual(["Disable RVN185 for this line"]);
     const fixed = applyEdits(text, fixes[0]?.edits ?? []);
-    expect(fixed).toContain("\n  // riven-disable-next-line RVN104\n  console.log(m.id);\n");
+    expect(fixed).toContain("\n  // riven-disable-next-line RVN185\n  escape(m.id);\n");
     expect(locations(check(fixed))).toEqual(["RVN151 4:3"]);
   });
 
   test("is not offered for an error, or inside a template literal", () => {
     const disabling = (text: string): number =>
       check(text).flatMap(({ fixes }) => fixes.filter(({ suppresses }) => suppresses === true)).length;
-    expect(disabling(role("Date.now();"))).toBe(0);
-    expect(disabling(role("`", "${console.log(1)}`;"))).toBe(0);
+    expect(disabling(role("Date();"))).toBe(0);
+    expect(disabling(role("`", "${escape(m.id)}`;"))).toBe(0);
   });
 
   test("is never applied automatically", () => {
-    const { applied, result } = applyFixes(openInMemory({ "protocol.ts": role("console.log(m.id);") }));
+    const { applied, result } = applyFixes(openInMemory({ "protocol.ts": role("escape(m.id);") }));
     expect(applied).toEqual([]);
-    expect(locations(result.diagnostics)).toEqual(["RVN104 4:1"]);
+    expect(locations(result.diagnostics)).toEqual(["RVN185 4:1"]);
   });
 });

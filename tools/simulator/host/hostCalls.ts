@@ -3,6 +3,7 @@
  * its seed, and a handler a function of its inputs.
  */
 import { syncBuiltinESMExports } from "node:module";
+import { withMutedSinks } from "../../../decorators/sink.ts";
 import { hostFunctions, type HostFunction } from "./hostTraps.ts";
 
 /**
@@ -51,7 +52,7 @@ export function withoutHostCalls<T>(simulation: () => T): T {
     };
     let result: T;
     try {
-      result = simulation();
+      result = withMutedSinks(simulation);
     } finally {
       refuse = before;
     }

@@ -1,5 +1,5 @@
 /** The recorded reads and writes of node state. */
-import type { CellAspect, DeployedInstance, DeployedNode } from "../../../runtime/index.ts";
+import type { CellAspect, DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
 
 /**
  * A logical cell of a node's state. All replicas and partitions of it share one `Cell` object. Overwriting `parent`
@@ -32,6 +32,43 @@ export interface Access {
   readonly value: string;
   /** The access's position among all accesses of the run. */
   readonly sequence: number;
+  /** Marks a read of a field that the handler logs. The instance may not own the cell, and then finds another value. */
+  readonly mayBeLogged?: true;
+}
+
+/**
+ * Returns the fields whose accesses by a handler are not part of the history, or may not be, in one component or in any.
+ *
+ * @example
+ * const { sinks, logs } = sinksOf(deployment, { role: "Locker", component: "main" }, "store");
+ */
+export function sinksOf(
+  { table }: Deployment,
+  { role, component }: { readonly role: string; readonly component?: string },
+  handler: string,
+): { readonly sinks: readonly string[]; readonly logs: readonly string[] } {
+  const routes = Object.entries(table.roles[role]?.components ?? {}).filter(([name]) => (component ?? name) === name);
+  const listed = (list: "sinks" | "logs"): readonly string[] =>
+    routes.flatMap(([, { [list]: fields = {} }]) => (Object.hasOwn(fields, handler) ? (fields[handler] ?? []) : []));
+  return { sinks: listed("sinks"), logs: listed("logs") };
+}
+
+/**
+ * Omits the accesses to `sinks`, and marks the reads of `logs`.
+ *
+ * @example
+ * const accesses = withoutSinks(step.accesses, sinksOf(deployment, instance, activation.handler));
+ */
+export function withoutSinks(accesses: readonly Access[], { sinks, logs }: ReturnType<typeof sinksOf>): readonly Access[] {
+  if (sinks.length + logs.length === 0) return accesses;
+  // A field of a helper object, such as `stats.hits`, is the cell `stats["hits"]`.
+  const isWithin = (cell: Cell | undefined, name: string): boolean =>
+    cell !== undefined && (cell.name === name || isWithin(cell.parent, name));
+  const isIn = (fields: readonly string[], { cell }: Access): boolean =>
+    fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]')));
+  return accesses
+    .filter((access) => !isIn(sinks, access) || isIn(logs, access))
+    .map((access) => (access.kind === "read" && isIn(logs, access) ? { ...access, mayBeLogged: true } : access));
 }
 
 /**

@@ -142,8 +142,8 @@ export class DurableHistory {
     if (first === undefined) return undefined;
     const writers = this.#writersOf(activation.node);
     if (writers.size === 0) return undefined;
-    for (const { cell, kind } of step.accesses) {
-      if (kind !== "read" || !durable.has(cell.field)) continue;
+    for (const { cell } of readsOf(step)) {
+      if (!durable.has(cell.field)) continue;
       const writer = lastWriter(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
       if (!stableBy(writer, first).some((fragment) => wrote(fragment, cell.field)))
@@ -156,7 +156,7 @@ export class DurableHistory {
   #findUnstableDependency(activation: Activation, step: Step): string | undefined {
     const first = firstRelease(activation);
     if (first === undefined) return undefined;
-    for (const { cell } of step.accesses.filter(({ kind }) => kind === "read")) {
+    for (const { cell } of readsOf(step)) {
       for (const earlier of this.#dependenciesAt(activation.node, cell)) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;
@@ -175,7 +175,7 @@ export class DurableHistory {
     const { accesses, wroteRecord } = step;
     const changed = this.#knownOf(activation.node).changed(accesses);
     const isReplicated = replicationOf(this.#rewritten, activation) !== undefined;
-    const read = isReplicated ? [] : accesses.filter(({ kind }) => kind === "read");
+    const read = isReplicated ? [] : readsOf(step);
     const dependencies = new Set(read.flatMap(({ cell }) => [...this.#dependenciesAt(activation.node, cell)]));
     if (wroteRecord) dependencies.add(activation);
     if (dependencies.size === 0) return;
@@ -263,6 +263,11 @@ function stableBy({ fragments }: Activation, step: number): readonly Fragment[] 
 /** Returns false only if a crash interrupted the activation before it logged anything. */
 export function hasWritten({ isInterrupted, fragments, undone }: Activation): boolean {
   return !isInterrupted || [...fragments, ...undone].some(({ durability }) => durability.wroteRecord);
+}
+
+/** A message need not wait for a write that its activation has only logged. */
+function readsOf({ accesses }: Step): Step["accesses"] {
+  return accesses.filter(({ kind, mayBeLogged }) => kind === "read" && mayBeLogged !== true);
 }
 
 function wrote({ accesses }: Fragment, field: string): boolean {

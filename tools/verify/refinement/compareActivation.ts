@@ -34,9 +34,10 @@ export function compareActivation(
   }
   const difference = compareMessages(activation, original, sealed);
   const isExplained = difference?.kind === "missing" && mayHaveLostSends(activation);
+  const accesses = original.accesses.filter(({ mayBeLogged }) => mayBeLogged !== true);
   return (
     (isExplained ? undefined : difference) ??
-    compareReads(deployment, activation, original, (cell) => unspecified.has(activation, cell))
+    compareReads(deployment, activation, { ...original, accesses }, (cell) => unspecified.has(activation, cell))
   );
 }
 

@@ -49,7 +49,9 @@ import {
 import {
   changesOf,
   SimulatedCluster,
+  sinksOf,
   withoutHostCalls,
+  withoutSinks,
   type Activation,
   type Restart,
   type ExternalStep,
@@ -148,10 +150,12 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      const step = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
+      const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
+      const sinks = sinksOf(observer.rewritten, { role: instance.role }, handler);
+      const step = { ...whole, accesses: withoutSinks(whole.accesses, sinks) };
       const continues =
         action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
-      if (continues) watch?.after(action, changesOf(step.accesses).length > 0 ? instance : undefined);
+      if (continues) watch?.after(action, changesOf(whole.accesses).length > 0 ? instance : undefined);
       return continues;
     }
     case "external": {

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
+import { NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { printGraph } from "../../../support/printGraph.ts";
@@ -11,7 +12,9 @@ import { evaluate } from "./values.ts";
 const models = evaluateModels();
 
 /** These models only summarise their members. operations/continuations.test.ts tests them. */
-const summaries = [...CONTINUATION_MODELS.matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(([, name]) => name ?? "");
+const summaries = [...(CONTINUATION_MODELS + NODE_MODELS).matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(
+  ([, name]) => name ?? "",
+);
 
 /** Operands are source text. `shared` is one object, and `spy(body)` is a callback that logs its calls. */
 type Texts = fc.Arbitrary<string>;
@@ -179,7 +182,7 @@ describe("the models", () => {
   });
 
   it("type-check", () => {
-    const [file] = openInMemory({ "protocol.ts": MODELS + CONTINUATION_MODELS }).sources;
+    const [file] = openInMemory({ "protocol.ts": MODELS + CONTINUATION_MODELS + NODE_MODELS }).sources;
     expect(file?.getPreEmitDiagnostics().map((one) => one.getMessageText())).toEqual([]);
   });
 });

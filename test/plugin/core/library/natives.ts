@@ -17,7 +17,7 @@ export function rowsOf<Class extends Row["class"]>(wanted: Class): [string, Extr
 
 /** Returns the value at a dotted path of globals. `receiver` is the `this` of a getter at the end of the path. */
 export function valueAt(name: string, receiver?: unknown): unknown {
-  const [specifier, member] = name.split("#");
+  const [specifier, member] = name.replace(/^(?=Hash\.|Hmac\.|Verify\.|KeyObject\.)/, "crypto#").split("#");
   const path = (member ?? name).split(".").filter((key) => key !== "");
   let value: unknown = member === undefined ? globalThis : process.getBuiltinModule(specifier ?? "");
   for (const [i, key] of path.entries()) {
@@ -31,6 +31,7 @@ export function valueAt(name: string, receiver?: unknown): unknown {
 export function nativeOf(name: string): Member {
   if (name.startsWith("new ")) return (...args) => Reflect.construct(valueAt(name.slice(4)) as Member, args) as unknown;
   const member = valueAt(name) as Member;
+  if (name.includes("#")) return member;
   return name.includes(".prototype.") ? member : member.bind(valueAt(name.split(".").slice(0, -1).join(".")));
 }
 

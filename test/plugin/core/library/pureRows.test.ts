@@ -18,6 +18,7 @@ import {
 } from "./values.ts";
 
 const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
+  KeyObject: ['crypto.createSecretKey("a")'],
   String: STRINGS,
   Number: NUMBERS,
   BigInt: ["0n", "-5n"],
@@ -28,9 +29,28 @@ const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
   Error: ['new Error("a")'],
   URL: ['new URL("http://a:1/b?c#d")'],
   Date: ["new Date(NaN)", "new Date(0)"],
-  Buffer: ["Buffer.alloc(0)", 'Buffer.from("0123456789abcdef")'],
+  Buffer: ["Buffer.alloc(0)", "Buffer.alloc(9, 200)", 'Buffer.from("0123456789abcdef")'],
   TextEncoder: ["new TextEncoder()"],
   TextDecoder: ["new TextDecoder()"],
+};
+
+const PRIVATE_KEY =
+  'crypto.createPrivateKey({ key: Buffer.from("302e020100300506032b657004220420" + "07".repeat(32), "hex"), format: "der", type: "pkcs8" })';
+const PEM = `${PRIVATE_KEY}.export({ format: "pem", type: "pkcs8" })`;
+const TWO = ['Buffer.from("ab")', "new Uint8Array(2)"];
+
+/** Arguments for the members that return for few others. */
+const FITTING: Readonly<Record<string, readonly string[]>> = {
+  "Buffer.compare": TWO,
+  "crypto#timingSafeEqual": TWO,
+  "crypto#createPrivateKey": [PEM],
+  "crypto#createPublicKey": [PEM],
+  "crypto#sign": ["null", "Buffer.alloc(3)", PEM],
+  "crypto#verify": ["null", "Buffer.alloc(3)", PEM, "Buffer.alloc(64)"],
+  "crypto#pbkdf2Sync": ['"a"', '"b"', "2", "8", '"sha256"'],
+  "crypto#scryptSync": ['"a"', '"b"', "8", "{ cost: 2 }"],
+  "KeyObject.prototype.equals": [PRIVATE_KEY],
+  "String.prototype.localeCompare": ['"a"', '"en"'],
 };
 
 /** Lists receivers of the kind that the row belongs to. */
@@ -79,7 +99,7 @@ describe("the pure rows", () => {
     const receivers = receiversOf(name);
     const outcomes = new Set<string>();
     // Random arguments seldom fit a narrow test, so every single argument and some fitting pairs come first.
-    const lists = [[], ...VALUES.map((one) => [one]), ["2", "5n"], ["0", "1"], ["0", "5n"]];
+    const lists = [[], ...VALUES.map((one) => [one]), ["2", "5n"], ["0", "1"], ["0", "5n"], [...(FITTING[name] ?? [])]];
     const examples = lists.map((args, i): [string, string[]] => [
       receivers.at(-1 - (i % 2)) ?? receivers[0] ?? "",
       args,

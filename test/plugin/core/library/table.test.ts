@@ -16,7 +16,7 @@ describe("the library table", () => {
     expect(owners.filter((owner) => !ROWS.has(owner))).toEqual([]);
   });
 
-  it.each(["String.prototype.localeCompare", "Uint8Array.prototype.subarray", "Object.defineProperty", "toString"])(
+  it.each(["String.prototype.toLocaleLowerCase", "Buffer.allocUnsafe", "Object.defineProperty", "toString"])(
     "leaves %s opaque",
     (name) => {
       expect(findRow(name)).toBeUndefined();
@@ -33,40 +33,43 @@ describe("the library table", () => {
     expect(isOfKind(value, applied?.result[0] ?? result)).toBe(true);
   });
 
-  it.each(rowsOf("rearrange"))("knows what %s does with elements", (name, row) => {
-    const isBytes = name.startsWith("Uint8Array");
-    const argument = fc.constantFrom("0", "1", "-1", "2", "undefined", "{}", "[1]");
-    fc.assert(
-      fc.property(fc.nat(4), fc.array(argument, { maxLength: 4 }), (length, texts) => {
-        const before: unknown[] = Array.from({ length }, (_, i) => (isBytes ? i : { i }));
-        const receiver = isBytes ? Uint8Array.from(before as number[]) : [...before];
-        const args = name.endsWith(".sort") ? [] : texts.map(evaluate);
-        let result: unknown;
-        try {
-          result = nativeOf(name).apply(receiver, args);
-        } catch {
-          expect(row.copies).toBe(true);
-          return;
-        }
-        const results = {
-          receiver: result === receiver,
-          element: length === 0 ? result === undefined : before.includes(result),
-          removed: Array.isArray(result) && result !== receiver && result.every((one) => before.includes(one)),
-          number: typeof result === "number",
-          undefined: result === undefined,
-        };
-        expect(results[row.result]).toBe(true);
-        if (isBytes) {
-          expect(receiver).toHaveLength(length);
-          return;
-        }
-        // An argument that the row requires is undefined if it is missing.
-        const given = Array.from({ length: row.insertsUntil ?? args.length }, (_, i) => args[i]);
-        const allowed = [...before, ...(row.inserts === undefined ? [] : given.slice(row.inserts))];
-        expect([...receiver].filter((one) => !allowed.includes(one))).toEqual([]);
-        const objects = [...receiver].filter((one) => typeof one === "object");
-        if (row.repeats !== true) expect(new Set(objects).size).toBe(objects.length);
-      }),
-    );
-  });
+  it.each(rowsOf("rearrange").filter(([name]) => !name.startsWith("Buffer.")))(
+    "knows what %s does with elements",
+    (name, row) => {
+      const isBytes = name.startsWith("Uint8Array");
+      const argument = fc.constantFrom("0", "1", "-1", "2", "undefined", "{}", "[1]");
+      fc.assert(
+        fc.property(fc.nat(4), fc.array(argument, { maxLength: 4 }), (length, texts) => {
+          const before: unknown[] = Array.from({ length }, (_, i) => (isBytes ? i : { i }));
+          const receiver = isBytes ? Uint8Array.from(before as number[]) : [...before];
+          const args = name.endsWith(".sort") ? [] : texts.map(evaluate);
+          let result: unknown;
+          try {
+            result = nativeOf(name).apply(receiver, args);
+          } catch {
+            expect(row.copies).toBe(true);
+            return;
+          }
+          const results = {
+            receiver: result === receiver,
+            element: length === 0 ? result === undefined : before.includes(result),
+            removed: Array.isArray(result) && result !== receiver && result.every((one) => before.includes(one)),
+            number: typeof result === "number",
+            undefined: result === undefined,
+          };
+          expect(results[row.result]).toBe(true);
+          if (isBytes) {
+            expect(receiver).toHaveLength(length);
+            return;
+          }
+          // An argument that the row requires is undefined if it is missing.
+          const given = Array.from({ length: row.insertsUntil ?? args.length }, (_, i) => args[i]);
+          const allowed = [...before, ...(row.inserts === undefined ? [] : given.slice(row.inserts))];
+          expect([...receiver].filter((one) => !allowed.includes(one))).toEqual([]);
+          const objects = [...receiver].filter((one) => typeof one === "object");
+          if (row.repeats !== true) expect(new Set(objects).size).toBe(objects.length);
+        }),
+      );
+    },
+  );
 });

@@ -1,4 +1,5 @@
 /** Operands for the tests of rows. Each is source text, so that every call gets fresh objects and a failure is legible. */
+import crypto from "node:crypto";
 import { types } from "node:util";
 import type { Operand, Result } from "../../../../plugin/core/library/row.ts";
 
@@ -29,6 +30,8 @@ export const STRINGS = [
   '"\\ud800"',
   '"😀"',
   '"NFC"',
+  '"hex"',
+  '"sha256"',
   '"utf-8"',
   '"http://a:1/b?c#d"',
   '"[1,{}]"',
@@ -57,6 +60,9 @@ export const VALUES = [
     "Object.create(null)",
     "new Map([[1, {}]])",
     "new Uint8Array([255, 1])",
+    'Buffer.from("ab")',
+    "[Buffer.alloc(1), new Uint8Array(1)]",
+    "new Date(NaN)",
   ],
 ];
 
@@ -64,7 +70,9 @@ const compiled = new Map<string, () => unknown>();
 
 export function evaluate(text: string): unknown {
   // oxlint-disable-next-line typescript/no-implied-eval
-  const make = compiled.get(text) ?? (new Function(`"use strict"; return (${text});`) as () => unknown);
+  const make =
+    compiled.get(text) ??
+    (new Function("crypto", `"use strict"; return (${text});`).bind(undefined, crypto) as () => unknown);
   compiled.set(text, make);
   return make();
 }

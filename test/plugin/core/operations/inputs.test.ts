@@ -34,7 +34,7 @@ describe("the inputs of an activation", () => {
 
   it("do not include a date that is built from a number, which may be invalid", () => {
     expect(analysed(handler("this.only.take({ id: new Date(m.n).toISOString() });"))).toEqual([
-      "send Other.take to only { id: .toISOString(new Date(m.n)) }",
+      "send Other.take to only { id: .toISOString()(new Date(m.n)) }",
       "may throw: `toISOString` throws for some arguments",
     ]);
   });

@@ -1,5 +1,5 @@
 /**
- * Every file in test/fixtures/language is a protocol. A line ends with a marker such as `//! RVN104 console.log` for
+ * Every file in test/fixtures/language is a protocol. A line ends with a marker such as `//! RVN103 fetch` for
  * each diagnostic that begins on it: the code, then the first line of the underlined text. No other diagnostic may
  * occur.
  */

@@ -25,7 +25,8 @@ export function addConflictOrder(
   const conflicting = new Set<number>();
   const orders = ordersRead(run);
   const isLocalView = (touch: ActivationAccess): boolean =>
-    isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined;
+    touch.access.mayBeLogged === true ||
+    (isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined);
   for (const byCell of touchesByCell(run)) {
     for (const cell of byCell.keys()) {
       if (cell.aspect !== "order" || orders.has(cell))
@@ -135,7 +136,7 @@ function orderOnOneInstance(touches: readonly ActivationAccess[], add: AddEdge):
  * A replicated activation sees only the local keys of partitioned state. It therefore gets no edge for missing a write
  * on another partition: another of its fragments ran there, or would have run but for a crash.
  *
- * @param isLocalView Tests whether an access is by a replicated activation to partitioned state.
+ * @param isLocalView Tests whether an access is by a replicated activation to partitioned state, or may only be logged.
  */
 function orderAcrossInstances(
   touches: readonly ActivationAccess[],

@@ -1,0 +1,108 @@
+/**
+ * Removes logs and metrics from the handlers, because they are not part of the history.
+ *
+ * A counter is a volatile field of numbers that only inert statements access. A statement is inert if it writes nothing but
+ * counters; see `InertStatement`. The largest sets that satisfy both conditions are correct: whatever such a statement
+ * reads, the activation continues after it in the same state, apart from the counters, and no other statement reads those.
+ */
+import type { Access, HandlerBody, InertStatement, Operand, Region } from "../../model/effect.ts";
+import { startsEmpty, type Field, type Protocol, type Role, type Shape } from "../../model/protocol.ts";
+import type { RequestedPlan } from "../../model/requestedPlan.ts";
+
+/** @param plans A field that a plan moves remains state, since the author wants it in one place. */
+export function dropSinks(protocol: Protocol, plans: readonly RequestedPlan[]): Protocol {
+  const roles = protocol.roles.map((role) => {
+    const moves = plans.filter((plan) => plan.role === role.name).flatMap(({ components }) => components);
+    return withoutSinks(role, new Set(moves.flatMap((one) => one.moves ?? []).map(({ text }) => text.trim())));
+  });
+  return { ...protocol, roles };
+}
+
+function withoutSinks(role: Role, moved: ReadonlySet<string>): Role {
+  const bodies = role.handlers.flatMap(({ body }) => body ?? []);
+  // Opaque code may read any field, and may store values for which a log throws.
+  const isOpaque = role.opaque.length > 0 || bodies.some(({ opaque }) => opaque.length > 0);
+  const counters = new Set(
+    role.fields.filter((field) => mayCount(field) && !moved.has(field.name)).map(({ name }) => name),
+  );
+  const inertIn = ({ inert = [], effects }: HandlerBody): readonly InertStatement[] => {
+    const counts = new Set(
+      effects.flatMap((one) => (one.kind === "write" && counters.has(one.cell.field) ? one.id : [])),
+    );
+    return inert
+      .filter(({ writes }) => !isOpaque && writes.every((id) => counts.has(id)))
+      .map((statement) => ({ ...statement, reads: statement.reads.filter((read) => !mayBeTrimmed(role, read)) }));
+  };
+  for (let before = Infinity; counters.size < before;) {
+    before = counters.size;
+    for (const body of bodies) for (const field of fieldsOf(remainder(body, inertIn(body)))) counters.delete(field);
+  }
+  if (bodies.every(({ inert }) => inert === undefined)) return role;
+  const handlers = role.handlers.map((handler) =>
+    handler.body?.inert === undefined ? handler : { ...handler, body: without(handler.body, inertIn(handler.body)) },
+  );
+  return { ...role, handlers };
+}
+
+function mayCount({ is, durable }: Field): boolean {
+  const isNumeric = (shape: Shape): boolean =>
+    shape.kind === "record"
+      ? shape.lattice === undefined && Object.values(shape.fields).every(isNumeric)
+      : shape.kind === "scalar" && (shape.gives === "number" || shape.gives === "bigint");
+  return !durable && is.kind === "state" && isNumeric(is.shape);
+}
+
+/** A partition starts without the durable entries of other partitions, even those that its type says are always there. */
+function mayBeTrimmed(role: Role, { cell: { field, keys } }: Access): boolean {
+  const isDurable = role.fields.some(({ name, durable }) => durable && name === field.split(".")[0]);
+  return isDurable && !startsEmpty(role, field) && keys.some(({ kind }) => kind === "literal");
+}
+
+type Accesses = Pick<HandlerBody, "effects" | "reads">;
+
+function remainder({ effects, reads }: Accesses, inert: readonly InertStatement[]): Accesses {
+  const [logged, counted] = [new Set(inert.flatMap((one) => one.reads)), new Set(inert.flatMap((one) => one.writes))];
+  return { effects: effects.filter(({ id }) => !counted.has(id)), reads: reads.filter((read) => !logged.has(read)) };
+}
+
+function fieldsOf({ effects, reads }: Accesses): readonly string[] {
+  return [...effects.flatMap((effect) => (effect.kind === "write" ? [effect] : [])), ...reads].map(
+    ({ cell }) => cell.field,
+  );
+}
+
+function without(body: HandlerBody, inert: readonly InertStatement[]): HandlerBody {
+  const [logged, counted] = [new Set(inert.flatMap((one) => one.reads)), new Set(inert.flatMap((one) => one.writes))];
+  const reads = (all: readonly Access[]): readonly Access[] => all.filter((read) => !logged.has(read));
+  const effects = (ids: readonly number[]): readonly number[] => ids.filter((id) => !counted.has(id));
+  const operands = (all: readonly Operand[]): readonly Operand[] =>
+    all.flatMap(({ effects: ids = [], parts, ...rest }) => {
+      const operand = { ...rest, reads: reads(rest.reads), ...(parts && { parts: operands(parts) }) };
+      if (effects(ids).length > 0) return [{ ...operand, effects: effects(ids) }];
+      return operand.reads.length + operand.throwSites.length > 0 ? [operand] : [];
+    });
+  const region = (one: Region): Region => ({
+    ...one,
+    effects: effects(one.effects),
+    reads: reads(one.reads),
+    operands: operands(one.operands),
+    children: one.children.map(region),
+  });
+  const root = region(body.root);
+  const dropped = {
+    effects: body.effects.filter(({ id }) => counted.has(id)),
+    reads: body.reads.filter((read) => logged.has(read)),
+  };
+  // A function that logs the time may also be called for its result.
+  const isOnlyLogged = ({ span }: Pick<Access, "span">): boolean =>
+    [...logged].some((read) => read.input !== undefined && read.span === span) &&
+    !root.reads.some((read) => read.input !== undefined && read.span === span);
+  return {
+    ...body,
+    ...remainder(body, inert),
+    inputs: (body.inputs ?? []).filter((input) => !isOnlyLogged(input)),
+    inert,
+    sinks: [...new Set(fieldsOf(dropped))],
+    root,
+  };
+}

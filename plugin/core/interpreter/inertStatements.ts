@@ -1,0 +1,35 @@
+/**
+ * Finds the statements that only log or count. The test needs no dependences, so it also holds in an inexact handler: it
+ * asks what an execution of the statement can change, not where its values flow.
+ */
+import type { Span } from "../../model/span.ts";
+import type { Activation, Event, Mark } from "../memory/activation.ts";
+
+/** Records the statement that began at a mark, if it is an `InertStatement`. */
+export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
+  if (!run.reachable || run.exits.length > mark.exits) return;
+  const events = run.since(mark);
+  if (!events.some(({ kind }) => kind === "sink" || kind === "effect")) return;
+  if (!events.every((event) => isContained(event, mark))) return;
+  // The access that proves an entry present may move to another component, so such a read must see the real state.
+  run.record(
+    { kind: "inert", events: events.filter((event) => event.kind !== "read" || event.assumed !== true) },
+    span,
+  );
+}
+
+/** The events that change nothing, apart from the bookkeeping of a write. */
+const PASSIVE: ReadonlySet<Event["kind"]> = new Set([
+  ...(["read", "sink", "comparison", "use", "replace"] as const),
+  ...(["enter", "leave", "value", "inert"] as const),
+]);
+
+function isContained(event: Event, { born }: Mark): boolean {
+  if (event.kind === "effect") return event.action.kind === "write";
+  // A draw that depended on a logged value would shift the later draws of a replay.
+  if (event.kind === "input") return event.input.source === "clock";
+  if (event.kind === "assign") return event.binding.born > born;
+  if (event.kind === "mutate") return event.object.born > born;
+  if (event.kind === "progress") return event.born > born;
+  return PASSIVE.has(event.kind);
+}

@@ -1,0 +1,20 @@
+/** The decorators of packages that only record metadata, and so leave a class and its instances as they are. */
+import { rows, type Entries } from "./pureRows.ts";
+import type { Row } from "./row.ts";
+
+/** Stands for every such decorator, and for what it returns. */
+export const INERT_DECORATOR = "$inertDecorator";
+
+const METADATA: Row = { class: "memory", primitive: "metadata" };
+
+/** The decorator factories of `@nestjs/common`. */
+export const NEST_DECORATORS = `Injectable Controller Inject Optional Module Global Catch SetMetadata Version
+  Get Post Put Patch Delete All Head Options HttpCode Header Body Param Query Headers
+  UseGuards UsePipes UseFilters UseInterceptors`;
+
+export const DECORATOR_ROWS: Entries = [
+  ...rows("", "$decorate", { class: "memory", primitive: "decorate" }),
+  ...rows("", `${INERT_DECORATOR} riven#inert Reflect.defineMetadata Reflect.metadata`, METADATA),
+  ...rows("@nestjs/common#", `${NEST_DECORATORS} applyDecorators`, METADATA),
+  ...rows("", "Reflect @nestjs/common#", { class: "namespace" }),
+];

@@ -1,0 +1,55 @@
+/** Hashes, and views of bytes. */
+import type { Term } from "../../model/term.ts";
+import { BIGINT, primitive, STRING } from "../domain/types.ts";
+import type { Value } from "../domain/values.ts";
+import type { DigestRow } from "../library/row.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { observe } from "../memory/observe.ts";
+import { share, summarise } from "../memory/publish.ts";
+import { allArguments, type Given } from "./arguments.ts";
+import { allocate } from "./objects.ts";
+import { operand, unanalysed } from "./operators.ts";
+import { kindOf, moveElements } from "./properties.ts";
+import { callPure, resultOf } from "./pureCalls.ts";
+
+/** A hash is an object like any other, so one that outlives its activation is state. */
+export function callDigest(
+  run: Activation,
+  name: string,
+  { step, call }: DigestRow,
+  receiver: Value,
+  args: Given,
+): Value {
+  const absorb = (hash: Value, term: Term): Value =>
+    dispatch(
+      run,
+      required(run, hash),
+      (one) => {
+        if (kindOf(one) !== "instance") return unanalysed(run, `\`${name}\` on an object of another kind`, [one]);
+        const key = run.constant("content");
+        if (one.kind === "data") moveElements(run, one, [], [term], false);
+        else if (step === "finish") run.mutate(one.object, { kind: "remove", key });
+        else run.mutate(one.object, { kind: "put", key, value: run.data(term, primitive(STRING)) });
+        return one;
+      },
+      true,
+    );
+  return callPure(run, name, call, receiver, args, (_, results, term) => {
+    const [made] = results;
+    if (step === "start" && typeof made === "object")
+      return absorb(allocate(run, "instance", "hash", made.instance), term);
+    const hash = absorb(receiver, term);
+    return step === "update" ? hash : resultOf(run, results, term);
+  });
+}
+
+/** A view is the same abstract object as its source, under a second name. If either is written, both are untracked. */
+export function view(run: Activation, bytes: Case, args: Given): Value {
+  const bounds = allArguments(args).map((bound) => operand(run, bound));
+  if ("spread" in args || bounds.some(({ bits }) => bits & BIGINT))
+    run.mayThrow("this method throws for some arguments");
+  const type = summarise(run, bytes);
+  share(run, type);
+  return run.data(run.terms.pure("subarray", [observe(run, bytes), ...bounds.map(({ term }) => term)]), type);
+}

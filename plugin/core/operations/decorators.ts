@@ -1,0 +1,160 @@
+/**
+ * Applies the decorators that are not Riven's. A component is another class with other members, and applies them again, so a
+ * decorator is understood only if it would do the same there: it must not use its class, or anything that changes while the
+ * modules load. It may return a new function in place of a method.
+ */
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { ANY, UNDEFINED } from "../domain/types.ts";
+import { bitsOf, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
+import { INERT_DECORATOR } from "../library/decoratorRows.ts";
+import type { Activation, Event, Mark, World } from "../memory/activation.ts";
+import { contentsOf } from "../memory/observe.ts";
+import { partsOf } from "../memory/publish.ts";
+import { allArguments, argumentAt, type Given } from "./arguments.ts";
+import { allocate, libraryValue } from "./objects.ts";
+import { unanalysed } from "./operators.ts";
+import { define, load } from "./properties.ts";
+
+interface Application {
+  readonly span: Span;
+  readonly owners: readonly Local[];
+  readonly wraps: boolean;
+  readonly problem: string | undefined;
+  /** The older objects and variables that it has read, each with its version before the application. */
+  readonly read: ReadonlyMap<Local | Binding, unknown>;
+  readonly changed: readonly Local[];
+}
+
+const applications = new WeakMap<Activation, readonly Application[]>();
+
+/** Returns a value that is a decorator without effect, a factory of one, or the result of either. */
+export function inertDecorator(run: Activation, name: string, args: Given): Value {
+  if (run.phase === "handler") return unanalysed(run, "a decorator that a handler calls", allArguments(args));
+  const inert = libraryValue(run, INERT_DECORATOR);
+  const combines = name.endsWith("#applyDecorators");
+  if (combines && !allArguments(args).every((one) => isNothing(run, one)))
+    return unanalysed(run, "`applyDecorators` of a decorator that is not known to be inert", allArguments(args));
+  return name === "riven#inert" ? inert : run.data(run.terms.opaque("an inert decorator", []), { ...inert, bits: UNDEFINED });
+}
+
+function isNothing(run: Activation, value: Value): boolean {
+  return leavesOf(run.terms, value).every(
+    (leaf) =>
+      leaf.kind === "data" &&
+      (leaf.bits & ~UNDEFINED) === 0 &&
+      leaf.objects.every(({ callee }) => callee?.kind === "library" && callee.name === INERT_DECORATOR),
+  );
+}
+
+/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy)`. */
+export function decorate(run: Activation, args: Given): Value {
+  const { span, world } = run;
+  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy] = [0, 1, 2, 3, 4, 5, 6].map((i) => argumentAt(run, args, i));
+  const is = (value: Value | undefined, constant: string | true): boolean =>
+    value?.kind === "data" && value.term === run.terms.literal(constant);
+  if (run.phase !== "module" || constructs?.kind !== "local" || prototype?.kind !== "local" || !evaluate || !kind || !key) {
+    const cause = { why: "a decorator on a class inside a function", span, reported: false };
+    for (const leaf of leavesOf(run.terms, constructs ?? run.never)) if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
+    return run.giveUp(cause.why);
+  }
+  const owner = is(isStatic, true) ? constructs : prototype;
+  const unknown = (what: string): Data => run.foreign({ why: `a use of ${what}`, span, reported: false });
+  const target = unknown("the decorated class");
+  const method = is(kind, "method") ? load(run, owner, key) : undefined;
+  const mark = run.mark();
+  const record = (tag: string, properties: Readonly<Record<string, Value>>): Value => {
+    const object = allocate(run, "record", tag);
+    for (const [name, value] of Object.entries(properties)) define(run, object, run.constant(name), value);
+    return object;
+  };
+  const [yes, no] = [run.constant(true), run.constant(false)];
+  const descriptor = method && is(isLegacy, true) && record("descriptor", { value: method, writable: yes, enumerable: no, configurable: yes });
+  const context = (): Value =>
+    record("context", {
+      ...{ kind, name: is(kind, "class") ? target : key, static: isStatic ?? no, private: unknown("`private`") },
+      ...{ addInitializer: unknown("`addInitializer`"), metadata: unknown("`metadata`"), access: unknown("`access`") },
+    });
+  const operands = is(isLegacy, true)
+    ? [target, ...(is(kind, "class") ? [] : [key, descriptor || (is(kind, "field") ? run.undefined : unknown("the descriptor"))])]
+    : [method ?? (is(kind, "field") ? run.undefined : target), context()];
+
+  const read = new Map<Local | Binding, unknown>();
+  run.onRead = (subject) => {
+    if (subject.born < mark.born && !read.has(subject)) read.set(subject, versionOf(subject));
+  };
+  const decorator = world.call(run, evaluate, run.undefined, []);
+  const result = run.reachable ? world.call(run, decorator, run.undefined, operands) : run.never;
+  run.onRead = undefined;
+  const completes = run.reachable;
+  [run.reachable, run.guard, run.exits.length] = [true, mark.guard, mark.exits];
+
+  const returnsNothing = is(kind, "parameter") || isNothing(run, result) || (is(kind, "class") && result.kind === "data" && result.term === target.term);
+  const described = descriptor && (returnsNothing ? descriptor : result);
+  const final = !completes ? run.never : described ? valueOf(run, described) : returnsNothing ? method : result;
+  const isSame = final === undefined || (final.kind === "local" && method?.kind === "local" && final.object === method.object);
+  const wrapper = !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born ? final.object : undefined;
+  const events = run.since(mark);
+  const owners = [constructs.object, prototype.object];
+  const problem =
+    (is(kind, "unnamed") ? "a member whose name is computed" : undefined) ??
+    findProblem(run, events, mark, owners) ??
+    (owners.some((one) => read.has(one)) ? "a use of the decorated class" : undefined) ??
+    (isSame || wrapper?.closure !== undefined ? undefined : "a result that is no new function for a method");
+  if (problem === undefined && wrapper?.closure !== undefined && final !== undefined) {
+    wrapper.closure = { ...wrapper.closure, wraps: span };
+    define(run, owner, key, final, true);
+  }
+  const changed = events.flatMap((event) => (event.kind === "mutate" && event.object.born < mark.born ? [event.object] : []));
+  applications.set(run, [...(applications.get(run) ?? []), { span, owners, wraps: !isSame, problem, read, changed }]);
+  return run.undefined;
+}
+
+function versionOf(subject: Local | Binding): unknown {
+  return "log" in subject ? subject.log.length : subject.value;
+}
+
+/** Returns the method that a property descriptor defines, or no value if it may define an accessor. */
+function valueOf(run: Activation, descriptor: Value): Value {
+  if (descriptor.kind !== "local") return run.never;
+  const property = (name: string): Value => load(run, descriptor, run.constant(name));
+  return ((bitsOf(property("get")) | bitsOf(property("set"))) & ANY) === UNDEFINED ? property("value") : run.never;
+}
+
+function findProblem(run: Activation, events: readonly Event[], { born }: Mark, owners: readonly Local[]): string | undefined {
+  for (const event of events) {
+    if (event.kind === "opaque") return event.construct.why;
+    if (event.kind === "touch" || (event.kind === "assign" && event.binding.born < born))
+      return "a use of something that changes while the modules load";
+    if (event.kind !== "mutate" || event.object.born > born) continue;
+    if (owners.includes(event.object)) return "a change of the decorated class";
+    // Later code could find the class there, or a function that changes it.
+    const parts = [...partsOf(run, event.entry), ...("key" in event.entry ? [event.entry.key] : [])];
+    const keepsClass = parts.some((part) => {
+      const { locals, objects } = run.probe(() => contentsOf(run, part));
+      return [...objects].some(({ kind }) => kind === "foreign") || [...locals].some((one) => one.kind === "function" && one.born > born);
+    });
+    if (keepsClass) return "a registry that keeps the decorated class or a new function";
+  }
+  return undefined;
+}
+
+/** Judges the decorators once the modules have loaded, and makes what the opaque ones may have changed unusable. */
+export function finishDecorators(run: Activation): World["decorators"] {
+  const { heap, world } = run;
+  const roles = world.roles.map((slot) => world.globals.get(slot)?.value);
+  return (applications.get(run) ?? []).flatMap(({ span, owners, wraps, problem, read, changed }) => {
+    const cause = (why: string): OpaqueConstruct & { readonly reported: false } => ({ why, span, reported: false });
+    // Each component applies the decorator again.
+    for (const { site } of changed) heap.markEscaped(site, cause("a module object that a decorator changes"));
+    const isStale = [...read].some(([subject, version]) => versionOf(subject) !== version);
+    const reason = problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
+    if (reason === undefined) return wraps ? [{ span }] : [];
+    const why = `a decorator that contains ${reason}`;
+    // The handlers of a role are still worth describing, and the role as a whole is reported.
+    if (!roles.some((role) => role?.kind === "local" && role.object === owners[0]))
+      for (const { site } of owners) heap.markEscaped(site, cause(why));
+    return [{ span, why }];
+  });
+}

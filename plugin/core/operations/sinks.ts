@@ -1,0 +1,64 @@
+/** The console, and the objects behind `sink`. Nothing that they receive is part of the history. */
+import type { HeapObject } from "../domain/heap.ts";
+import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { SINK } from "../library/riven.ts";
+import type { Activation } from "../memory/activation.ts";
+import { nameOf } from "../memory/locals.ts";
+import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { escape } from "../memory/publish.ts";
+import { allArguments, type Given } from "./arguments.ts";
+import { libraryValue } from "./objects.ts";
+import { unanalysed } from "./operators.ts";
+
+/** Wraps an object. Its code runs unobserved, so whatever it can reach must not be used in any other way. */
+export function createSink(run: Activation, name: string, args: Given): Value {
+  const isWrapper = name === "riven#sink";
+  if (!isWrapper && run.phase !== "constructor")
+    return run.giveUp("a `Logger` outside a field. Wrap it in `sink`, at the top of a module");
+  if (run.phase === "handler") return unanalysed(run, "`sink` inside a handler", allArguments(args));
+  const why = "an object that is also reachable from a sink";
+  escape(run, allArguments(args), [], { why, span: run.span, reported: false });
+  return libraryValue(run, SINK);
+}
+
+export function callSink(run: Activation, name: string, args: Given): Value {
+  run.record({ kind: "sink" });
+  // A value from outside the program, such as the stack of an error, holds no state.
+  const isOutside = (value: Value): boolean => value.kind === "data" && value.objects.every(({ kind }) => kind === "foreign");
+  for (const value of allArguments(args).filter((one) => !isPrimitive(one) && !isOutside(one))) {
+    const contents = contentsOf(run, value);
+    // The wrapper copies data properties, and runs no code of the objects that it copies.
+    const code = name === SINK ? undefined : codeWithin(contents);
+    if (code === undefined) observe(run, value);
+    else unanalysed(run, `a log of ${code}`, [value]);
+  }
+  if (name === SINK) return libraryValue(run, SINK);
+  if (mayFailToFormat(run, name, args)) run.mayThrow("formatting throws for some values");
+  return run.undefined;
+}
+
+/** `%j` throws for a bigint, and the other specifiers for an object that has no conversion to a primitive. */
+function mayFailToFormat(run: Activation, name: string, args: Given): boolean {
+  const format = "spread" in args ? undefined : args[0];
+  const rest = "spread" in args ? [args.spread] : args.slice(1);
+  // The further arguments of these members are options, or a message that may be converted.
+  if (["console.table", "console.dir", "console.assert"].includes(name))
+    return !rest.every(isPrimitive) || rest.length > (name === "console.assert" ? 1 : 0);
+  const text = format && peek(run, format);
+  if (format !== undefined && (bitsOf(format) & STRING) === 0) return false;
+  if (text?.kind === "literal" && !String(text.value as string).includes("%")) return false;
+  return rest.some((value) => {
+    const { bits, locals, objects } = contentsOf(run, value);
+    return ((bits | bitsOf(value)) & BIGINT) !== 0 || [...locals, ...objects].some(mayLackConversion);
+  });
+}
+
+function mayLackConversion(object: Local | HeapObject): boolean {
+  if (object.kind !== "record") return object.kind === "foreign";
+  const names =
+    "log" in object
+      ? object.log.map((entry) => (entry.kind === "put" ? nameOf(entry.key) : undefined))
+      : [...object.properties.keys(), ...(object.elements === NOTHING && !object.flags.has("open") ? [] : [undefined])];
+  return object.prototype === undefined || names.some((name) => name === undefined || name === "toString");
+}

@@ -1,0 +1,34 @@
+/** The decorators that are not Riven's. The analysis applies each by `$decorate`. */
+import { ts } from "ts-morph";
+import type { Temp } from "../../core/ir/ir.ts";
+import type { Builder } from "./builder.ts";
+import { isStatic, literalKey } from "./nodes.ts";
+
+/** Applies those of a class, of its members and of their parameters. On one declaration, the last comes first. */
+export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, constructs: Temp, prototype: Temp): void {
+  const isLegacy = b.bindings.program.getCompilerOptions().experimentalDecorators === true;
+  const apply = (part: ts.Node, member: ts.ClassElement | undefined): void => {
+    const decorators = ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : [];
+    for (const decorator of decorators.filter((one) => !b.unit.mentions.isRivenDecorator(one)).reverse()) {
+      const name = member?.name && literalKey(member.name);
+      // Without its name, a method cannot be replaced.
+      const kind = member?.name !== undefined && name === undefined ? "unnamed" : kindOf(part);
+      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy].map((fact) => b.constant(decorator, fact));
+      const callee = b.compute(decorator, { op: "library", name: "$decorate" });
+      b.compute(decorator, { op: "call", callee, args: [b.closure(decorator), constructs, prototype, ...facts] });
+    }
+  };
+  for (const member of node.members) {
+    for (const parameter of ts.isFunctionLike(member) ? member.parameters : []) apply(parameter, member);
+    apply(member, member);
+  }
+  apply(node, undefined);
+}
+
+/** Returns the `kind` of a decorator's context. */
+function kindOf(node: ts.Node): string {
+  if (ts.isClassLike(node)) return "class";
+  if (ts.isMethodDeclaration(node)) return "method";
+  if (ts.isAccessor(node)) return ts.isGetAccessor(node) ? "getter" : "setter";
+  return ts.isParameter(node) ? "parameter" : "field";
+}

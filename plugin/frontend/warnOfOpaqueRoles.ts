@@ -13,13 +13,13 @@ export function warnOfOpaqueRoles({ roles }: Protocol, errors: readonly Span[]):
   const found = roles
     .filter(({ external }) => !external)
     .flatMap(({ name, opaque, handlers }) =>
-      [...opaque, ...handlers.flatMap(({ body }) => body?.opaque ?? [])].map((construct) => ({
+      (opaque.length > 0 ? opaque : handlers.flatMap(({ body }) => body?.opaque ?? [])).map((construct) => ({
         role: name,
         ...construct,
       })),
     );
   const overlap = (a: Span, b: Span): boolean => contains(a, b) || contains(b, a);
-  const reported = [...found.filter(({ span }) => errors.some((error) => overlap(error, span)))];
+  const reported = found.filter(({ span }) => errors.some((error) => overlap(error, span)));
   return found.flatMap((cause) => {
     const { role, why, span } = cause;
     if (reported.some((one) => one.why === why || overlap(one.span, span))) return [];

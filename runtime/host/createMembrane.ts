@@ -20,7 +20,7 @@ import { installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
-import { anchorInitial, restrictAnchored } from "../state/anchoredInstance.ts";
+import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchoredInstance.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
@@ -106,7 +106,10 @@ export function stateOf(instance: object): readonly (readonly [name: string, val
 /** An instance that another node has anchored no longer shows its functions. */
 function holdsFunction(root: unknown): boolean {
   let found = false;
-  walkReferences(root, (value) => (found ||= typeof value === "function" || rawOf(value) !== undefined));
+  walkReferences(
+    root,
+    (value) => (found ||= typeof value === "function" || rawOf(value) !== undefined || isNestLogger(value)),
+  );
   return found;
 }
 

@@ -104,7 +104,7 @@ export function anchorInitial(
 }
 
 /** The compiler treats the `Logger` of `@nestjs/common` as a sink. This package does not depend on that one. */
-function isNestLogger(value: object): boolean {
+export function isNestLogger(value: object): boolean {
   const { constructor } = (Object.getPrototypeOf(value) ?? {}) as { readonly constructor?: { readonly name: string } };
   return constructor?.name === "Logger" && "overrideLogger" in constructor && "attachBuffer" in constructor;
 }

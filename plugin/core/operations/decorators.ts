@@ -36,7 +36,9 @@ export function inertDecorator(run: Activation, name: string, args: Given): Valu
   const combines = name.endsWith("#applyDecorators");
   if (combines && !allArguments(args).every((one) => isNothing(run, one)))
     return unanalysed(run, "`applyDecorators` of a decorator that is not known to be inert", allArguments(args));
-  return name === "riven#inert" ? inert : run.data(run.terms.opaque("an inert decorator", []), { ...inert, bits: UNDEFINED });
+  return name === "riven#inert"
+    ? inert
+    : run.data(run.terms.opaque("an inert decorator", []), { ...inert, bits: UNDEFINED });
 }
 
 function isNothing(run: Activation, value: Value): boolean {
@@ -51,12 +53,22 @@ function isNothing(run: Activation, value: Value): boolean {
 /** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy)`. */
 export function decorate(run: Activation, args: Given): Value {
   const { span, world } = run;
-  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy] = [0, 1, 2, 3, 4, 5, 6].map((i) => argumentAt(run, args, i));
+  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy] = [0, 1, 2, 3, 4, 5, 6].map((i) =>
+    argumentAt(run, args, i),
+  );
   const is = (value: Value | undefined, constant: string | true): boolean =>
     value?.kind === "data" && value.term === run.terms.literal(constant);
-  if (run.phase !== "module" || constructs?.kind !== "local" || prototype?.kind !== "local" || !evaluate || !kind || !key) {
+  if (
+    run.phase !== "module" ||
+    constructs?.kind !== "local" ||
+    prototype?.kind !== "local" ||
+    !evaluate ||
+    !kind ||
+    !key
+  ) {
     const cause = { why: "a decorator on a class inside a function", span, reported: false };
-    for (const leaf of leavesOf(run.terms, constructs ?? run.never)) if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
+    for (const leaf of leavesOf(run.terms, constructs ?? run.never))
+      if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
     return run.giveUp(cause.why);
   }
   const owner = is(isStatic, true) ? constructs : prototype;
@@ -70,14 +82,22 @@ export function decorate(run: Activation, args: Given): Value {
     return object;
   };
   const [yes, no] = [run.constant(true), run.constant(false)];
-  const descriptor = method && is(isLegacy, true) && record("descriptor", { value: method, writable: yes, enumerable: no, configurable: yes });
+  const descriptor =
+    method &&
+    is(isLegacy, true) &&
+    record("descriptor", { value: method, writable: yes, enumerable: no, configurable: yes });
   const context = (): Value =>
     record("context", {
       ...{ kind, name: is(kind, "class") ? target : key, static: isStatic ?? no, private: unknown("`private`") },
       ...{ addInitializer: unknown("`addInitializer`"), metadata: unknown("`metadata`"), access: unknown("`access`") },
     });
   const operands = is(isLegacy, true)
-    ? [target, ...(is(kind, "class") ? [] : [key, descriptor || (is(kind, "field") ? run.undefined : unknown("the descriptor"))])]
+    ? [
+        target,
+        ...(is(kind, "class")
+          ? []
+          : [key, descriptor || (is(kind, "field") ? run.undefined : unknown("the descriptor"))]),
+      ]
     : [method ?? (is(kind, "field") ? run.undefined : target), context()];
 
   const read = new Map<Local | Binding, unknown>();
@@ -90,11 +110,18 @@ export function decorate(run: Activation, args: Given): Value {
   const completes = run.reachable;
   [run.reachable, run.guard, run.exits.length] = [true, mark.guard, mark.exits];
 
-  const returnsNothing = is(kind, "parameter") || isNothing(run, result) || (is(kind, "class") && result.kind === "data" && result.term === target.term);
+  const returnsNothing =
+    is(kind, "parameter") ||
+    isNothing(run, result) ||
+    (is(kind, "class") && result.kind === "data" && result.term === target.term);
   const described = descriptor && (returnsNothing ? descriptor : result);
   const final = !completes ? run.never : described ? valueOf(run, described) : returnsNothing ? method : result;
-  const isSame = final === undefined || (final.kind === "local" && method?.kind === "local" && final.object === method.object);
-  const wrapper = !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born ? final.object : undefined;
+  const isSame =
+    final === undefined || (final.kind === "local" && method?.kind === "local" && final.object === method.object);
+  const wrapper =
+    !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born
+      ? final.object
+      : undefined;
   const events = run.since(mark);
   const owners = [constructs.object, prototype.object];
   const problem =
@@ -106,7 +133,9 @@ export function decorate(run: Activation, args: Given): Value {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
   }
-  const changed = events.flatMap((event) => (event.kind === "mutate" && event.object.born < mark.born ? [event.object] : []));
+  const changed = events.flatMap((event) =>
+    event.kind === "mutate" && event.object.born < mark.born ? [event.object] : [],
+  );
   applications.set(run, [...(applications.get(run) ?? []), { span, owners, wraps: !isSame, problem, read, changed }]);
   return run.undefined;
 }
@@ -122,7 +151,12 @@ function valueOf(run: Activation, descriptor: Value): Value {
   return ((bitsOf(property("get")) | bitsOf(property("set"))) & ANY) === UNDEFINED ? property("value") : run.never;
 }
 
-function findProblem(run: Activation, events: readonly Event[], { born }: Mark, owners: readonly Local[]): string | undefined {
+function findProblem(
+  run: Activation,
+  events: readonly Event[],
+  { born }: Mark,
+  owners: readonly Local[],
+): string | undefined {
   for (const event of events) {
     if (event.kind === "opaque") return event.construct.why;
     if (event.kind === "touch" || (event.kind === "assign" && event.binding.born < born))
@@ -133,7 +167,10 @@ function findProblem(run: Activation, events: readonly Event[], { born }: Mark, 
     const parts = [...partsOf(run, event.entry), ...("key" in event.entry ? [event.entry.key] : [])];
     const keepsClass = parts.some((part) => {
       const { locals, objects } = run.probe(() => contentsOf(run, part));
-      return [...objects].some(({ kind }) => kind === "foreign") || [...locals].some((one) => one.kind === "function" && one.born > born);
+      return (
+        [...objects].some(({ kind }) => kind === "foreign") ||
+        [...locals].some((one) => one.kind === "function" && one.born > born)
+      );
     });
     if (keepsClass) return "a registry that keeps the decorated class or a new function";
   }
@@ -144,11 +181,13 @@ function findProblem(run: Activation, events: readonly Event[], { born }: Mark, 
 export function finishDecorators(run: Activation): World["decorators"] {
   const { heap, world } = run;
   const roles = world.roles.map((slot) => world.globals.get(slot)?.value);
-  return (applications.get(run) ?? []).flatMap(({ span, owners, wraps, problem, read, changed }) => {
+  const all = applications.get(run) ?? [];
+  const registries = new Set<Local | Binding>(all.flatMap(({ changed }) => changed));
+  return all.flatMap(({ span, owners, wraps, problem, read, changed }) => {
     const cause = (why: string): OpaqueConstruct & { readonly reported: false } => ({ why, span, reported: false });
     // Each component applies the decorator again.
     for (const { site } of changed) heap.markEscaped(site, cause("a module object that a decorator changes"));
-    const isStale = [...read].some(([subject, version]) => versionOf(subject) !== version);
+    const isStale = [...read].some(([subject, version]) => registries.has(subject) || versionOf(subject) !== version);
     const reason = problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
     if (reason === undefined) return wraps ? [{ span }] : [];
     const why = `a decorator that contains ${reason}`;

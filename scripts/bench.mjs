@@ -31,6 +31,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     codec: { about: "encoding and decoding of messages", command: tsx("bench/codec.ts") },
     commit: { about: "durable writes with group commit", command: tsx("bench/groupCommit.ts") },
+    continuations: {
+      about: "cost of await, timers and @Ask; takes a commit with which to compare synchronous protocols",
+      command: tsx("bench/continuations.ts"),
+    },
     coordination: { about: "handlers that run on all partitions", command: tsx("bench/coordinationCost.ts") },
     editor: {
       about: "latency from an edit to its diagnostics",

@@ -9,12 +9,15 @@ import { NodeReference } from "../system/references.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { NodeClass } from "../system/system.ts";
+import type { Outcome } from "../continuations/asks.ts";
 
 /** A client message whose destination node and handler are known to exist. */
 export interface ClientMessage {
   readonly to: LogicalAddress;
   readonly handler: string;
   readonly payload: unknown;
+  /** Receives the outcome of a relayed message to an `@Ask` handler. */
+  readonly onOutcome?: ((outcome: Outcome) => void) | undefined;
 }
 
 export interface ProxyDriverOptions {
@@ -29,7 +32,9 @@ export interface ProxyDriverOptions {
   readonly onProblem: (problem: string) => void;
 }
 
-type Members = { readonly at: (id: string) => Readonly<Record<string, (payload: unknown) => void>> };
+type Members = {
+  readonly at: (id: string) => Readonly<Record<string, (payload: unknown) => Promise<unknown> | undefined>>;
+};
 
 /**
  * Returns the deployment with proxy drivers for its external roles. Numbers, routes and version are unchanged.
@@ -43,7 +48,16 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
   const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass }));
-    return [external.name, { ...external, issuesOperations: true, isProxy: true, isRelayed: options.isRelayed, components }];
+    return [
+      external.name,
+      {
+        ...external,
+        issuesOperations: true,
+        isApplication: !options.isRelayed,
+        isRelayed: options.isRelayed,
+        components,
+      },
+    ];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }
@@ -60,9 +74,16 @@ function createDriver(
     readonly #members = new Map(receivers.map(({ name, roleClass }) => [name, bind(roleClass)]));
 
     [requestMethodOf(external.roleClass)](): void {
-      const { to, handler, payload } = next();
+      const { to, handler, payload, onOutcome } = next();
       try {
-        this.#members.get(to.role)?.at(to.id)[handler]?.(payload);
+        this.#members
+          .get(to.role)
+          ?.at(to.id)
+          [handler]?.(payload)
+          ?.then(
+            (value) => onOutcome?.({ value }),
+            (error: unknown) => onOutcome?.({ error }),
+          );
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);
@@ -70,9 +91,10 @@ function createDriver(
     }
   }
 
-  for (const handler of external.handlers.keys()) {
+  for (const [handler, { ask }] of external.handlers) {
     Object.defineProperty(ProxyDriver.prototype, handler, {
       value(this: ProxyDriver, payload: unknown, from: NodeReference): void {
+        if (ask !== undefined) throw new Error(`A client of a relay cannot answer ${handler}.`);
         const { role, id } = NodeReference.targetOf(from);
         onMessage({ role: external.name, id: this.id }, handler, payload, { role, id });
       },

@@ -111,7 +111,11 @@ export function replyTo({ ask, asker, address }: Request, from: DeployedNode, ou
 const LONGEST_TEXT = 10_000;
 
 /** Selects what the asker learns about an error. A stack would reveal paths, and differ between components. */
-function describeError(error: unknown): { readonly name: string; readonly message: string; readonly code?: unknown } {
+export function describeError(error: unknown): {
+  readonly name: string;
+  readonly message: string;
+  readonly code?: unknown;
+} {
   const { name, message, code } = Object(error) as { readonly [property: string]: unknown };
   const textOf = (text: unknown, otherwise: string): string =>
     (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);

@@ -276,7 +276,7 @@ export class ComponentHost {
       methods.map(([name, method]) => {
         const decode = this.#decoderOf(name, forwarded.has(name));
         const message = messageOf(deployment.table, role.name, name);
-        const ask = role.isProxy ? undefined : role.handlers.get(name)?.ask;
+        const ask = role.handlers.get(name)?.ask;
         return [
           name,
           { name, message, ask, method, decode, scope: ownership?.scopeOf(name), drawTest: drawTests.get(name) },
@@ -677,7 +677,7 @@ export class ComponentHost {
     const { ask } = handler;
     const sent = this.#outbox?.length ?? 0;
     this.#send(target, handler, payload);
-    if (ask === undefined || this.#role.isProxy) return undefined;
+    if (ask === undefined || this.#role.isApplication === true) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
     const [id, reply] = beginRequest(this.#continuations, ask, target);
     const address = { component: this.#component, partition: this.instance.partition, id };

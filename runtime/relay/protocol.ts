@@ -2,7 +2,8 @@
 import { type Deployment, receives } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { ClientMessage } from "../client/proxyDriver.ts";
-import { fromTaggedJson, TaggedJsonError } from "../wire/codec/taggedJson.ts";
+import { describeError, type Outcome } from "../continuations/asks.ts";
+import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "../wire/codec/taggedJson.ts";
 
 /** The protocol version, which a client may require in its hello. */
 export const RELAY_VERSION = 1;
@@ -46,9 +47,10 @@ export function readHello(deployment: Deployment, line: string): LogicalAddress 
 /**
  * Parses `{"to": {"role": "Leader", "id": "leader"}, "handler": "propose", "payload": {…}}`.
  *
+ * @param send Writes the line with the outcome, if the handler replies.
  * @throws InvalidLineError
  */
-export function readMessage(deployment: Deployment, line: string): ClientMessage {
+export function readMessage(deployment: Deployment, line: string, send: (line: object) => void): ClientMessage {
   const json = readObject(line);
   const to = readAddress(json["to"], "to");
   const role = deployment.roles.get(to.role);
@@ -61,8 +63,16 @@ export function readMessage(deployment: Deployment, line: string): ClientMessage
   if (typeof handler !== "string" || !receives(role, handler)) {
     throw new InvalidLineError(`${to.role} has no message handler ${quote(handler)}`);
   }
+  const request = json["request"];
+  if (request !== undefined && typeof request !== "string" && typeof request !== "number")
+    throw new InvalidLineError(`"request" must be a string or a number`);
+  const onOutcome = (outcome: Outcome): void => {
+    const result =
+      "error" in outcome ? { rejection: describeError(outcome.error) } : { reply: toTaggedJson(outcome.value) };
+    send({ from: to, handler, request, ...result });
+  };
   try {
-    return { to, handler, payload: fromTaggedJson(json["payload"]) };
+    return { to, handler, payload: fromTaggedJson(json["payload"]), onOutcome };
   } catch (error) {
     if (error instanceof TaggedJsonError) throw new InvalidLineError(`the payload has ${error.message}`);
     throw error;

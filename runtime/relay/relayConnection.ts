@@ -70,7 +70,10 @@ export class RelayConnection {
   #read(line: string): void {
     const { deployment, onHello, onMessage } = this.#options;
     if (this.#client !== undefined) {
-      onMessage(this.#client, readMessage(deployment, line));
+      onMessage(
+        this.#client,
+        readMessage(deployment, line, (outcome) => this.send(outcome)),
+      );
       return;
     }
     const client = readHello(deployment, line);

@@ -116,8 +116,8 @@ export interface DeployedRole {
   readonly isOpen: boolean;
   /** Set when a relay sends for this external role. No compiler has checked those messages. */
   readonly isRelayed?: boolean;
-  /** Set when a relay or an application speaks for this external role. It handles requests and replies itself. */
-  readonly isProxy?: true;
+  /** Set when an application speaks for this external role. Its client handles requests and replies itself. */
+  readonly isApplication?: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**

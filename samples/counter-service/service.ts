@@ -1,5 +1,4 @@
 /** Counts the requests for each path. With `TLS` set it calls a cluster, and otherwise it embeds the system. */
-import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import { connect, NotSent, start } from "riven/runtime";
 import { Client, Counters } from "./counter/protocol.ts";
@@ -11,8 +10,8 @@ const program = { system, rewritten };
 const client = tls ? await connect(Client, { ...program, cluster, tls }) : (await start(program)).connect(Client);
 
 createServer(({ url: name = "/" }, response) => {
-  client.call(Counters, "counters", "increment", { id: randomUUID(), name }, { answers: ["counted"], by: "id" }).then(
-    ({ payload }) => response.end(`${String(payload.count)}\n`),
+  client.ask(Counters, "counters", "increment", { name }).then(
+    (count) => response.end(`${String(count)}\n`),
     (error: unknown) => response.writeHead(error instanceof NotSent ? 503 : 504).end(),
   );
 }).listen(Number(port), "127.0.0.1", () => console.log(`Listening on port ${port}.`));

@@ -41,6 +41,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       const symbol = instance.getProperty(member);
       return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
     };
+    const deadline = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.deadline;
     const describeHandler = (handler: Handler): HandlerSchema => {
       const parameter = typeOf(messageOf(handler)).getCallSignatures()[0]?.parameters[0];
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
@@ -50,6 +51,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       return {
         ...(payload && { payload }),
         ...(reply && { reply }),
+        ...(reply && deadline !== undefined && { deadline }),
         senders: permitted,
         ...(unproven.length > 0 && { unproven }),
       };

@@ -140,9 +140,8 @@ describe("an embedded system without a load driver", () => {
   const program = { system: counterSystem, rewritten: counterRewrite };
   const increment = async (name: unknown): Promise<number> => {
     const client = running.connect(counter.Client);
-    const payload = { id: "r", name: name as string, undeclared: true };
-    return (await client.call(counter.Counters, "counters", "increment", payload, { answers: ["counted"], by: "id" }))
-      .payload.count;
+    const payload = { name: name as string, undeclared: true };
+    return client.ask(counter.Counters, "counters", "increment", payload);
   };
 
   it("keeps durable state in its partitions across starts", async () => {

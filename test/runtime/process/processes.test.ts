@@ -1,5 +1,4 @@
 /** Runs clusters over TLS on loopback. `npm run test:faults` does the same with real processes and network faults. */
-import { randomUUID } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
@@ -28,9 +27,7 @@ let cluster: LocalCluster;
 afterEach(() => cluster.close());
 
 async function increment(client: Client<counter.Client>, name: string, deadline = 60_000): Promise<number> {
-  const options = { answers: ["counted"], by: "id", deadline } as const;
-  return (await client.call(counter.Counters, "counters", "increment", { id: randomUUID(), name }, options)).payload
-    .count;
+  return client.ask(counter.Counters, "counters", "increment", { name }, { deadline });
 }
 
 async function expectCounts(client: Client<counter.Client>, count: number): Promise<void> {

@@ -10,6 +10,11 @@ export function makeProject(): string {
   for (const name of ["echo", "application.ts", "ownSystems.ts"]) {
     cpSync(join(repository, "test", "package", name), join(folder, name), { recursive: true });
   }
+  // No command completes unless the integration has bound the protocol's promises and timers.
+  const protocol = join(folder, "echo", "protocol.ts");
+  const reply = "from.echoed({ id: m.id, times });";
+  const delayed = `void (async () => { await new Promise((resolve) => setImmediate(resolve)); ${reply} })();`;
+  writeFileSync(protocol, readFileSync(protocol, "utf8").replace(reply, delayed));
   symlinkSync(join(repository, "node_modules"), join(folder, "node_modules"));
   const tsconfig = { extends: join(repository, "tsconfig.json"), compilerOptions: { types: [] } };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));

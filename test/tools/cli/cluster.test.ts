@@ -65,8 +65,13 @@ it("serves HTTP and a relay from a bundle and from riven start, and stops with e
   expect(String(await once(relay.stderr ?? relay, "data"))).toContain("for the ids web.1 to web.16");
   const foreign = await ForeignClient.connect(relayPort);
   await foreign.hello("web.2");
-  foreign.write({ to: { role: "Counters", id: "counters" }, handler: "increment", payload: { id: "r", name: "/a" } });
-  expect(await foreign.read()).toMatchObject({ handler: "counted", payload: { id: "r", count: 3 } });
+  foreign.write({
+    to: { role: "Counters", id: "counters" },
+    handler: "increment",
+    payload: { name: "/a" },
+    request: 7,
+  });
+  expect(await foreign.read()).toMatchObject({ request: 7, reply: 3 });
   await foreign.end();
 
   bundled.kill("SIGTERM");

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { eachMapping, TraceMap } from "@jridgewell/trace-mapping";
-import { coordinationKind, messageOf, type NodeClass } from "../../../runtime/index.ts";
+import { coordinationKind, messageOf, resumptionOf, type NodeClass } from "../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../simulator/index.ts";
 import { OUTPUT_FOLDER } from "../../../plugin/internal.ts";
 import { findMethod } from "../../viz/findMethod.ts";
@@ -49,7 +49,7 @@ export function involvedHandlers(
     groups.set(key, group);
     group.numbers.push(number);
     for (const { instance, handler: route } of activation.fragments) {
-      const handler = messageOf(run.deployment.table, role, route);
+      const handler = methodOf(run, role, route);
       const component = run.deployment.roles.get(role)?.components.find(({ name }) => name === instance.component);
       if (component === undefined || coordinationKind(handler) !== undefined) continue;
       const known = group.ran.some((one) => one.componentClass === component.componentClass && one.handler === handler);
@@ -59,10 +59,15 @@ export function involvedHandlers(
   return [...groups.values()].map(({ numbers, activation, ran }) => {
     const roleClass = run.deployment.roles.get(activation.node.role)?.roleClass;
     const original =
-      roleClass &&
-      files.find(files.authored, roleClass, messageOf(run.deployment.table, activation.node.role, activation.handler));
+      roleClass && files.find(files.authored, roleClass, methodOf(run, activation.node.role, activation.handler));
     return { numbers, original, fragments: ran.flatMap((one) => fragmentOf(files, one, original)) };
   });
+}
+
+/** Attributes the callback of a timer to the handler that started it. */
+function methodOf({ deployment }: SimulatedRun, role: string, route: string): string {
+  const resumption = resumptionOf(route);
+  return resumption?.kind === "timer" ? resumption.handler : messageOf(deployment.table, role, route);
 }
 
 interface ExecutedMethod {

@@ -8,6 +8,8 @@ export interface RoleDeclaration {
   readonly external: boolean;
   /** The handlers of an external role that reply with their result. */
   readonly asks: readonly Literal[];
+  /** Their deadline in milliseconds, if the role states one. */
+  readonly deadline: number | undefined;
   readonly node: ClassDeclaration;
   readonly decorator: RivenDecorator;
 }
@@ -26,6 +28,7 @@ export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undef
     name: node.getName() ?? "default",
     external: isRecord(options) && options["external"] === true,
     asks: isRecord(options) ? [options["asks"] ?? []].flat() : [],
+    deadline: isRecord(options) && typeof options["deadline"] === "number" ? options["deadline"] : undefined,
     node,
     decorator,
   };

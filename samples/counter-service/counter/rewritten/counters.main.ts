@@ -8,16 +8,15 @@
  * routed by `name`.
  * - Every access to `counts` uses the routing key as its first key.
  */
-import { Durable, On, type Ref } from "riven";
-import type { Client } from "../protocol.ts";
+import { Ask, Durable } from "riven";
 
 export class CountersMain {
   @Durable() private readonly counts = new Map<string, number>();
 
-  @On() increment(m: { id: string; name: string }, from: Ref<Client>): void {
+  @Ask() increment(m: { name: string }): number {
     const count = (this.counts.get(m.name) ?? 0) + 1;
     this.counts.set(m.name, count);
-    from.counted({ id: m.id, count });
+    return count;
   }
 }
 //# sourceMappingURL=counters.main.ts.map

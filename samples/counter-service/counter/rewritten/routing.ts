@@ -7,7 +7,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "3ad7801256ebfd95",
+  messages: "75e88f6b7f3b5f1f",
   roles: {
     Counters: {
       components: {

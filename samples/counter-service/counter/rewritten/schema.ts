@@ -9,36 +9,15 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   "roles": {
-    "Client": {
-      "external": true,
-      "parameters": [],
-      "durable": {},
-      "handlers": {
-        "counted": {
-          "payload": {
-            "kind": "object",
-            "properties": [
-              {"name": "id", "schema": {"kind": "string"}},
-              {"name": "count", "schema": {"kind": "number"}}
-            ]
-          },
-          "senders": ["Counters"]
-        }
-      }
-    },
+    "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Counters": {
       "external": false,
       "parameters": [],
       "durable": {"counts": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
       "handlers": {
         "increment": {
-          "payload": {
-            "kind": "object",
-            "properties": [
-              {"name": "id", "schema": {"kind": "string"}},
-              {"name": "name", "schema": {"kind": "string"}}
-            ]
-          },
+          "payload": {"kind": "object", "properties": [{"name": "name", "schema": {"kind": "string"}}]},
+          "reply": {"kind": "number"},
           "senders": ["Client"]
         }
       }

@@ -1,0 +1,108 @@
+/** Requests between an application, two roles and an external service, in one process and over TLS. */
+import { Ask, peer, Role } from "riven";
+import { instances, NotSent, OutcomeUnknown, start, system, type Client as Connected } from "riven/runtime";
+import type { ProtocolSchema } from "../../../decorators/schema.ts";
+import { LocalCluster } from "../process/localCluster.ts";
+
+@Role({ external: true, asks: ["confirm"] })
+abstract class Client {
+  abstract confirm(m: { text: string }): Promise<{ ok: boolean }>;
+}
+
+@Role()
+class Speller {
+  @Ask() upper(m: { text: string }): string {
+    if (m.text === "") throw Object.assign(new RangeError("The text is empty."), { code: "EMPTY" });
+    return m.text.toUpperCase();
+  }
+}
+
+@Role()
+class Desk {
+  private readonly speller = peer(() => Speller);
+
+  @Ask() async submit(m: { text: string }, from: { confirm: Client["confirm"] }): Promise<{ text: string }> {
+    const text = await this.speller.upper(m);
+    await new Promise((resolve) => setImmediate(resolve));
+    const { ok } = await from.confirm({ text });
+    return { text: ok ? text : m.text };
+  }
+
+  @Ask({ deadline: 50 }) never(): Promise<void> {
+    return new Promise(() => undefined);
+  }
+}
+
+const record = (name: string, kind: "string" | "boolean") =>
+  ({ kind: "object", properties: [{ name, schema: { kind } }] }) as const;
+const text = record("text", "string");
+const role = { external: false, parameters: [], durable: {} };
+const schema: ProtocolSchema = {
+  definitions: {},
+  roles: {
+    Client: {
+      ...role,
+      external: true,
+      handlers: { confirm: { payload: text, reply: record("ok", "boolean"), senders: ["Desk"] } },
+    },
+    Speller: { ...role, handlers: { upper: { payload: text, reply: { kind: "string" }, senders: ["Desk"] } } },
+    Desk: {
+      ...role,
+      handlers: {
+        submit: { payload: text, reply: text, senders: ["Client"] },
+        never: { reply: { kind: "undefined" }, senders: ["Client"] },
+      },
+    },
+  },
+};
+const program = { system: system({ name: "desk", roles: [instances(Desk, ["desk"]), instances(Speller, 1)], schema }) };
+
+type Opened = readonly [client: Connected<Client>, close: () => Promise<void>];
+
+async function embedded(): Promise<Opened> {
+  const running = await start({ ...program, log: () => undefined });
+  return [running.connect(Client), () => running.stop()];
+}
+
+async function overTls(): Promise<Opened> {
+  const cluster = await LocalCluster.plan(program);
+  await cluster.up();
+  return [await cluster.connect(Client), () => cluster.close()];
+}
+
+describe.each([embedded, overTls])("a request (%p)", (open) => {
+  let [client, close] = [] as unknown as Opened;
+  beforeAll(async () => ([client, close] = await open()));
+  afterAll(() => close());
+  const submit = (text: string): Promise<{ text: string }> =>
+    client.ask(Desk, "desk", "submit", { text }, { deadline: 60_000 });
+
+  it("resolves with the reply of a handler that asks a role and the application", async () => {
+    const remove = client.answer("confirm", ({ text }) => Promise.resolve({ ok: text !== "B" }));
+    expect(await Promise.all(["a", "b", "c"].map(submit))).toEqual([{ text: "A" }, { text: "b" }, { text: "C" }]);
+    remove();
+    await expect(submit("a")).rejects.toThrow(/does not answer confirm/);
+  });
+
+  it("rejects with the error of a handler two requests away", async () => {
+    await expect(submit("")).rejects.toMatchObject({
+      name: "RangeError",
+      message: "The text is empty.",
+      code: "EMPTY",
+    });
+  });
+
+  it("rejects a reply of the wrong type, and tolerates undeclared properties", async () => {
+    client.answer("confirm", () => ({ ok: 1 }) as never);
+    await expect(submit("a")).rejects.toThrow(/reply of Client\/.* to confirm is invalid: reply.ok is 1, but must be/);
+    client.answer("confirm", () => ({ ok: true, more: 1 }));
+    expect(await submit("a")).toEqual({ text: "A" });
+  });
+
+  it("fails with NotSent when it is invalid, and with OutcomeUnknown at the handler's deadline", async () => {
+    await expect(submit(1 as never)).rejects.toThrow(NotSent);
+    const late = client.ask(Desk, "desk", "never", undefined);
+    await expect(late).rejects.toThrow(OutcomeUnknown);
+    await expect(late).rejects.toThrow("the deadline of 50 ms passed");
+  });
+});

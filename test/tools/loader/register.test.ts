@@ -1,0 +1,50 @@
+/** Runs a role with a timer in a child process: as an ES module, as CommonJS, and without the loader. */
+import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
+import { writeFiles } from "../../support/writeFiles.ts";
+
+const folder = join(process.cwd(), "test/.tmp", `register-${String(process.pid)}`);
+const register = pathToFileURL(join(process.cwd(), "tools/loader/register.ts")).href;
+
+beforeAll(() => {
+  writeFiles(folder, {
+    "pause.cjs": `"use strict";
+      const timers = require("node:timers/promises");
+      exports.pause = async function () { await timers.setTimeout(1); return this === undefined; };`,
+    "roles.ts": `import crypto, * as namespace from "node:crypto";
+      import { performance as imported } from "node:perf_hooks";
+      import { Ask, Role } from "riven";
+      import helper from "./pause.cjs";
+      @Role({ external: true }) export abstract class Client {}
+      @Role() export class Server {
+        @Ask() async look(): Promise<unknown[]> {
+          const isOneReading = imported.now() === performance.now();
+          const { pause } = helper;
+          return [isOneReading, await pause(), crypto.randomUUID().length, namespace.createHash("md5").digest().length];
+        }
+      }`,
+    "main.ts": `import { instances, start, system } from "riven/runtime";
+      import { Client, Server } from "./roles.ts";
+      const driver = class extends Client { request(): undefined {} };
+      const running = await start({ system: system({ name: "s", roles: [instances(Server, ["s"])], clients: { driver } }) });
+      console.log(JSON.stringify(await running.connect(Client).ask(Server, "s", "look", undefined, { deadline: 60_000 })));
+      await running.stop();`,
+  });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function run(...imports: readonly string[]): { readonly stdout: string; readonly stderr: string } {
+  const options = [typescriptLoaderUrl(), ...imports].flatMap((url) => ["--import", url]);
+  return spawnSync(process.execPath, [...options, join(folder, "main.ts")], { encoding: "utf8" });
+}
+
+it("binds ES modules, CommonJS modules and their imports from Node", () => {
+  expect(run(register)).toMatchObject({ stdout: "[true,true,36,16]\n", stderr: "" });
+});
+
+it("is named when a role starts without it", () => {
+  expect(run().stderr).toMatch(/Server uses async, but .* node --import riven\/register/);
+});

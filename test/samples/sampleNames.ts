@@ -17,6 +17,7 @@ export const SAMPLES = [
   "order-pipeline",
   "crdt-cart",
   "paxos",
+  "saga",
 ] as const;
 
 export async function loadSample(

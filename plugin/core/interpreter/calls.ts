@@ -357,9 +357,17 @@ function enter(run: Activation, inline: Inline, closure: Closure, receiver: Valu
     return unanalysed(run, "calls that are nested too deeply", [receiver, ...allArguments(args)]);
   const isModel = code.span.file === LIBRARY_FILE;
   const hasCallback = allArguments(args).some((arg) => arg.kind === "local" && arg.object.closure !== undefined);
+  // A cycle with many call sites would otherwise be unrolled along every order of them.
+  const isLarge =
+    run.steps > SMALL_ACTIVATION &&
+    !isModel &&
+    !hasCallback &&
+    target === undefined &&
+    code.rest === undefined &&
+    !("spread" in args);
   const recurs =
     generics.get(closure)?.isRunning === true ||
-    active.some((one) => one.closure === closure && one.instruction === run.instruction);
+    active.some((one) => one.closure === closure && (isLarge || one.instruction === run.instruction));
   const isCommon =
     !isModel && !hasCallback && count > MAX_INLINED && run.steps > SMALL_ACTIVATION && capturesOnlyConstants(closure);
   // A generic execution has a fixed number of arguments, and creates no instance.

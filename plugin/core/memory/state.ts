@@ -341,14 +341,13 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
 
 /** Finds the first write since a load that may have put another object at its place. */
 function replacementOf(run: Activation, { path, after }: Place): Replacement | undefined {
-  let first: Replacement | undefined;
+  const candidates: Replacement[] = [];
   for (let i = run.events.length - 1; i >= 0 && after < run.effects; i -= 1) {
     const event = run.events[i];
     if (event?.kind === "effect" && event.id < after) break;
-    if (event?.kind === "replace" && event.id >= after && mayLeadTo(event.path, path) && !isExcluded(run, event.guard))
-      first = event;
+    if (event?.kind === "replace" && event.id >= after && mayLeadTo(event.path, path)) candidates.push(event);
   }
-  return first;
+  return candidates.findLast(({ guard }) => !isExcluded(run, guard));
 }
 
 export function isDetached(run: Activation, place: Place): boolean {
@@ -363,17 +362,19 @@ function detachedAt(run: Activation, place: Place, writes: boolean): number | un
   if (place.scope !== run.scope && place.path.length > 1) run.record({ kind: "use", place });
   const replaced = replacementOf(run, place);
   if (replaced === undefined) return undefined;
-  const isChanged = run.events.some(
-    (event) =>
-      event.kind === "effect" &&
-      event.id >= replaced.id &&
-      event.action.kind === "write" &&
-      event.action.cell.field === fieldOf(place) &&
-      event.action.cell.keys.length >= place.path.length &&
-      event.action.cell.keys.length > 0 &&
-      !isExcluded(run, event.guard),
-  );
-  if (writes || isChanged) run.inexact(DETACHED);
+  const isChanged =
+    writes ||
+    run.events.some(
+      (event) =>
+        event.kind === "effect" &&
+        event.id >= replaced.id &&
+        event.action.kind === "write" &&
+        event.action.cell.field === fieldOf(place) &&
+        event.action.cell.keys.length >= place.path.length &&
+        event.action.cell.keys.length > 0 &&
+        !isExcluded(run, event.guard),
+    );
+  if (isChanged) run.inexact(DETACHED);
   return replaced.id;
 }
 

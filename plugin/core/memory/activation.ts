@@ -221,6 +221,7 @@ export class Activation {
   /** Observes the reads of variables and local objects. */
   onRead: ((subject: Binding | Local) => void) | undefined;
   #probes = false;
+  #inexactAt = 0;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
   /** The objects that a constructor has created. */
@@ -343,7 +344,13 @@ export class Activation {
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
   inexact(why: string, span = this.span): void {
+    if (!this.isKnownInexact) this.#inexactAt = this.events.length;
     this.record({ kind: "inexact", construct: { why, span } });
+  }
+
+  /** If true, the activation is inexact, and a search of its events for further precision is wasted. */
+  get isKnownInexact(): boolean {
+    return this.events[this.#inexactAt]?.kind === "inexact";
   }
 
   /** Records that a construct is not analysed, and returns its value. Initialisation may contain such constructs. */

@@ -364,6 +364,7 @@ function detachedAt(run: Activation, place: Place, writes: boolean): number | un
   if (replaced === undefined) return undefined;
   const isChanged =
     writes ||
+    run.isKnownInexact ||
     run.events.some(
       (event) =>
         event.kind === "effect" &&
@@ -399,6 +400,7 @@ export function checkCarriedPlaces(
 
 /** Tests whether earlier reads and writes of this iteration prove that a cell holds neither null nor undefined. */
 function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term): boolean {
+  if (run.isKnownInexact) return false;
   const { terms } = run;
   const cell = cellAt(path, "value");
   const reads = (event: Event | undefined): event is Extract<Event, { kind: "read" }> =>

@@ -311,7 +311,8 @@ export class StateTracker implements WatchedState {
   noteHolder(value: object, holder: object, step: CellStep): void {
     const key = Array.isArray(holder) ? undefined : step; // array indices can shift
     const known = this.holders.get(value);
-    if (known === undefined) this.holders.set(value, [{ holder, key }]);
+    // A constant may be stored under many keys. Reading it under one says nothing about the others.
+    if (known === undefined || isImmutable(value)) this.holders.set(value, [{ holder, key }]);
     else if (!known.some((other) => other.holder === holder && Object.is(other.key, key))) known.push({ holder, key });
   }
 }

@@ -20,6 +20,7 @@ declare var Buffer: {
   concat(parts: readonly Uint8Array[]): Buffer; byteLength(text: string): number; compare(a: Uint8Array, b: Uint8Array): number;
 };
 declare var console: Record<"log" | "info" | "warn" | "error" | "debug" | "trace", (...data: unknown[]) => void>;
+interface ErrorConstructor { captureStackTrace(error: object, above?: unknown): void }
 declare var performance: { now(): number };
 declare var process: {
   env: Record<string, string | undefined>; pid: number; argv: string[];

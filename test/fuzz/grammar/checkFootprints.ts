@@ -8,6 +8,7 @@ import { Instance, printOutcome, type Engine, type Observed, type Sent, type Ste
 import { printMessage, type FuzzedProgram } from "./printProgram.ts";
 import { isRead, Recorder, type Path, type Recorded } from "./recorder.ts";
 import type { Count, Fault } from "./report.ts";
+import { memberOf, partOf } from "../../../runtime/routing/fieldPaths.ts";
 
 export function checkFootprints(
   role: Role,
@@ -18,10 +19,22 @@ export function checkFootprints(
 ): Fault | undefined {
   if (role.opaque.length > 0) return undefined;
   const instance = new Instance(engine, program);
-  const configuration = role.fields.filter(({ is }) => is.kind === "configuration").map(({ name }) => name);
+  const valueOf = (field: string): unknown => partOf(instance.role[memberOf(field)], field);
   const printFields = (): ReadonlyMap<string, string> =>
-    new Map(Object.entries(instance.role).map(([name, value]) => [name, printGraph(value)]));
-  const state = new Set<unknown>(role.fields.flatMap(({ name, is }) => (is.kind === "state" ? [name] : [])));
+    new Map(role.fields.map(({ name }) => [name, printGraph(valueOf(name))]));
+  const state = role.fields.flatMap(({ name, is }) => (is.kind === "state" ? [name.split(".")] : []));
+  const isState = (path: Path, least = 1): boolean =>
+    state.some((field) => field.length >= least && covers(field, path));
+  // The parts of the role and of a helper object are fields of their own.
+  const divided = role.fields.filter(({ name }) => role.fields.some((part) => part.name.startsWith(`${name}.`)));
+  const isDivided = (value: unknown): boolean =>
+    value === instance.role || divided.some(({ name }) => valueOf(name) === value);
+  const refersToDivided = (value: unknown, depth = 2): boolean =>
+    isDivided(value) ||
+    (depth > 0 && Object.values(Object(value) as object).some((part) => refersToDivided(part, depth - 1)));
+  const configuration = role.fields
+    .filter(({ name, is }) => is.kind === "configuration" && !refersToDivided(valueOf(name)))
+    .map(({ name }) => name);
   for (const { message, text } of run) {
     instance.settle();
     const before = printFields();
@@ -41,7 +54,8 @@ export function checkFootprints(
     const isSteady = (field: string): boolean => before.get(field) === after.get(field) && !written.includes(field);
     const changed = configuration.find((field) => before.get(field) !== after.get(field));
     const accesses = recorder.accesses.filter(
-      (access) => !isRead(access) || access.paths.every(([field]) => state.has(field)),
+      (access) =>
+        !isRead(access) || access.paths.every((path) => isState(path)) || access.paths.some((path) => isState(path, 2)),
     );
     const fault =
       changed === undefined

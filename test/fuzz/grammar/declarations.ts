@@ -37,7 +37,26 @@ export const MODULE: Declarations = {
   shard: 'export function shard(key: string): string { return key === "c" ? "a" : key; }',
   trusted: "export const trusted = pure((key: string): string => key.slice(0, 1));",
   tagged: 'export const tagged = injective((key: string): string => "t" + key);',
-  newEntry: "function newEntry(name: string): Entry { return { name, count: 0, tags: [] }; }",
+  Item: [
+    "class Item { count = 0; tags: string[] = []; constructor(public name: string) {} raise(by: number): number { return (this.count += by); } }",
+    "class Item { count = 0; tags: string[] = []; constructor(public name: string) {} raise = (by: number): number => (this.count += by); }",
+  ],
+  newEntry: [
+    "function newEntry(name: string): Entry { return { name, count: 0, tags: [] }; }",
+    "function newEntry(name: string): Entry { return new (class { count = 0; tags: string[] = []; constructor(public name: string) {} })(name); }",
+  ],
+  Shelf: `class Shelf {
+    step = 1;
+    readonly hats: Record<string, number> = {};
+    constructor(public coats = new Map<string, number>()) {}
+    get view(): Map<string, number> { return this.coats; }
+    bump(key: string): this { this.coats.set(key, (this.coats.get(key) ?? 0) + this.step); return this; }
+    readonly put = (key: string, value: number): void => { this.hats[key] = value; };
+  }`,
+  Clerk: `class Clerk {
+    constructor(readonly shelf: Shelf, private readonly owner: { countOf(key: string): number }) {}
+    count(key: string): number { return this.owner.countOf(key) + (this.shelf.hats[key] ?? 0); }
+  }`,
   DEFAULT_ENTRY: 'const DEFAULT_ENTRY = newEntry("d");',
   Meter: `class Meter {
     static unit = 1;
@@ -88,6 +107,21 @@ export const MEMBERS: Declarations = {
     "{ coats: new Map(), hats: {} }",
     "{ coats: this.counts, hats: { b: 1 } }",
   ),
+  ...field("shelf", "Shelf", "new Shelf()", "new Shelf().bump(PREFIX)", "new Shelf(this.counts)"),
+  ...field(
+    "spare",
+    "Shelf",
+    "new Shelf()",
+    "this.shelf",
+    "LIMIT > 1 ? this.shelf : new Shelf()",
+    "new Shelf(this.shelf.coats)",
+  ),
+  clerk: [
+    "private readonly clerk: Clerk = new Clerk(this.shelf, { countOf: (key) => this.countOf(key) });",
+    "private readonly clerk: Clerk = new Clerk(new Shelf(), this); /* this.countOf */",
+    "private readonly clerk: Clerk = new Clerk(this.spare, this); /* this.countOf */",
+  ],
+  ...field("items", "Map<string, Item>", "new Map()", 'new Map([["a", new Item("a")]])'),
   ...field(
     "entries",
     "Map<string, Entry>",
@@ -122,11 +156,13 @@ export const MEMBERS: Declarations = {
     "private get doubled(): number { return this.limit * 2; } private set doubled(x: number) { this.limit = x / 2; }",
   view: "private get view(): Map<string, number> { return this.counts; }",
   keyOf: "private keyOf({ k }: Message): string { return k; }",
-  countOf: "private countOf(key: string): number { return this.counts.get(key) ?? 0; }",
+  countOf: "countOf(key: string): number { return this.counts.get(key) ?? 0; }",
   read: "private readonly read = (key: string): number => this.scores[key] ?? 0;",
   bump: "private bump(key: string, by = 1): void { this.counts.set(key, this.countOf(key) + by); }",
   entryOf:
     "private entryOf(key: string): Entry { let entry = this.entries.get(key); if (entry === undefined) { entry = newEntry(key); this.entries.set(key, entry); } return entry; }",
+  itemOf:
+    "private itemOf(key: string): Item { const item = this.items.get(key) ?? new Item(key); this.items.set(key, item); return item; }",
   listOf:
     "private listOf(key: string): number[] { if (!this.lists.has(key)) this.lists.set(key, []); return this.lists.get(key)!; }",
   innerOf:
@@ -142,6 +178,10 @@ export const OBSERVATIONS: Declarations = {
   ...Object.fromEntries(["highest", "shares"].map((name) => [name, `this.${name}.get(m.k)?.value`])),
   scores: "this.scores[m.k]",
   rack: "this.rack.coats.get(m.k), this.rack.hats[m.k]",
+  ...Object.fromEntries(
+    ["shelf", "spare"].map((name) => [name, `this.${name}.coats.get(m.k), this.${name}.hats[m.k]`]),
+  ),
+  items: "this.items.get(m.k)?.count",
   votes: "this.votes.count(m.k)",
 };
 

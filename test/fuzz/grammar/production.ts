@@ -27,6 +27,8 @@ export const TYPES = {
   e: "Entry",
   f: "(x: number) => number",
   c: "Meter",
+  /** An instance that is usually a helper object of the role. */
+  h: "Shelf",
   y: "Uint8Array",
   N: "number[]",
   L: "string[]",

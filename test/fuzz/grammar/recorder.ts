@@ -26,9 +26,13 @@ type Method = (...args: unknown[]) => unknown;
 
 const REARRANGING = new Set(["pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin"]);
 
+function isInstance(value: object): boolean {
+  return ["Shelf", "Clerk", "Item", ""].includes((value as Partial<object>).constructor?.name ?? "Object");
+}
+
 function isWatchable(value: unknown): value is object {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return false;
-  const isRecord = Object.getPrototypeOf(value) === null || value.constructor.name === "Object";
+  const isRecord = Object.getPrototypeOf(value) === null || value.constructor.name === "Object" || isInstance(value);
   return isRecord || Array.isArray(value) || types.isMap(value) || types.isSet(value) || isLattice(value);
 }
 
@@ -37,32 +41,53 @@ export class Recorder {
   readonly #paths = new Map<object, Path[]>();
   readonly #proxies = new Map<object, object>();
   readonly #targets = new Map<unknown, object>();
-  #role: Record<string, unknown> = {};
+  /** The role, and the instances with arrow members, which use their raw `this`. Each has accessors over these values. */
+  readonly #intercepted = new Map<object, Record<string, unknown>>();
   #fields: Record<string, unknown> = {};
   #isAttached = false;
   /** The array whose method is running, which counts as one access. */
   #busy: object | undefined;
 
   attach(role: Record<string, unknown>): void {
-    const fields = { ...role };
-    [this.#role, this.#fields] = [role, fields];
-    for (const object of this.#walk(fields)) this.#paths.set(object, []);
+    this.#fields = { ...role };
+    for (const object of this.#walk(this.#fields)) this.#paths.set(object, []);
+    this.#addPathsOfInstances(this.#fields, []);
+    const withArrows = [...this.#paths.keys()].filter(
+      (object) => isInstance(object) && Object.values(object).some((value) => typeof value === "function"),
+    );
     this.#isAttached = true;
-    for (const name of Object.keys(fields))
-      Object.defineProperty(role, name, {
-        get: () => this.#found(fields[name], [[name]]),
-        set: (value: unknown) => {
-          this.#record("set", [[name]], value);
-          fields[name] = value;
-        },
-      });
+    this.#intercept(role, this.#fields, (name) => [[name]]);
+    for (const object of withArrows) this.#intercept(object, { ...object }, (name) => this.#below(object, name));
   }
 
   detach(): void {
     this.#isAttached = false;
-    this.#walk(this.#fields);
-    for (const [name, value] of Object.entries(this.#fields))
-      Object.defineProperty(this.#role, name, { value, writable: true });
+    for (const [object, values] of this.#intercepted)
+      for (const [name, value] of Object.entries(values))
+        Object.defineProperty(object, name, { value, writable: true });
+    for (const object of this.#intercepted.keys()) this.#walk(object);
+    this.#intercepted.clear();
+  }
+
+  #intercept(object: object, values: Record<string, unknown>, pathsOf: (name: string) => readonly Path[]): void {
+    this.#intercepted.set(object, values);
+    for (const name of Object.keys(values))
+      Object.defineProperty(object, name, {
+        get: () => this.#found(values[name], pathsOf(name), typeof values[name] === "function"),
+        set: (value: unknown) => {
+          this.#record("set", pathsOf(name), value);
+          values[name] = value;
+        },
+      });
+  }
+
+  /** The analysis names an instance by one of its paths, whichever the activation has taken. */
+  #addPathsOfInstances(holder: object, path: Path): void {
+    for (const [name, value] of Object.entries(holder) as [string, object][]) {
+      if (!this.#paths.has(value) || !isInstance(value) || path.length > 2) continue;
+      this.#paths.get(value)?.push([...path, name]);
+      this.#addPathsOfInstances(value, [...path, name]);
+    }
   }
 
   /** Returns a function that discards the reads since this call. */
@@ -125,7 +150,11 @@ export class Recorder {
       const value: unknown = Reflect.get(object, key, receiver);
       // A lattice is a wrapper around its content, which has the lattice's path.
       if (typeof key === "symbol") return this.#found(value, this.#below(object), true);
-      if (isLattice(object)) return value;
+      if (
+        isLattice(object) ||
+        (isInstance(object) && (this.#intercepted.has(object) || key in Object.getPrototypeOf(object)))
+      )
+        return value;
       if (Array.isArray(object) && (key === "push" || REARRANGING.has(key)))
         return (...args: unknown[]) => {
           if (key !== "push" || args.length > 0)

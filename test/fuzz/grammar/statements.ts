@@ -31,6 +31,7 @@ const WRITES = [
     "@M.set(@s, @n);",
   ],
   ...["@sG.add(@k);", "@sV.add(@k, @s);", "@sH.at(@k).merge(@n);", "@sC.at(@k).add(@s, @n);"],
+  ...["@h.bump(@k);", "@h.put(@k, @n);", "this.itemOf(@k).raise(@n);"],
   ...["@=n = @n;", "@=k = @k;", "@=n += @n;", "@=e = @e;"],
 ];
 
@@ -88,9 +89,9 @@ export const STATEMENTS: Alternatives = {
     ...["for (const $x of @N) { /**/ @S<loop,x:n> }", "for (const $x of @L) { /**/ @S<loop,x:s> }"],
   ],
   rare: [
-    ...declare("const", "s b u f c y L E M T R sM sT sR sE sN sD sG sV sH"),
-    ...declare("let", "s b g e N sM"),
-    ...each("s k b N sM", (sort) => `@=${sort} = @${sort};`),
+    ...declare("const", "s b u f c h y L E M T R sM sT sR sE sN sD sG sV sH"),
+    ...declare("let", "s b g e h N sM"),
+    ...each("s k b h N sM", (sort) => `@=${sort} = @${sort};`),
     ...each("-= *= /= %= **= <<= >>= >>>= &= |= ^= ||= &&=", (operator) => `@e.count ${operator} @n;`),
     ...[
       "@sR[@k] = (@sR[@k] ?? 0) + @n;",
@@ -159,6 +160,7 @@ export const STATEMENTS: Alternatives = {
     "const [$x, $y] = [@k, @e]; @S<x:k,y:e>",
     "const [$x = @s] = @T; @S<x:s>",
     "const { counts: $x, seen: $y } = this; @S<x:sM,y:sT>",
+    "const { put: $f } = @h; @S $f(@k, @n);",
     "const $x = this; $x.counts.set(@k, @n);",
     "const $x = { key: @k }; const $y = $x; if (@b) $y.key = @k; const $z = $x.key; @S<z:k>",
     "[@=k, @=k] = [@k, @k];",
@@ -233,6 +235,9 @@ export const STATEMENTS: Alternatives = {
       "@sM.clear();",
       "this.limit = @n;",
       "this.doubled = @n;",
+      "@h.step = @n;",
+      "@h.coats = @M;",
+      "this.spare = @h;",
     ],
     "for (const [$x, $y] of @sE) { /**/ @S<loop,x:k,y:e> }",
     "for (const $x of @sN.values()) { /**/ @S<loop,x:N> }",

@@ -156,14 +156,14 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this is not serializable",
-    help: "send plain data: a number for a `Date`, an id for a `Ref`, an object literal for an instance.",
+    help: "send plain data: the message of an `Error`, an id for a `Ref`, an object literal for an instance.",
   },
   RVN122: {
     name: "state-not-plain",
     severity: "error",
     group: "language",
-    label: "this field is not plain data",
-    help: "store plain data, and move behaviour into private methods or module functions.",
+    label: "the runtime cannot track this field",
+    help: "store the data itself, in a collection or in an instance of your own class with methods.",
   },
   RVN123: {
     name: "payload-changed",

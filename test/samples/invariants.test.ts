@@ -17,6 +17,18 @@ interface Bug {
 
 const BUGS: readonly Bug[] = [
   {
+    sample: "raft",
+    breaks: "Server.oneLeaderPerTerm",
+    was: "if (!this.isMajority(this.votes.size)) return;",
+    is: "",
+  },
+  {
+    sample: "raft",
+    breaks: "Server.committedEntriesLast",
+    was: "this.isMajority(replicas) && ",
+    is: "",
+  },
+  {
     sample: "voting",
     breaks: "Leader.decidedOnlyWithEveryVote",
     was: "voters.size === this.participants.size",

@@ -18,6 +18,7 @@ export const SAMPLES = [
   "crdt-cart",
   "paxos",
   "saga",
+  "raft",
 ] as const;
 
 export async function loadSample(

@@ -114,6 +114,10 @@ describe("the derived rewrite", () => {
     expect(rulesOf(compiled("rset/partial"), "Replica", "main")).toEqual([PARTLY]);
   });
 
+  it("of Raft decouples the state machine", () => {
+    expect(rulesOf(compiled("raft"), "Server", "store")).toEqual([INDEPENDENT]);
+  });
+
   it("of the lock server partitions by lock and decouples the announcements", () => {
     const result = compiled("lock-server");
     expect(rulesOf(result, "LockServer", "main")).toEqual([BY_KEY]);

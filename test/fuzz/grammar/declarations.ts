@@ -67,6 +67,9 @@ export const MODULE: Declarations = {
     set total(total: number) { this.#total = total; }
     add(x: number): number { return (this.#total += x); }
   }`,
+  Refusal: `class Refusal extends Error {
+    constructor(readonly code: number) { super("refused"); Object.setPrototypeOf(this, Refusal.prototype); Error.captureStackTrace(this); }
+  }`,
   Gauge: `class Gauge extends Meter {
     constructor(start: number, private readonly history: number[]) { super(start); }
     override add(x: number): number { this.history.push(x); return super.add(x); }

@@ -281,8 +281,8 @@ export const OBJECTS = {
   T: sets,
   R: records,
   h: {
-    leaf: ["this.shelf", "this.shelf", "this.spare", "this.clerk.shelf"],
-    rare: ["@h.bump(@k)", "@b ? @h : @h", "identity(@h)", "[@h, @h][@i] ?? @h", "new Shelf(@M)", "new Shelf()"],
+    leaf: ["new Shelf()", "this.shelf", "this.shelf", "this.shelf", "this.spare", "this.clerk.shelf"],
+    rare: ["@h.bump(@k)", "@b ? @h : @h", "identity(@h)", "[@h, @h][@i] ?? @h", "new Shelf(@M)"],
   },
   sM: container(
     "sM",

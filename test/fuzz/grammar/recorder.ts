@@ -127,7 +127,8 @@ export class Recorder {
     const value = (this.#targets.get(stored) ?? stored) as object;
     const known = this.#isAttached ? this.#paths.get(value) : undefined;
     if (known === undefined) {
-      if (!isSilent) this.#record("probe", paths);
+      // The role is the only intercepted object without a path.
+      if (!isSilent && !this.#intercepted.has(value)) this.#record("probe", paths);
       return stored;
     }
     const isSame = (a: Path, b: Path): boolean => a.length === b.length && a.every((key, i) => key === b[i]);

@@ -201,6 +201,7 @@ export const STATEMENTS: Alternatives = {
     "if (@n > 1) throw @e;",
     "try { @S } catch { @S }",
     "try { @S if (@b) throw @e; @S } catch ($y) { if (!($y instanceof Error)) { const $x = $y as Entry; @S<x:e> } }",
+    "try { @S if (@b) throw new Refusal(@n); @S } catch ($y) { if (!($y instanceof Refusal)) throw $y; const $x = $y.code; @S<x:n> }",
     "try { @S } finally { @S }",
     "try { @S } catch { @S } finally { @S }",
 

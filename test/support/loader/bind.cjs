@@ -9,7 +9,7 @@ const file = join(root, "tools/loader/bindModule.ts");
 const source = readFileSync(file, "utf8");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
-const BOUND = /^samples[\\/]|\.bound(\.test)?\.ts$/;
+const BOUND = /^samples[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.test)?\.ts$/;
 
 let loader;
 

@@ -5,15 +5,14 @@
  * The sides alternate in short windows in one process, so that machine noise affects all of them. `control` is a second
  * copy of the earlier runtime, and shows how much noise remains.
  */
-import "../tools/loader/register.ts";
 import { execSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type * as runtime from "../runtime/index.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
-import type * as lockstep from "./ownershipCost/lockstep.ts";
+import { bundleModules } from "../tools/cluster/supervisor/bundleModules.ts";
+import type { Lockstep } from "./ownershipCost/lockstep.ts";
 
 const SAMPLES = ["voting", "twopc", "paxos"];
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 300);
@@ -21,30 +20,44 @@ const WARM_UP_ROUNDS = 60;
 const [baseline] = process.argv.slice(2);
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-type Start = (system: runtime.SystemDefinition, rewritten?: runtime.RewrittenSystem) => lockstep.Lockstep;
-
-async function load<T>(...path: readonly string[]): Promise<T> {
-  return (await import(pathToFileURL(join(...path)).href)) as T;
+/** A runtime with the protocols that it runs. */
+interface Side {
+  readonly sample: (name: string) => Lockstep;
+  readonly styles: () => readonly (readonly [name: string, running: Lockstep])[];
 }
 
-/** Loads the runtime of a commit, or of the working tree, from a copy. Every side then has the same path and its own compiled code. */
-async function runtimeOf(commit: string | undefined): Promise<Start> {
+/** Bundles the runtime of a commit, or of the working tree, as `riven bundle` would. No two sides share compiled code. */
+async function sideOf(commit: string | undefined): Promise<Side> {
+  // The loader leaves `node_modules` alone, as it does Riven's own folders.
   mkdirSync(join(root, "node_modules/.cache"), { recursive: true });
   const folder = mkdtempSync(join(root, "node_modules/.cache/riven-bench-"));
   const paths = "package.json decorators runtime bench/ownershipCost";
+  const quote = (...path: readonly string[]): string => JSON.stringify(join(...path));
+  const imports = SAMPLES.map(
+    (name) => `import ${name} from ${quote(root, "samples", name, "run.ts")};
+      import ${name}Built from ${quote(root, "samples", name, "rewritten/index.ts")};`,
+  );
+  const entry = `${imports.join("\n")}
+    import { deploy } from ${quote(folder, "runtime/index.ts")};
+    import { Lockstep } from ${quote(folder, "bench/ownershipCost/lockstep.ts")};
+    import { STYLES, systemOf } from ${quote(root, "bench/continuations/roles.ts")};
+    const start = (system, rewritten) => new Lockstep(deploy(system, { rewritten, clients: 8 }));
+    const samples = { ${SAMPLES.map((name) => `${name}: [${name}, ${name}Built]`).join()} };
+    export const sample = (name) => start(...samples[name]);
+    export const styles = () => STYLES.map((style) => [style, start(systemOf(style))]);`;
   try {
     const archive = commit === undefined ? `tar -c ${paths}` : `git archive ${commit} ${paths}`;
-    execSync(`${archive} | tar -x -C ${JSON.stringify(folder)}`, { cwd: root });
-    const { deploy } = await load<typeof runtime>(folder, "runtime/index.ts");
-    const { Lockstep } = await load<typeof lockstep>(folder, "bench/ownershipCost/lockstep.ts");
-    return (system, rewritten) => new Lockstep(deploy(system, { rewritten, clients: 8 }));
+    execSync(`${archive} | tar -x -C ${quote(folder)}`, { cwd: root });
+    const outfile = join(folder, "side.mjs");
+    await bundleModules({ entry, outfile, tsconfig: join(root, "tsconfig.json") });
+    return (await import(pathToFileURL(outfile).href)) as Side;
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
 /** Returns the median CPU time per command of each side, in microseconds, and its median ratio to the first side. */
-function compare(sides: readonly (readonly [name: string, running: lockstep.Lockstep])[], commands: number): object[] {
+function compare(sides: readonly (readonly [name: string, running: Lockstep])[], commands: number): object[] {
   const measured = sides.map(([name, running]) => ({ name, running, times: [] as number[] }));
   for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
     // A window pays for the garbage of its predecessor, so the order is random.
@@ -66,24 +79,16 @@ function compare(sides: readonly (readonly [name: string, running: lockstep.Lock
   });
 }
 
-const current = await runtimeOf(undefined);
-const samples: object[] = [];
-if (baseline !== undefined) {
-  const runtimes = { [baseline]: await runtimeOf(baseline), control: await runtimeOf(baseline), current };
-  for (const sample of SAMPLES) {
-    const { default: system } = await load<{ default: runtime.SystemDefinition }>(root, "samples", sample, "run.ts");
-    const built = await load<{ default: runtime.RewrittenSystem }>(root, "samples", sample, "rewritten/index.ts");
-    const sides = Object.entries(runtimes).map(
-      ([name, start]) => [`${sample}, ${name}`, start(system, built.default)] as const,
-    );
-    samples.push(...compare(sides, 64));
-  }
-}
-const { STYLES, systemOf } = await import("./continuations/roles.ts");
-const styles = compare(
-  STYLES.map((style) => [style, current(systemOf(style))]),
-  512,
+const current = await sideOf(undefined);
+const sides =
+  baseline === undefined ? {} : { earlier: await sideOf(baseline), control: await sideOf(baseline), current };
+const samples = SAMPLES.flatMap((sample) =>
+  compare(
+    Object.entries<Side>(sides).map(([name, side]) => [`${sample}, ${name}`, side.sample(sample)]),
+    64,
+  ),
 );
+const styles = compare(current.styles(), 256);
 const result = {
   benchmark: "CPU time per command with and without continuations, without a network or a disk",
   ...describeMachine(`npm run bench -- continuations ${baseline ?? ""}`.trim()),

@@ -16,7 +16,7 @@ const AMBIENT = Symbol.for("riven.ambient");
 export const ambient: Ambient = ((globalThis as { [AMBIENT]?: Ambient })[AMBIENT] ??= { scope: globalThis });
 
 /** Returns the globals as a bound module sees them. */
-export function boundGlobals(): Pick<typeof globalThis, "Promise" | "Math"> {
+export function boundGlobals(): Pick<typeof globalThis, "Promise"> {
   return ambient.scope as typeof globalThis;
 }
 

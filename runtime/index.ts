@@ -145,3 +145,4 @@ export { messageOf } from "./routing/variants.ts";
 
 export { isDate } from "./wire/codec/dates.ts";
 export { memberOf, partOf } from "./routing/fieldPaths.ts";
+export { walkReferences } from "./state/walkReferences.ts";

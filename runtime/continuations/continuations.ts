@@ -85,6 +85,8 @@ export class Continuations {
   held: HeldState | undefined;
   /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
   isUsed = false;
+  /** True once any activation has. */
+  wasUsed = false;
   /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
   hasResumed = false;
 
@@ -252,6 +254,7 @@ export class Continuations {
       const unhandled = findUnhandled();
       if (unhandled !== undefined) this.#failures.push(unhandled.error);
     }
+    this.wasUsed ||= this.isUsed;
     const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
     this.#reset();
     return failures;

@@ -104,6 +104,8 @@ export interface HostDescription {
   readonly fields: readonly FieldSlot[];
   /** The runtime's own state. */
   readonly runtime: Description;
+  /** True once the host has created a promise or a timer. The description omits what those hold. */
+  readonly hasContinued: boolean;
 }
 const ORDERED = { channel: "ordered", above: undefined } as const;
 
@@ -345,6 +347,7 @@ export class ComponentHost {
     const fields = [...this.#membrane.fields()];
     return {
       fields,
+      hasContinued: this.#continuations.wasUsed,
       runtime: [
         this.#options.incarnation ?? 0,
         this.violation !== undefined,

@@ -15,7 +15,7 @@ export type Rank = (activation: number) => number;
 
 /** Serializes every property of a message that can affect its receiver. */
 export function describeMessage(message: Incoming | Outgoing): string {
-  const { handler, from, payload, stamp, round, fragment } = message;
+  const { handler, from, payload, stamp, round, fragment, ask } = message;
   const fragments = "fragmentsOf" in message ? message.fragmentsOf?.map(describeMessage) : undefined;
   return JSON.stringify([
     handler,
@@ -28,5 +28,6 @@ export function describeMessage(message: Incoming | Outgoing): string {
       : [fragment.epoch, fragment.round, fragment.ordinal, fragment.partition, fragment.partitions, fragment.by],
     fragments ?? 0,
     "destination" in message ? message.destination.number : -1,
+    ...(ask === undefined ? [] : [ask.component, ask.partition, ask.id]),
   ]);
 }

@@ -1,5 +1,4 @@
 /** Generates the driver of an external role from the schemas of the handlers that the role may call. */
-import { boundGlobals } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDependencies, type Dependency } from "../../decorators/markers.ts";
 import { peers, self, type Peers } from "../../decorators/references.ts";
@@ -12,6 +11,7 @@ import {
   findMismatch,
   findNaN,
   ISSUE_OPERATION,
+  printPayload,
   roleOf,
   withoutUndeclared,
 } from "../../runtime/index.ts";
@@ -38,6 +38,8 @@ interface Profile {
 
 interface ClientState {
   profile?: Profile;
+  /** The number of requests that the client has answered. */
+  answered: number;
   /** The operations that wait for a reply, oldest first. */
   readonly pending: string[];
   readonly received: (readonly [property: string, value: unknown])[];
@@ -69,7 +71,7 @@ export function generateDriver(
     readonly rivenSelf = self();
     readonly rivenOwnRole = peers(() => external);
     readonly rivenPeers = new Map(internal.map((role) => [role, peers(() => role)]));
-    readonly rivenState: ClientState = { pending: [], received: [] };
+    readonly rivenState: ClientState = { answered: 0, pending: [], received: [] };
   }
 
   function request(
@@ -134,7 +136,7 @@ export function generateDriver(
   const answer = (reply: Schema) =>
     function (this: GeneratedClient, payload: unknown): unknown {
       remember(this.rivenState, payload);
-      const text = String(boundGlobals().Math.random());
+      const text = `${this.rivenSelf.id} ${String(this.rivenState.answered++)} ${printPayload(payload)}`;
       if (style !== "load" && choicesOf(text)(REJECT_ONE_IN) === 1) throw new Error("The generated client rejects.");
       return generateValue(reply, sharedSource(`reply ${text}`, spec));
     };

@@ -17,8 +17,8 @@ export interface HistorySummary<History = unknown> {
 }
 
 /** Prints an event injectively, as in `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`. */
-export function printEvent({ kind, node, other, message, payload }: ExternalEvent): string {
-  const text = `${message}(${printInOrder(payload)})`;
+export function printEvent({ kind, node, other, message, payload, request }: ExternalEvent): string {
+  const text = `${message}(${printInOrder(payload)})${request === undefined ? "" : ` #${request}`}`;
   return kind === "sent"
     ? `${printLogical(node)} sent ${text} to ${printLogical(other)}`
     : `${printLogical(node)} received ${text} from ${printLogical(other)}`;

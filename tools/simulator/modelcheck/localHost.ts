@@ -1,6 +1,9 @@
 /**
  * Runs one instance for the model checker: the real host and class, with simulated storage and clock. Its state is a
  * function of its inputs, and `describe` serialises all of it.
+ *
+ * A generator or a closure cannot be serialised. While the instance may have a continuation, it is therefore described by its
+ * last state without one, and by the inputs since then.
  */
 import {
   ComponentHost,
@@ -13,14 +16,18 @@ import {
   type ExternalEvent,
   type Incoming,
   type InputKind,
+  type InputValues,
+  resumptionOf,
+  walkReferences,
   type Outgoing,
   printInstance,
   messageOf,
 } from "../../../runtime/index.ts";
-import { SimulatedClock, nameOf } from "../host/simulatedClock.ts";
+import { ambient, OPAQUE } from "../../../decorators/ambient.ts";
+import { SimulatedClock, nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 import { SimulatedStorage } from "../host/simulatedStorage.ts";
 import { canonicalText } from "./canonicalText.ts";
-import type { Input } from "./input.ts";
+import { identifyMove, type Input } from "./input.ts";
 import type { Departure } from "./wire.ts";
 
 /** Bounds the moves that an instance makes on its own. */
@@ -68,12 +75,18 @@ export class LocalHost {
   #failures: string[] = [];
   #violation: string | undefined;
   #declined: Error | undefined;
+  /** The number of timers and requests that all incarnations have named. */
+  #names = 0;
+  /** The description that applies while the instance may have a continuation. */
+  #path = "";
+  readonly #mayContinue: boolean;
 
   /** @throws Error if the class cannot be constructed. */
   constructor(deployment: Deployment, instance: DeployedInstance, limits: LocalLimits) {
     this.#deployment = deployment;
     this.#limits = limits;
     this.instance = instance;
+    this.#mayContinue = ambient.isLoaded === true || deployment.handlers.some(resumptionOf);
     this.isExternal = deployment.roles.get(instance.role)?.external === true;
     [this.#host, this.#clock] = this.#boot();
     this.#unstarted = this.#host.startHandlers;
@@ -86,6 +99,7 @@ export class LocalHost {
   }
 
   perform(input: Input): Outcome {
+    if (this.#mayContinue) this.#path = `${this.describe()}\n${describeInput(input)}`;
     switch (input.kind) {
       case "arrival":
         this.#ensureStarted();
@@ -102,9 +116,10 @@ export class LocalHost {
         this.#host.fire(input.handler);
         break;
       case "expire":
-        this.#count(nameOf(input.timer));
+        this.#count(limitOf(input.timer));
         this.#clock.take(input.timer);
-        this.#host.expire(input.timer.handler, input.timer.key);
+        this.#complete(this.#host.expire(input.timer.handler, input.timer.key));
+        if (this.isExternal) this.#settle();
         break;
       case "sync":
         this.#storage.endSync(this.#storage.stable + input.records);
@@ -121,9 +136,9 @@ export class LocalHost {
     if (!this.#limits.issuesEagerly && this.#mayIssue) moves.push({ kind: "request" });
     if (this.#host.coordination?.isStopped !== true) {
       for (const { handler } of this.#host.timers) if (this.#mayFire(handler)) moves.push({ kind: "fire", handler });
-      const pending = this.#clock.pending.map((timer) => ({ timer, name: nameOf(timer) }));
+      const pending = this.#timers.map((timer) => ({ timer, name: nameOf(timer) }));
       pending.sort((a, b) => (a.name < b.name ? -1 : 1));
-      for (const { timer, name } of pending) if (this.#mayFire(name)) moves.push({ kind: "expire", timer });
+      for (const { timer } of pending) if (this.#mayFire(limitOf(timer))) moves.push({ kind: "expire", timer });
     }
     const { stable, syncPoints } = this.#storage;
     for (const point of syncPoints) moves.push({ kind: "sync", records: point - stable });
@@ -141,7 +156,7 @@ export class LocalHost {
 
   /** True if a pending timer has used up its firings. */
   get isTruncated(): boolean {
-    return this.#clock.pending.some((timer) => !this.#mayFire(nameOf(timer)));
+    return this.#timers.some((timer) => !this.#mayFire(limitOf(timer)));
   }
 
   /** False only for a client with unissued or incomplete operations. */
@@ -151,7 +166,8 @@ export class LocalHost {
 
   /** Serialises the local state. Instances with equal texts react equally to equal inputs. */
   describe(): string {
-    const { fields, runtime } = this.#host.describe();
+    const { fields, runtime, hasContinued } = this.#host.describe();
+    if (hasContinued && this.#isSuspended(fields.map(({ value }) => value))) return `after ${this.#path}`;
     const gate = this.#host.channels?.stopped.map(describeMessage);
     return canonicalText([
       fields.flatMap(({ name, value }) => [name, value]),
@@ -161,6 +177,7 @@ export class LocalHost {
       this.#unstarted,
       [...this.#fired].map(([timer, times]) => `${timer} ${String(times)}`).sort(),
       this.#issued,
+      this.#names,
       [...this.#inFlight].sort(),
       this.#limits.mayCrash ? this.#describeLog() : 0,
     ]);
@@ -171,6 +188,18 @@ export class LocalHost {
     const view = this.#host.inspect();
     for (const name of Object.keys(view)) Reflect.get(view, name);
     return view;
+  }
+
+  /** Tests whether anything could still resume a continuation: a timer, a request, or a promise or resolver in the state. */
+  #isSuspended(state: readonly unknown[]): boolean {
+    let found = this.#clock.pending.some(({ handler }) => resumptionOf(handler) !== undefined);
+    walkReferences(state, (value) => (found ||= typeof value === "function" || OPAQUE in value));
+    return found;
+  }
+
+  /** The timers that may fire. A client that gives up adds no history. */
+  get #timers(): readonly PendingTimer[] {
+    return this.#clock.pending.filter(({ handler }) => !this.isExternal || resumptionOf(handler)?.kind !== "deadline");
   }
 
   /** Describes the durable state that each possible crash would leave. */
@@ -193,9 +222,10 @@ export class LocalHost {
       clock,
       incarnation: this.#incarnation,
       inputs: {
-        draw: (kind) => {
+        draw: <Kind extends InputKind>(kind: Kind) => {
+          if (kind === "name") return String(++this.#names) as InputValues[Kind];
           // The handler may catch the error, so `#end` throws it again.
-          throw (this.#declined ??= declined(this.instance, kind));
+          throw (this.#declined ??= declined(this.instance));
         },
         discard: () => undefined,
       },
@@ -214,6 +244,7 @@ export class LocalHost {
         if (to === this.instance.node) this.#failures.push(`No instance handles ${handler}: ${reason}`);
       },
     });
+    host.startTimers();
     // A process is up only once its first record is stable.
     this.#storage.endSync(this.#storage.length);
     return [host, clock];
@@ -254,16 +285,21 @@ export class LocalHost {
   }
 
   #receive(incoming: Incoming): void {
-    const { from, handler, payload } = incoming;
+    const { from, handler, payload, ask } = incoming;
     this.#events.push({
       kind: "received",
       node: this.instance.node,
       other: from,
       message: handler,
       payload: decodePayload(payload),
+      // Only a client's own requests have the same ids in two systems.
+      ...(ask && resumptionOf(handler) && { request: ask.id }),
     });
-    const completed = this.#host.deliver(incoming);
-    if (typeof completed === "string") this.#inFlight.delete(completed);
+    this.#complete(this.#host.deliver(incoming));
+  }
+
+  #complete(operation: unknown): void {
+    if (typeof operation === "string") this.#inFlight.delete(operation);
   }
 
   /** Performs the moves that the limits do not treat as separate transitions. */
@@ -309,17 +345,25 @@ export class LocalHost {
         other: outgoing.destination.node,
         message: messageOf(this.#deployment.table, outgoing.destination.role, outgoing.handler),
         payload: decodePayload(outgoing.payload),
+        ...(outgoing.ask && !resumptionOf(outgoing.handler) && { request: outgoing.ask.id }),
       });
     }
   }
 }
 
-function declined({ role }: DeployedInstance, kind: InputKind): Error {
-  const reason =
-    kind === "name"
-      ? "starts a timer with a callback or calls an @Ask handler, and the model checker cannot look into a suspended continuation"
-      : "reads the clock or draws a random value, and the model checker cannot enumerate those";
+function declined({ role }: DeployedInstance): Error {
   return new Error(
-    `${role} cannot be explored exhaustively: it ${reason}. Use simulation: riven verify, without --exact.`,
+    `${role} cannot be explored exhaustively: it reads the clock or draws a random value, and the model checker cannot ` +
+      "enumerate those. Use simulation: riven verify, without --exact.",
   );
+}
+
+function describeInput(input: Input): string {
+  if (input.kind === "arrival") return describeMessage(input.message);
+  return input.kind === "acknowledgement" ? JSON.stringify(input.acknowledgement) : identifyMove(input);
+}
+
+/** Every callback has a key of its own, so the callbacks of one handler share their limit. */
+function limitOf(timer: PendingTimer): string {
+  return resumptionOf(timer.handler) === undefined ? nameOf(timer) : timer.handler;
 }

@@ -175,7 +175,10 @@ function maxInstancesPerTimer({ roles }: Deployment): number {
   const counts = [...roles.values()].flatMap(({ timers, components }) =>
     [...timers.values()].map(({ component }) => components.find(({ name }) => name === component)?.partitions ?? 1),
   );
-  return Math.max(1, ...counts);
+  const continuing = [...roles.values()].map(({ components }) =>
+    components.reduce((sum, { continues, partitions }) => sum + (continues ? partitions : 0), 0),
+  );
+  return Math.max(1, ...counts, ...continuing);
 }
 
 /** Simulates some of the runs that were checked. */

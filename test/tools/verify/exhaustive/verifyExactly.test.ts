@@ -26,6 +26,14 @@ it.each([
   expect(counterexample?.instead).not.toEqual([]);
 });
 
+it("explores suspended continuations, and declines inputs", async () => {
+  expect((await verify("resolver-under-one-key")).verdict).toBe("refines");
+  expect((await verify("promise-in-a-constant-field")).verdict).toBe("counterexample");
+  await expect(verify("clock-and-chance-by-key")).rejects.toThrow(
+    "Codes cannot be explored exhaustively: it reads the clock",
+  );
+});
+
 it("accepts a forced rewrite that happens to be correct", async () => {
   expect((await verify("key-that-no-message-has", 2)).verdict).toBe("refines");
 });

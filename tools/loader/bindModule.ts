@@ -30,7 +30,9 @@ const DEFINE = Object.fromEntries(
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise\s*[.(]|new Promise|queueMicrotask|Date|random\w*|performance|(?:set|clear)(?:Timeout|Interval|Immediate))\b|\bPromise\.\w/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks)\b/;
+/** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
+const IS_BOUND = /\$riven(?:\.scope\.|Module\()|\bAsk\b|\basks:/;
 
 /** `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. */
 const PRELUDE = [
@@ -93,9 +95,7 @@ export function bindModule(text: string, file: string, { buildSync, tsconfig }: 
       });
       const textOf = (end: string): string => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
       const code = bindHelpers(bindImports(textOf(".js")));
-      return /\$riven(?:\.scope\.|Module\()/.test(code.replace(PRELUDE, ""))
-        ? { code, map: textOf(".map") }
-        : undefined;
+      return IS_BOUND.test(code.replace(PRELUDE, "")) ? { code, map: textOf(".map") } : undefined;
     } catch (error) {
       if ((error as Partial<esbuild.BuildFailure>).errors === undefined) throw error;
     }

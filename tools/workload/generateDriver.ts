@@ -70,7 +70,7 @@ export function generateDriver(
   class GeneratedClient extends (external as new () => object) {
     readonly rivenSelf = self();
     readonly rivenOwnRole = peers(() => external);
-    readonly rivenPeers = new Map(internal.map((role) => [role, peers(() => role)]));
+    readonly rivenPeers = new Map(internal.map((role) => [roleOf(role).name, peers(() => role)]));
     readonly rivenState: ClientState = { answered: 0, pending: [], received: [] };
   }
 
@@ -111,7 +111,7 @@ export function generateDriver(
       satisfyAssumptions(payload, rivenSelf.id, dependencies, payloadFor);
       if (findMismatch(schema, payload, definitions) !== undefined) return undefined;
     }
-    const reply = send(rivenPeers.get(role), choose, handler, payload);
+    const reply = send(rivenPeers.get(roleOf(role).name), choose, handler, payload);
     if (reply !== undefined) {
       // A reply that is not a record has no property name under which a request would look for it.
       const received = reply.then((value) => remember(state, typeof value === "object" ? value : { value }));

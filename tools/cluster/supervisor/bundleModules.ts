@@ -122,7 +122,8 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, 
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
         const { buildSync } = builder.esbuild;
-        const bound = isProjectModule(path) ? bindModule(prelude + text, path, { buildSync, tsconfig }) : undefined;
+        const binding = { buildSync, tsconfig: tsconfig ?? manifestIn(dirname(path), "tsconfig.json") };
+        const bound = isProjectModule(path) ? bindModule(prelude + text, path, binding) : undefined;
         const contents = bound === undefined ? prelude + text : withInlineMap(bound);
         return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
       });
@@ -184,11 +185,11 @@ function packageType(folder: string): unknown {
   return manifest && (JSON.parse(readFileSync(manifest, "utf8")) as { readonly type?: unknown }).type;
 }
 
-/** Finds the nearest `package.json`, from `folder` upwards. */
-function manifestIn(folder: string): string | undefined {
-  const manifest = join(folder, "package.json");
+/** Finds the nearest file with this name, from `folder` upwards. */
+function manifestIn(folder: string, name = "package.json"): string | undefined {
+  const manifest = join(folder, name);
   if (existsSync(manifest)) return manifest;
-  return basename(folder) === "" ? undefined : manifestIn(dirname(folder));
+  return basename(folder) === "" ? undefined : manifestIn(dirname(folder), name);
 }
 
 function describe(failure: unknown): Error {

@@ -27,7 +27,7 @@ it.each([
 });
 
 it("explores suspended continuations, and declines inputs", async () => {
-  expect((await verify("resolver-under-one-key")).verdict).toBe("refines");
+  expect((await verify("resolver-under-one-key", 2, {}, 1)).verdict).toBe("refines");
   expect((await verify("promise-in-a-constant-field")).verdict).toBe("counterexample");
   await expect(verify("clock-and-chance-by-key")).rejects.toThrow(
     "Codes cannot be explored exhaustively: it reads the clock",
@@ -49,9 +49,14 @@ it("reports the bound that stopped the search", async () => {
   expect(checks.at(-1)?.containment).toMatchObject({ bound: "100 pairs", coverage: { isComplete: false } });
 });
 
-async function verify(name: string, operations = 1, bounds: ContainmentBounds = {}): Promise<ExactVerification> {
+async function verify(
+  name: string,
+  operations = 1,
+  bounds: ContainmentBounds = {},
+  clients = 2,
+): Promise<ExactVerification> {
   const fixture = readFixture(name);
   const checked = checkFixture(fixture, fixture.expectation.kind === "refused");
   const both = await loadBoth(fixture, checked);
-  return verifyExactly({ ...both, operations, bounds: { milliseconds: Infinity, ...bounds } });
+  return verifyExactly({ ...both, clients, operations, bounds: { milliseconds: Infinity, ...bounds } });
 }

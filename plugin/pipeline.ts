@@ -40,6 +40,7 @@ import { contains, type Span } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers } from "./rules/warnOfLostTimers.ts";
+import { reviewPlans } from "./planner/reviewPlans.ts";
 
 /** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
 export const PASSES = [
@@ -179,7 +180,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...(language.some(explainsOpacity) ? [] : warnOfOpaqueRoles(protocol, errorsIn(applied.diagnostics))),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
-        ...applied.diagnostics.filter(
+        ...reviewPlans(protocol, requested.plans, applied).filter(
           (one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested),
         ),
       ]);

@@ -634,6 +634,20 @@ const entries = {
     label: "this could run before the entry has arrived",
     help: "make the handler return without any effect if the entry is absent, or add `hold: true` to the component.",
   },
+  RVN250: {
+    name: "move-leaves-a-relay",
+    severity: "warning",
+    group: "decoupling",
+    label: "this component takes nearly all of the work",
+    help: "partition the component, or move less.",
+  },
+  RVN251: {
+    name: "forward-per-receiver",
+    severity: "warning",
+    group: "decoupling",
+    label: "this is forwarded once per receiver",
+    help: "give the sends a loop of their own, so that the whole loop moves.",
+  },
   RVN301: {
     name: "state-without-key",
     severity: "error",
@@ -878,6 +892,20 @@ const entries = {
     group: "partitioning",
     label: "every partition would start with these entries",
     help: "Start with an empty collection and add the entries through messages.",
+  },
+  RVN350: {
+    name: "frequent-replicated-handler",
+    severity: "warning",
+    group: "partitioning",
+    label: "this handler pauses all partitions",
+    help: "make the handler use only the state under one key, or run it less often.",
+  },
+  RVN351: {
+    name: "key-with-few-values",
+    severity: "warning",
+    group: "partitioning",
+    label: "the chosen key has few values",
+    help: "key the state by a column with many values.",
   },
   RVN400: {
     name: "no-such-folder",

@@ -23,7 +23,7 @@ export interface Fix {
   readonly edits: readonly Edit[];
   /** Set if the fix declares an assumption about senders that the compiler cannot check. `--fix` skips such fixes. */
   readonly addsAssumption?: true;
-  /** Set if the fix only adds or removes a disabling comment. `--fix` skips such fixes. */
+  /** Set if the fix only adds or removes a disabling comment, or gives up a partitioning. `--fix` skips such fixes. */
   readonly suppresses?: true;
 }
 

@@ -37,7 +37,12 @@ export function offerFixes(
   let budget = MAX_CHECKED;
   return diagnostics.map((diagnostic, i) => {
     const fixes: Fix[] = [];
-    for (const fix of proposed[i]?.slice(0, MAX_CHECKED_PER_DIAGNOSTIC) ?? []) {
+    const candidates = proposed[i] ?? [];
+    // Giving up a step always works, so it is tried however many candidates precede it.
+    for (const fix of new Set([
+      ...candidates.slice(0, MAX_CHECKED_PER_DIAGNOSTIC),
+      ...candidates.filter(({ suppresses }) => suppresses === true),
+    ])) {
       if (budget === 0 || fixes.length === MAX_OFFERED) break;
       budget -= 1;
       if (checkFix(open, diagnostic, fix, before, compile)) fixes.push(fix);

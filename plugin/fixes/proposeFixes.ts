@@ -9,6 +9,7 @@ import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
+import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
@@ -41,5 +42,8 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
 };
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
-  return (proposers[diagnostic.code] ?? []).flatMap((propose) => propose(diagnostic, context));
+  // The proposers after the list ignore everything but a refused partitioning.
+  return [...(proposers[diagnostic.code] ?? []), changeKey, separateField, dropPartitioning].flatMap((propose) =>
+    propose(diagnostic, context),
+  );
 }

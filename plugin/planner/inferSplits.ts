@@ -42,7 +42,9 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
   const relayed = move.taken.length === 0 ? [] : [move.handlers];
   const all = [whole, ...relayed].flatMap((handlers) => candidatesWith(protocol, role, move, handlers));
   const plain: Candidate = { step: plainStep(protocol, role, move, whole), emptied: undefined };
-  const likely = all.find(({ step }) => step.returned.length === 0) ?? plain;
+  // A plan that names the fields of the new component leaves the shared ones behind on purpose.
+  const likely =
+    all.find(({ step }) => step.returned.length === 0) ?? (move.fields.length > 0 ? all[0] : undefined) ?? plain;
   return { all: all.length === 0 ? [plain] : all, likely };
 }
 

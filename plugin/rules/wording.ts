@@ -8,6 +8,7 @@ import type { Span } from "../model/span.ts";
 import type { DecouplingStep } from "./rule.ts";
 import type { Split } from "./split.ts";
 import { printTerm, sameTerm, termsWithin, type Term } from "../model/term.ts";
+import type { Ambiguity } from "../analysis/dependencies/compoundKeys.ts";
 
 const MAX_HEADLINE_LENGTH = 100;
 
@@ -77,3 +78,23 @@ export function forwardedValues({ live, references, hoisted }: Slice): readonly 
     ...[...references, ...hoisted].map(({ name }) => name),
   ];
 }
+
+/** Says how two messages can have the same compound key, and how to prevent it. */
+export const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readonly help: string }> = {
+  "two-strings": {
+    collision: 'either string may contain the separator, so "a/b" and "c" give the same key as "a" and "b/c"',
+    help: "build the key with `JSON.stringify([a, b])`",
+  },
+  "no-separator": {
+    collision: "no separator marks where a segment ends, so 1 and 23 give the same key as 12 and 3",
+    help: "separate the segments with a character that numbers do not contain, such as `/`",
+  },
+  type: {
+    collision: 'the key does not record types, so 1 and "1" give the same key',
+    help: "give each column a single primitive type",
+  },
+  "number-in-json": {
+    collision: "JSON writes both Infinity and -Infinity as null, so they give the same key",
+    help: "build the key with a template literal and a separator such as `/`",
+  },
+};

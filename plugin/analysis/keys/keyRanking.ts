@@ -1,5 +1,5 @@
 /** Ranks routing keys when state does not constrain the choice. Cardinality can only be estimated. */
-import type { Handler } from "../../model/protocol.ts";
+import { type Handler, findColumn } from "../../model/protocol.ts";
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { narrowness, type RouteTerm } from "./keyTerms.ts";
 
@@ -14,16 +14,28 @@ export function rankByCardinality(handler: Handler, keys: readonly RouteTerm[]):
  * A column that keys state probably has many values. A column that must equal a fixed value, as in `if (m.view !==
  * this.view) return`, effectively has one.
  */
-function rank({ body }: Handler, key: RouteTerm): number {
-  const guards = body?.effects.flatMap(({ guard }) => guard.map(({ term }) => term)) ?? [];
-  if (guards.some((guard) => isHeldEqual(guard, key))) return 2;
+function rank(handler: Handler, key: RouteTerm): number {
+  const { body } = handler;
+  if (hasFewValues(handler, key)) return 2;
   const writes = body?.effects.flatMap((effect) => (effect.kind === "write" ? [effect.cell] : [])) ?? [];
   const cells = [...(body?.reads.map(({ cell }) => cell) ?? []), ...writes];
   return cells.some(({ keys: [first] }) => first !== undefined && sameTerm(first, key)) ? 0 : 1;
 }
 
-function isHeldEqual(condition: Term, key: Term): boolean {
-  if (condition.kind !== "pure" || !["===", "!==", "==", "!="].includes(condition.name)) return false;
+/** Tests whether a column's type lists its values, or the handler acts only on messages in which it equals a fixed value. */
+export function hasFewValues(handler: Handler, key: Term): boolean {
+  if (key.kind === "payload" && findColumn(handler, key.path)?.listed === true) return true;
+  return (
+    handler.body?.effects.some(({ guard }) => guard.some(({ term, negated }) => isHeldEqual(term, negated, key))) ===
+    true
+  );
+}
+
+function isHeldEqual(condition: Term, negated: boolean, key: Term): boolean {
+  if (condition.kind !== "pure") return false;
+  if (condition.name === "!") return condition.args.some((arg) => isHeldEqual(arg, !negated, key));
+  if (condition.name === (negated ? "||" : "&&")) return condition.args.some((arg) => isHeldEqual(arg, negated, key));
+  if (!(negated ? ["!==", "!="] : ["===", "=="]).includes(condition.name)) return false;
   const [others, same] = [false, true].map((is) => condition.args.filter((arg) => sameTerm(arg, key) === is));
   return same?.length === 1 && others?.every(isWithoutColumns) === true;
 }

@@ -1,7 +1,13 @@
 /**
  * Chooses the routing key of each message: the key that the plan requests, or else the legal key with the most values.
  */
-import { solveKeys, type KeyAnalysis, type KeyGroup, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
+import {
+  solveKeys,
+  type KeyAnalysis,
+  type KeyGroup,
+  type KeyPolicy,
+  type RefusedKey,
+} from "../../analysis/keys/inferKeys.ts";
 import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import type { KeyBlocker } from "../../analysis/keys/keyBlockers.ts";
 import {
@@ -13,7 +19,7 @@ import {
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
 import { isSameOwnership } from "../../analysis/dependencies/ownership.ts";
-import { rankByCardinality } from "../../analysis/keys/keyRanking.ts";
+import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -24,6 +30,7 @@ import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "..
 import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
+import { sameTerm } from "../../model/term.ts";
 
 export interface ChosenKeys {
   /** The routing key of each handler and forward. An empty key selects the first partition. */
@@ -175,9 +182,24 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const legal = ordered ? group.policies.filter(({ keys }) => bySender(step, keys)) : group.policies;
   const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
-  // No key is legal, so report the blocker of every key that was tried.
-  if (first === undefined) return { policies: [], blockers: group.refused.map(({ blocker }) => blocker) };
+  if (first === undefined) return { policies: [], blockers: mainBlocker(step, group) };
   return { policies: narrownessOf(step, first) < NARROW ? [first] : best, blockers: [] };
+}
+
+/**
+ * Explains why no key is legal: by an access that rules out every key, or else by what rules out the key that most accesses use.
+ */
+function mainBlocker({ role }: PartitioningStep, { refused }: KeyGroup): readonly KeyBlocker[] {
+  const weight = ({ handler, key, blocker }: RefusedKey): number => {
+    const found = findHandler(role, handler);
+    const cells = found === undefined ? [] : inferFootprint(role, found).accesses.map(({ cell }) => cell);
+    const uses = cells.filter(({ keys }) => keys.some((one) => sameTerm(one, key))).length;
+    return blocker.kind === "keyless" || blocker.kind === "whole" ? Number.MAX_SAFE_INTEGER : uses;
+  };
+  return refused
+    .toSorted((a, b) => weight(b) - weight(a))
+    .slice(0, 1)
+    .map(({ blocker }) => blocker);
 }
 
 /** The narrowness at which a key has so few values that a second segment is worthwhile. */
@@ -186,7 +208,8 @@ const NARROW = 3;
 function narrownessOf(step: PartitioningStep, { keys }: KeyPolicy): number {
   const each = Object.entries(keys).map(([name, key]) => {
     const handler = findHandler(step.role, name);
-    return handler === undefined ? 0 : narrowness(handler, key);
+    if (handler === undefined) return 0;
+    return Math.max(narrowness(handler, key), hasFewValues(handler, key) ? NARROW - 0.5 : 0);
   });
   return Math.max(0, ...each);
 }

@@ -6,11 +6,12 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
-import type { Term } from "../../../model/term.ts";
+import { type Term, sameTerm } from "../../../model/term.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, requestedAt, cannotMove, columnsBehind, printColumn } from "../../wording.ts";
+import { addHold, requestedAt, cannotMove, columnsBehind, printColumn, AMBIGUITIES } from "../../wording.ts";
+import { compoundOf } from "../../../analysis/dependencies/compoundKeys.ts";
 
 interface Reason {
   readonly code: Code;
@@ -152,6 +153,19 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       const handler = findHandler(split.receiver.role, blocker.handler);
       const value = describeValue(handler, [blocker.term]) ?? "a computed value";
       const key = describeValue(handler, blocker.key);
+      const segment = blocker.key
+        .flatMap((one) => compoundOf(handler, one)?.segments ?? [])
+        .find(({ term }) => sameTerm(term, blocker.term));
+      const ambiguity = segment?.reason === undefined ? undefined : AMBIGUITIES[segment.reason];
+      if (ambiguity !== undefined)
+        return {
+          code: "RVN224",
+          summary: "a compound key is ambiguous",
+          label: `this ${blocker.in} depends on ${value}, which cannot be recovered from the key`,
+          otherLabel: "the effect runs once per key",
+          note: `${ambiguity.collision}. The order in which two such messages reach \`${component}\` would decide which one is used.`,
+          help: ambiguity.help,
+        };
       return {
         code: "RVN224",
         summary: "an effect depends on which message is last",

@@ -3,7 +3,7 @@ import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/infe
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Access, LocalUse, Operand } from "../../../model/effect.ts";
+import { type Access, type LocalUse, type Operand, type Region } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
@@ -47,7 +47,17 @@ export function refuseSlice(
 function reasonOf(move: Move, blocker: SliceBlocker): Reason {
   const { handler, component } = move;
   switch (blocker.kind) {
-    case "unmovable":
+    case "unmovable": {
+      const shared = sharedHelperAround(blocker.region, blocker.effect.id);
+      if (shared !== undefined)
+        return {
+          code: "RVN209",
+          summary: `\`${shared}\` has several callers`,
+          span: blocker.effect.span,
+          label: `this ${blocker.effect.kind} must stay, but other code in \`${shared}\` would move`,
+          notes: ["a helper with several callers moves as a whole or not at all."],
+          help: `split \`${shared}\` into one helper that stays and one that moves, and call both.`,
+        };
       return {
         code: "RVN209",
         summary: "its statement has another effect",
@@ -58,6 +68,7 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         ],
         help: "put the two effects in separate statements.",
       };
+    }
     case "exits":
       return {
         code: "RVN209",
@@ -175,6 +186,14 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
     case "throws":
       return mayThrow(move, blocker.span, blocker.why);
   }
+}
+
+/** Returns the name of a helper with several callers that performs all effects of a statement, including `effect`. */
+function sharedHelperAround({ children, effects }: Region, effect: number): string | undefined {
+  return children.find(
+    (child) =>
+      (child.helper?.callSites ?? 0) > 1 && child.effects.includes(effect) && child.effects.length === effects.length,
+  )?.helper?.name;
 }
 
 /** Explains an operand that must be hoisted out of the slice, and cannot be for the given reason. */

@@ -1,5 +1,4 @@
 /** Refusals for keys that are functions of columns and do not determine the routing key. */
-import type { Ambiguity } from "../../../analysis/dependencies/compoundKeys.ts";
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
@@ -9,27 +8,9 @@ import { findHandler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
 import { quoteKey, type Refusal } from "./refusal.ts";
+import { AMBIGUITIES } from "../../wording.ts";
 
 type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
-
-const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readonly help: string }> = {
-  "two-strings": {
-    collision: 'either string may contain the separator, so "a/b" and "c" give the same key as "a" and "b/c"',
-    help: "build the key with `JSON.stringify([a, b])`",
-  },
-  "no-separator": {
-    collision: "no separator marks where a segment ends, so 1 and 23 give the same key as 12 and 3",
-    help: "separate the segments with a character that numbers do not contain, such as `/`",
-  },
-  type: {
-    collision: 'the key does not record types, so 1 and "1" give the same key',
-    help: "give each column a single primitive type",
-  },
-  "number-in-json": {
-    collision: "JSON writes both Infinity and -Infinity as null, so they give the same key",
-    help: "build the key with a template literal and a separator such as `/`",
-  },
-};
 
 export function explainComposite({ access, key, route, reason }: Blocker<"composite">): Refusal {
   const { field } = access.cell;
@@ -131,7 +112,7 @@ function explainCircular(
       `the assumption may hold only because \`${component}\` gives all senders the same answer, which flows to ${handlers}.`,
       `two partitions could answer differently, and messages with the same \`${from}\` would then carry different values of \`${to}\`.`,
     ],
-    help: `partition with \`by: "${from}"\`, or by a column that does not depend on the answers of \`${component}\`.`,
+    help: `key the state by a column that does not depend on the answers of \`${component}\`.`,
   };
 }
 

@@ -1,5 +1,5 @@
 /** Refusals for state accesses that do not use the routing key. */
-import { isPrintable, unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
+import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
@@ -20,7 +20,7 @@ import {
   otherUse,
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { isQuotable, quoteByOption, quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteKey, refuse, type Refusal } from "./refusal.ts";
 import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
@@ -222,7 +222,7 @@ function explainOtherKey({ access, key, route, other }: Extract<Blocker, { kind:
     scenario: [
       `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `partition with ${quoteByOption(key)} if every access uses that key, or key \`${field}\` by ${routed}.`,
+    help: `key \`${field}\` by ${routed}.`,
   };
 }
 
@@ -314,15 +314,12 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
   }
 }
 
-/** Suggests routing by the computed key itself where senders can evaluate it. */
+/** The planner adds the computed key itself to the help, if it is legal. */
 function helpForDerivedKey(field: string, key: Term): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
-  if (!isKeyTerm(key) || !isQuotable(key))
-    return `${asColumn}, or compute the key in an exported function and partition by that function.`;
+  if (!isKeyTerm(key) || !isQuotable(key)) return `${asColumn}, or compute the key in an exported function.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
-  if (unexported.length > 0)
-    return `export ${names(unexported)} and partition with ${quoteByOption(key)}, or ${asColumn}.`;
-  return isPrintable(key)
-    ? `partition with ${quoteByOption(key)} if every access uses that key, or ${asColumn}.`
-    : `${asColumn}.`;
+  return unexported.length === 0
+    ? `${asColumn}.`
+    : `export ${names(unexported)}, so that senders can compute the key, or ${asColumn}.`;
 }

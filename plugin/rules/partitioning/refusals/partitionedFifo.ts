@@ -36,7 +36,7 @@ function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnosti
       scenario: [
         "two ordered messages from one sender could go to different partitions, and the second could be handled before the first.",
       ],
-      help: 'partition with `by: "from.id"`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.',
+      help: "key the state by `from.id`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.",
     });
   });
 }

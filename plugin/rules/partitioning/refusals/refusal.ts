@@ -3,7 +3,7 @@ import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Span } from "../../../model/span.ts";
-import { printTerm, type Term } from "../../../model/term.ts";
+import { printTerm, type Term, termsWithin } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, headline } from "../../wording.ts";
 
@@ -56,9 +56,14 @@ export function quoteKey(key: Term): string {
 
 /** Quotes the plan option that routes by a key: `by: "name"` or `by: (m) => m.name.toLowerCase()`. */
 export function quoteByOption(key: Term): string {
-  if (key.kind === "payload" || key.kind === "sender") return `\`by: "${printKey(key)}"\``;
-  const body = printTerm(key);
-  return `\`by: ${/(?<![.\w])from\.id\b/.test(body) ? "(m, from)" : "(m)"} => ${body}\``;
+  return `\`by: ${printByOption(key)}\``;
+}
+
+/** Prints the value of that option. */
+export function printByOption(key: Term): string {
+  if (key.kind === "payload" || key.kind === "sender") return `"${printKey(key)}"`;
+  const parameters = termsWithin(key).some(({ kind }) => kind === "sender") ? "(m, from)" : "(m)";
+  return `${parameters} => ${printTerm(key)}`;
 }
 
 const MAX_KEY_LENGTH = 50;

@@ -12,11 +12,36 @@ import { refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { labelThrow, refuse, type Refusal } from "./refusal.ts";
+import type { Inexact } from "../../../model/exact.ts";
+import { verbOf } from "../../wording.ts";
 
 export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
   const { reason, span, handler } = blocker;
-  if (reason.kind === "opaque") return refuseOpaquePartitioning(step, { why: reason.why, span, handler });
+  if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
   return refuse(step, { ...explainReplication(step, division, handler, reason), span });
+}
+
+/** An inexact handler is no obstacle to partitioning by key, so the refusal leads with the state that needs replication. */
+function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
+  const { role } = step;
+  const handler = findHandler(role, unclear.handler);
+  const accesses = division.replicated.flatMap((one) => inferFootprint(role, one).accesses);
+  const access =
+    accesses.find(({ cell, write }) => write !== undefined && division.replicas.has(cell.field)) ??
+    accesses.find(({ cell }) => cell.keys.length === 0);
+  if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
+    return refuseOpaquePartitioning(step, unclear);
+  const { field } = access.cell;
+  const isReplica = division.replicas.has(field);
+  return refuse(step, {
+    code: isReplica ? "RVN301" : "RVN302",
+    summary: isReplica ? `\`${field}\` has no key` : `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
+    span: access.span,
+    label: `this would make \`${access.handler}\` run on every partition`,
+    related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
+    scenario: [`running a handler on every partition requires an exact analysis, which ${unclear.why} prevents.`],
+    help: `use \`${field}\` only under the key of the message, or rewrite the marked part of \`${handler.name}\`.`,
+  });
 }
 
 export function refuseDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Diagnostic {
@@ -285,6 +310,6 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
     scenario: [
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
-    help: `build ${column} from a list that is sorted by the numeric key of its entries, such as \`.sort((a, b) => a.slot - b.slot)\`.`,
+    help: `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`,
   });
 }

@@ -1,0 +1,60 @@
+/** Proposes edits to a refused partitioning: a legal key, a separate component for the obstacle, or no partitioning. */
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { freshName } from "../analysis/slicing/freshNames.ts";
+import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import { findRole } from "../model/protocol.ts";
+import type { RequestedComponent } from "../model/requestedPlan.ts";
+import { contains } from "../model/span.ts";
+import { findLegalKeys, refusedPartitioning } from "../planner/legalKeys.ts";
+import { printByOption, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
+import { insertAt, textOf, type FixContext } from "./candidate.ts";
+
+export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  const { plan, component } = refusedPartitioning(diagnostic, context.plans) ?? {};
+  const by = component?.by;
+  if (plan === undefined || component?.span === undefined || by === undefined) return [];
+  const { keys, withoutKey } = findLegalKeys(context.protocol, plan, component);
+  if (keys.length === 0 && withoutKey) {
+    const edit = { span: component.span, newText: printOptions(context, component, true) };
+    return [{ title: "Remove `by`, so that the compiler chooses the keys", edits: [edit] }];
+  }
+  return keys
+    .slice(0, 2)
+    .map((key) => ({
+      title: `Partition with ${quoteByOption(key)}`,
+      edits: [{ span: by.span, newText: printByOption(key) }],
+    }));
+}
+
+/** Proposes to move the field that stands in the way, with its handlers, out of the main component. */
+export function separateField(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  const { plan, component } = refusedPartitioning(diagnostic, context.plans) ?? {};
+  const role = plan && findRole(context.protocol, plan.role);
+  if (plan === undefined || role === undefined || component?.span === undefined || component.moves !== undefined)
+    return [];
+  const accesses = role.handlers.flatMap((handler) => inferFootprint(role, handler).accesses);
+  const field = accesses.find(({ span }) => contains(diagnostic.span, span))?.cell.field;
+  const users = [...new Set(accesses.filter(({ cell }) => cell.field === field).map(({ handler }) => handler))];
+  if (field === undefined || users.length === role.handlers.length) return [];
+  const name = freshName("unpartitioned", new Set(plan.components.map((one) => one.name)));
+  const text = `, ${name}: { moves: [${users.map((user) => JSON.stringify(user)).join(", ")}] }`;
+  const edit = insertAt(context, component.span.file, component.span.end, text);
+  return [{ title: `Move the handlers that use \`${field}\` to an unpartitioned component`, edits: [edit] }];
+}
+
+export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  const { component } = refusedPartitioning(diagnostic, context.plans) ?? {};
+  if (component?.span === undefined) return [];
+  const edit = { span: component.span, newText: printOptions(context, component, false) };
+  return [{ title: `Leave \`${component.name}\` unpartitioned`, edits: [edit], suppresses: true }];
+}
+
+/** Prints the options of a component without `by`. */
+function printOptions(context: FixContext, { moves, hold, into }: RequestedComponent, isPartitioned: boolean): string {
+  const options = [
+    ...(moves === undefined ? [] : [`moves: [${moves.map(({ span }) => textOf(context, span)).join(", ")}]`]),
+    ...(hold === undefined ? [] : ["hold: true"]),
+    ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
+  ];
+  return options.length === 0 ? "{}" : `{ ${options.join(", ")} }`;
+}

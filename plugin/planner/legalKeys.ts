@@ -1,0 +1,70 @@
+/** Finds the keys by which a refused component can be partitioned instead. Each one is decided by applying the changed plan. */
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { findRoutingProblem, isKeyTerm, isRouteTerm, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
+import { catalog } from "../diagnostics/catalog.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { findRole, type Protocol, type Role } from "../model/protocol.ts";
+import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
+import { contains } from "../model/span.ts";
+import { memoise, sameTerm } from "../model/term.ts";
+import { applyPlans } from "./applyPlans.ts";
+
+/** Each key costs one application of the plan. */
+const MAX_TRIED = 12;
+
+export interface Alternatives {
+  readonly keys: readonly RouteTerm[];
+  /** The plan is accepted without `by`, when the compiler chooses a key for each message. */
+  readonly withoutKey: boolean;
+}
+
+/** Returns the component whose partitioning a diagnostic refuses, if it does. */
+export function refusedPartitioning(
+  { code, span, related }: Diagnostic,
+  plans: readonly RequestedPlan[],
+): { readonly plan: RequestedPlan; readonly component: RequestedComponent } | undefined {
+  if (catalog[code].group !== "partitioning" || catalog[code].severity !== "error") return undefined;
+  const places = [span, ...related.map((one) => one.span)];
+  return plans
+    .flatMap((plan) => plan.components.map((component) => ({ plan, component })))
+    .find(
+      ({ component: { span: whole, into } }) =>
+        into !== undefined && whole !== undefined && places.some((place) => contains(whole, place)),
+    );
+}
+
+export function findLegalKeys(protocol: Protocol, plan: RequestedPlan, component: RequestedComponent): Alternatives {
+  const known = cacheOf(protocol);
+  const found = known.get(component) ?? search(protocol, plan, component);
+  known.set(component, found);
+  return found;
+}
+
+const cacheOf = memoise((_: Protocol) => new WeakMap<RequestedComponent, Alternatives>());
+
+function search(protocol: Protocol, plan: RequestedPlan, component: RequestedComponent): Alternatives {
+  const role = findRole(protocol, plan.role);
+  const requested = component.by;
+  // Without `by`, the rules have tried every key already.
+  if (role === undefined || requested === undefined) return { keys: [], withoutKey: false };
+  const isAccepted = (by: RequestedComponent["by"]): boolean => {
+    const components = plan.components.map((one) => (one === component ? { ...one, by } : one));
+    return applyPlans(protocol, [{ ...plan, components }]).diagnostics.every(({ severity }) => severity !== "error");
+  };
+  if (!isAccepted(undefined)) return { keys: [], withoutKey: false };
+  const keys = candidatesIn(role).filter((key) => isAccepted({ kind: "everywhere", key: [key], span: requested.span }));
+  return { keys, withoutKey: true };
+}
+
+/** Lists the keys that state is accessed by, and then the other columns. */
+function candidatesIn(role: Role): readonly RouteTerm[] {
+  const used = role.handlers.flatMap((handler) =>
+    inferFootprint(role, handler)
+      .accesses.flatMap(({ cell }) => cell.keys)
+      .filter(isKeyTerm)
+      .filter(isRouteTerm)
+      .filter((key) => findRoutingProblem(handler, key, role) === undefined),
+  );
+  const all = [...used, ...role.handlers.flatMap(routableKeys)];
+  return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);
+}

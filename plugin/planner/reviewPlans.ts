@@ -1,0 +1,81 @@
+/** Prepares the verdicts on a plan for its author. A search for rewrites needs none of this. */
+import { list } from "../analysis/quote.ts";
+import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
+import type { Region } from "../model/effect.ts";
+import type { Protocol } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
+import { contains, type Span } from "../model/span.ts";
+import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
+import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
+import type { applyPlans } from "./applyPlans.ts";
+import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
+
+/** Reports each cause once, adds call sites and legal keys to refusals, and warns of accepted steps that gain nothing. */
+export function reviewPlans(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  { rewrite, diagnostics }: ReturnType<typeof applyPlans>,
+): readonly Diagnostic[] {
+  const isRepeated = (one: Diagnostic, i: number): boolean =>
+    diagnostics
+      .slice(0, i)
+      .some(
+        (other) =>
+          other.code === one.code &&
+          isSameSpan(other.span, one.span) &&
+          (other.label ?? other.message) === (one.label ?? one.message),
+      );
+  const reviewed = diagnostics
+    .filter((one, i) => !isRepeated(one, i))
+    .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }));
+  const isRefused = diagnostics.some(({ severity }) => severity === "error");
+  return isRefused ? reviewed : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
+}
+
+function isSameSpan(a: Span, b: Span): boolean {
+  return contains(a, b) && contains(b, a);
+}
+
+function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {
+  const refused = refusedPartitioning(diagnostic, plans);
+  if (refused === undefined) return diagnostic;
+  const { keys, withoutKey } = findLegalKeys(protocol, refused.plan, refused.component);
+  if (!withoutKey) return diagnostic;
+  const options = keys.filter(isQuotable).map(quoteByOption);
+  const legal =
+    options.length === 0
+      ? "remove `by`, and the compiler chooses a legal key for each message"
+      : `partition with ${list(options, "or")}, ${options.length === 1 ? "which is" : "which are"} legal`;
+  return { ...diagnostic, help: `${legal}. Otherwise, ${helpOf(diagnostic)}` };
+}
+
+/** Points at the handler's statement that leads to a span in a helper. A handler that the diagnostic names is preferred. */
+function callSiteOf(
+  { roles }: Protocol,
+  { span, message, label = "", scenario, related }: Diagnostic,
+): readonly Related[] {
+  const handlers = roles.flatMap((role) => role.handlers);
+  if (handlers.some((handler) => contains(handler.span, span))) return [];
+  const reaches = (region: Region): boolean =>
+    contains(region.span, span) ||
+    region.reads.some((read) => isSameSpan(read.span, span)) ||
+    region.children.some(reaches);
+  const sites = handlers.flatMap(({ name, span: whole, body }) => {
+    const innermost = (region: Region): Region => {
+      const inner = region.children.find((child) => contains(whole, child.span) && reaches(child));
+      return inner === undefined ? region : innermost(inner);
+    };
+    const site = body === undefined ? undefined : innermost(body.root);
+    return site === undefined || site === body?.root ? [] : [{ name, site: site.span }];
+  });
+  const text = [label, message, ...scenario].join();
+  const found = sites.find(({ name }) => text.includes(`\`${name}\``)) ?? sites[0];
+  // A site of several lines, or one that is marked already, would only clutter the excerpt.
+  if (
+    found === undefined ||
+    found.site.line !== found.site.endLine ||
+    related.some((one) => contains(found.site, one.span))
+  )
+    return [];
+  return [{ message: `\`${found.name}\` reaches that code from here`, span: found.site }];
+}

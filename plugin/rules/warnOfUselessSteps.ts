@@ -1,0 +1,161 @@
+/** Warns of accepted steps that probably make the node no faster. These are estimates, and no proof depends on them. */
+import { hasFewValues } from "../analysis/keys/keyRanking.ts";
+import { names } from "../analysis/quote.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
+import type { Region } from "../model/effect.ts";
+import { findColumn, findHandler, findRole, type Protocol, type Role } from "../model/protocol.ts";
+import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
+import { contains, type Span } from "../model/span.ts";
+import { headline, requestedAt } from "./wording.ts";
+
+export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { roles }: Rewrite): readonly Diagnostic[] {
+  const role = findRole(protocol, plan.role);
+  const components = roles.find((one) => one.role === plan.role)?.components ?? [];
+  return plan.components.flatMap((request) => {
+    const component = components.find(({ name }) => name === request.name);
+    if (role === undefined || component === undefined) return [];
+    return [warnOfRelay, warnOfForwardsPerReceiver, warnOfFrequentRounds, warnOfFewValues].flatMap((warn) =>
+      warn({ role, request, component, components }),
+    );
+  });
+}
+
+interface Step {
+  readonly role: Role;
+  readonly request: RequestedComponent;
+  readonly component: Component;
+  readonly components: readonly Component[];
+}
+
+/** A component is a relay if it keeps at most this share of the effects, and none of the sends. */
+const RELAY_SHARE = 0.2;
+
+function warnOfRelay({ role, request, component, components }: Step): readonly Diagnostic[] {
+  const [relay, third] = components.filter((other) => other !== component);
+  if (relay === undefined || third !== undefined || component.partitioning !== undefined || relay.forwards.length > 0)
+    return [];
+  const { forwards } = component;
+  const isForwarded = (name: string): boolean =>
+    forwards.some(({ handler, channel }) => handler === name && channel !== undefined);
+  const kept = relay.handlers.flatMap((name) =>
+    (findHandler(role, name)?.body?.effects ?? []).filter(
+      ({ id }) => !forwards.some(({ handler, effects }) => handler === name && effects.includes(id)),
+    ),
+  );
+  const all = role.handlers.flatMap(({ body }) => body?.effects ?? []);
+  if (
+    !relay.handlers.every(isForwarded) ||
+    kept.some(({ kind }) => kind === "send") ||
+    kept.length > RELAY_SHARE * all.length
+  )
+    return [];
+  const message = headline(
+    `\`${component.name}\` takes nearly all of \`${role.name}\` and leaves a relay`,
+    "the move leaves a relay",
+  );
+  return [
+    createDiagnostic("RVN250", message, request.nameSpan, {
+      label: `${names(relay.handlers)} would do little but forward to this component`,
+      scenario: [
+        `\`${component.name}\` would receive and send as many messages as \`${role.name}\` does now, after one more hop.`,
+      ],
+      help: `partition \`${component.name}\` with \`into\`, or move less.`,
+    }),
+  ];
+}
+
+function warnOfForwardsPerReceiver({ role, request, component }: Step): readonly Diagnostic[] {
+  return component.forwards.flatMap(({ handler, region, effects, references = [], channel }) => {
+    const body = findHandler(role, handler)?.body;
+    const loop = body && loopAround(body.root, region);
+    if (loop === undefined || channel !== undefined || references.length === 0 || effects.length > 1) return [];
+    const message = headline(
+      `\`${handler}\` forwards once per receiver, so it saves no message`,
+      "the move saves no message",
+    );
+    return createDiagnostic("RVN251", message, region, {
+      label: `only this statement moves to \`${component.name}\`, and its loop stays`,
+      related: requestedAt(request.nameSpan, "the move"),
+      scenario: [`\`${handler}\` would send as many forwards as it now sends messages.`],
+      help: "give the sends a loop of their own, and compute their values before it, so that the whole loop moves.",
+    });
+  });
+}
+
+function loopAround(region: Region, span: Span): Region | undefined {
+  if (contains(span, region.span)) return undefined;
+  if (region.kind === "loop" && contains(region.span, span)) return region;
+  return region.children.flatMap((child) => loopAround(child, span) ?? [])[0];
+}
+
+/** A round takes two trips to the coordinator, so a shorter period than this leaves the partitions little time. */
+const MIN_PERIOD_MS = 10;
+
+/** A replicated handler counts as frequent if its message names one key, as the keyed requests do, or if its timer is fast. */
+function warnOfFrequentRounds({
+  role,
+  request,
+  component: { name: component, partitioning },
+}: Step): readonly Diagnostic[] {
+  const columns = Object.values(partitioning?.keys ?? {}).flatMap((key) => key.flatMap(columnsOf));
+  return Object.keys(partitioning?.replication?.handlers ?? {}).flatMap((name) => {
+    const handler = findHandler(role, name);
+    const column = columns.find((path) => findColumn(handler, path) !== undefined);
+    const period = handler?.trigger.kind === "every" ? handler.trigger.milliseconds : Infinity;
+    if (handler === undefined || (column === undefined && period >= MIN_PERIOD_MS)) return [];
+    const message = headline(
+      `each \`${name}\` pauses all partitions of \`${component}\``,
+      "a frequent handler pauses all partitions",
+    );
+    return createDiagnostic("RVN350", message, handler.nameSpan, {
+      label:
+        column === undefined
+          ? `this runs every ${String(period)} ms`
+          : `this message has the routing key \`${column.join(".")}\`, so it may be as frequent as the others`,
+      related: requestedAt(request.into?.span, "the partitioning"),
+      scenario: [
+        `\`${name}\` runs on every partition, in a round that holds back all other messages. More partitions make each round slower.`,
+      ],
+      help: `make \`${name}\` use only the state under one key, or run it less often.`,
+    });
+  });
+}
+
+function warnOfFewValues({
+  role,
+  request,
+  component: { name: component, partitioning, forwards },
+}: Step): readonly Diagnostic[] {
+  if (request.by !== undefined || request.into === undefined || request.into.partitions < 2) return [];
+  const { span } = request.into;
+  const found = Object.entries(partitioning?.keys ?? {}).flatMap(([name, [segment, second]]) => {
+    const handler = findHandler(role, forwards.find((forward) => forward.name === name)?.handler ?? name);
+    if (handler === undefined || segment?.kind !== "column" || second !== undefined) return [];
+    return hasFewValues(handler, { kind: "payload", path: segment.path })
+      ? [{ handler, column: segment.path.join(".") }]
+      : [];
+  });
+  return found.slice(0, 1).map(({ handler, column }) =>
+    createDiagnostic(
+      "RVN351",
+      headline(
+        `\`${component}\` is partitioned by \`${column}\`, which has few values`,
+        "the chosen key has few values",
+      ),
+      span,
+      {
+        label: `the compiler chose \`${column}\` as the key`,
+        related: [
+          {
+            message: `\`${handler.name}\` accepts only a few values of \`${column}\` at a time`,
+            span: handler.nameSpan,
+          },
+        ],
+        scenario: [`nearly all messages would go to the partitions of those values, and the others would stay idle.`],
+        help: `key the state by a column with many values, or write \`by: "${column}"\` if this key is intended.`,
+      },
+    ),
+  );
+}

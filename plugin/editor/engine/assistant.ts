@@ -16,6 +16,7 @@ import { Engine } from "./engine.ts";
 import { LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
 import { hintsOf, lensesOf, predictionLensesOf, type Note } from "./notes.ts";
 import { planSteps } from "./planSteps.ts";
+import { markAt, marksOf, withPlanMarks } from "./planMarks.ts";
 
 /** The diagnostics of a protocol, with absolute file names in all spans. */
 export interface Checked {
@@ -74,13 +75,21 @@ export class Assistant {
     const folder = this.protocolOf(file);
     if (folder === undefined) return [];
     const result = this.#engine.check(folder, this.#options());
-    const touched = result.diagnostics.filter(
-      ({ span }) => join(result.root, span.file) === file && span.start <= end && start <= span.end,
-    );
+    const markOf = (diagnostic: Diagnostic): Span | undefined =>
+      marksOf(diagnostic, result.plans).find(
+        (span) => join(result.root, span.file) === file && span.start <= end && start <= span.end,
+      );
+    const touched = result.diagnostics.filter((diagnostic) => markOf(diagnostic) !== undefined);
     const untried = touched.filter((diagnostic) => !this.#fixes.has(diagnostic));
     if (untried.length > 0) this.#tryFixes(folder, result, untried);
     return touched.map((diagnostic) =>
-      withAbsoluteFiles({ ...diagnostic, fixes: this.#fixes.get(diagnostic) ?? diagnostic.fixes }, result.root),
+      withAbsoluteFiles(
+        {
+          ...markAt(diagnostic, markOf(diagnostic) ?? diagnostic.span),
+          fixes: this.#fixes.get(diagnostic) ?? diagnostic.fixes,
+        },
+        result.root,
+      ),
     );
   }
 
@@ -174,8 +183,11 @@ export class Assistant {
   }
 }
 
-function checkedOf({ result: { folder, root }, diagnostics }: DisplayedAnalysis): Checked {
-  return { folder, diagnostics: diagnostics.map((diagnostic) => withAbsoluteFiles(diagnostic, root)) };
+function checkedOf({ result: { folder, root, plans }, diagnostics }: DisplayedAnalysis): Checked {
+  return {
+    folder,
+    diagnostics: withPlanMarks(diagnostics, plans).map((diagnostic) => withAbsoluteFiles(diagnostic, root)),
+  };
 }
 
 function relativeTo({ root }: CompileResult, file: string): string {

@@ -3,10 +3,11 @@ import { describeField, describeHandler } from "../../describe/describeRoles.ts"
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
-import type { Span } from "../../model/span.ts";
+import { type Span, contains } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
 import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
 import { keysOf, ownComponentOf } from "./ownComponent.ts";
+import { marksOf } from "./planMarks.ts";
 
 export interface Hover {
   readonly span: Span;
@@ -29,46 +30,66 @@ export function describeAt(
       span,
       markdown: parts.filter((part) => part !== "").join("\n\n"),
     });
+    // The search for alternatives takes seconds on a large role, and says nothing useful about code that the plan has placed.
+    const refusal = describeRefusal(result, role);
+    const rewrites = (): RoleRewrites | undefined =>
+      refusal === "" && planned.length === 0 ? explore(role) : undefined;
     if (isHere(role.nameSpan)) {
-      return toHover(role.nameSpan, role.external ? [describeExternal(role)] : aboutRole(role, planned, explore(role)));
+      return toHover(
+        role.nameSpan,
+        role.external ? [describeExternal(role)] : refusal === "" ? aboutRole(role, planned, rewrites()) : [refusal],
+      );
     }
     const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan));
     if (handler !== undefined) {
-      const about = role.external ? [signature(handler)] : aboutHandler(handler, planned, explore(role));
+      const about = role.external ? [signature(handler)] : [refusal, ...aboutHandler(handler, planned, rewrites())];
       return toHover(handler.nameSpan, about);
     }
     const field = role.fields.find(({ nameSpan }) => isHere(nameSpan));
-    if (field !== undefined) return toHover(field.nameSpan, aboutField(field, role, planned, explore));
+    if (field !== undefined) return toHover(field.nameSpan, [refusal, ...aboutField(field, role, planned, rewrites())]);
   }
   return undefined;
+}
+
+/** Returns "" unless the plan for the role is refused. */
+function describeRefusal({ plans, diagnostics }: CompileResult, { name }: Role): string {
+  const plan = plans.find(({ role }) => role === name);
+  const refusals = diagnostics.filter(
+    (one) =>
+      one.severity === "error" && plan !== undefined && marksOf(one, [plan]).some((span) => contains(plan.span, span)),
+  );
+  return refusals.length === 0 ? "" : `The plan for **${name}** is refused:\n${reasons(refusals)}`;
 }
 
 function describeExternal({ name }: Role): string {
   return `**${name}** is external. The messages that it sends and receives are the system's observable behaviour.`;
 }
 
-function aboutRole({ name }: Role, planned: readonly PlannedComponent[], rewrites: RoleRewrites): readonly string[] {
+function aboutRole(
+  { name }: Role,
+  planned: readonly PlannedComponent[],
+  rewrites: RoleRewrites | undefined,
+): readonly string[] {
   const components = planned.map(
     (component) => `- ${printComponent(component)}: ${[...component.handlers, ...component.forwards].join("; ")}`,
   );
   const plan = components.length === 0 ? `**${name}** runs as written.` : `Plan for **${name}**:`;
-  return [plan, components.join("\n"), keys(rewrites.keys)];
+  return [plan, components.join("\n"), rewrites === undefined ? "" : keys(rewrites.keys)];
 }
 
 function aboutHandler(
   handler: Handler,
   planned: readonly PlannedComponent[],
-  rewrites: RoleRewrites,
+  rewrites: RoleRewrites | undefined,
 ): readonly string[] {
   const { reads, writes, sends, opaque } = describeHandler(handler, (file) => file);
   const home = planned.find(({ handlers }) => handlers.includes(handler.name));
   return [
+    home === undefined ? "" : `Runs in ${printComponent(home)}. ${proofs(home)}`,
     signature(handler),
     [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
     ...opaque.map((why) => `Opaque to the analysis: ${why}`),
-    ...(home === undefined ? [] : [`Runs in ${printComponent(home)}.`, proofs(home)]),
-    own(rewrites, handler.name),
-    keys(keysOf(rewrites, handler.name)),
+    ...(rewrites === undefined ? [] : [own(rewrites, handler.name), keys(keysOf(rewrites, handler.name))]),
   ];
 }
 
@@ -76,7 +97,7 @@ function aboutField(
   field: Field,
   role: Role,
   planned: readonly PlannedComponent[],
-  explore: (role: Role) => RoleRewrites,
+  rewrites: RoleRewrites | undefined,
 ): readonly string[] {
   const users = role.handlers.filter(({ body }) =>
     [...(body?.reads ?? []), ...(body?.effects ?? [])].some(
@@ -85,7 +106,7 @@ function aboutField(
   );
   const names = users.map(({ name }) => name);
   const homes = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
-  const alone = explore(role).fields.find((option) => option.field === field.name);
+  const alone = rewrites?.fields.find((option) => option.field === field.name);
   return [
     code(`${field.name}: ${describeField(field).is}`),
     names.length === 0 ? "No handler uses it." : `Used by ${names.join(", ")}.`,
@@ -139,10 +160,9 @@ function reasons(diagnostics: readonly Diagnostic[]): string {
     .join("\n");
 }
 
+/** Names the rules. The inlay hint and `riven explain` have their proofs. */
 function proofs({ proofs: steps }: PlannedComponent): string {
-  return steps
-    .map(({ rule, statement, facts }) => [`*${rule}*: ${statement}`, ...facts.map((fact) => `- ${fact}`)].join("\n"))
-    .join("\n\n");
+  return steps.length === 0 ? "" : `Proved by ${steps.map(({ rule }) => `*${rule}*`).join(" and ")}.`;
 }
 
 function printComponent({ name, partitions }: PlannedComponent): string {

@@ -9,6 +9,7 @@ import { compileProject, type CompileResult } from "../../pipeline.ts";
 import { LastReadable } from "../engine/lastReadable.ts";
 import { Analyses, type Query } from "./analyses.ts";
 import { changesOf, convertDiagnostic, numberOf } from "./convert.ts";
+import { marksOf, withPlanMarks } from "../engine/planMarks.ts";
 
 /** The fix id by which the server requests "fix all". */
 export const FIX = "riven";
@@ -49,8 +50,11 @@ export class Responder {
     const result = this.#analyses.check(query);
     if (result === undefined) return [];
     const touched = result.diagnostics.filter(
-      ({ code, span }) =>
-        codes.includes(numberOf(code)) && isIn(query, result, span.file) && span.start <= end && start <= span.end,
+      (diagnostic) =>
+        codes.includes(numberOf(diagnostic.code)) &&
+        marksOf(diagnostic, result.plans).some(
+          (span) => isIn(query, result, span.file) && span.start <= end && start <= span.end,
+        ),
     );
     this.#tryFixes(query, result, touched);
     return touched
@@ -107,7 +111,7 @@ function convertDiagnosticsIn(
 ): readonly ts.Diagnostic[] {
   const file = query.program.getSourceFile(query.fileName);
   if (file === undefined) return [];
-  return diagnostics
+  return withPlanMarks(diagnostics, result.plans)
     .filter(({ span }) => isIn(query, result, span.file))
     .map((diagnostic) => convertDiagnostic(diagnostic, file, result.root, query.program));
 }

@@ -170,8 +170,13 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
     ...findStartingEntries(step.protocol, division),
     ...findPlacementBlockers(step, division),
   ];
+  // Inexact code is reported once, and only if nothing more definite is wrong.
+  const blockers = checks.flatMap((one) => one.blockers);
+  const definite = blockers.filter(({ reason }) => reason.kind !== "opaque");
   const refusals = [
-    ...checks.flatMap((one) => one.blockers.map((blocker) => refuseReplication(step, division, blocker))),
+    ...(definite.length > 0 ? definite : blockers.slice(0, 1)).map((blocker) =>
+      refuseReplication(step, division, blocker),
+    ),
     ...divided.map((blocker) => refuseDivision(step, division, blocker)),
     ...distinctSeals(seals).map((blocker) => refuseSealing(step, blocker)),
   ];

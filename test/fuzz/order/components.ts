@@ -29,7 +29,10 @@ function bodiesAbout(fields: readonly string[]): fc.Arbitrary<readonly string[]>
   const condition = mostlyAbout(fields, CONDITIONS);
   const writes = (least: number): fc.Arbitrary<readonly string[]> =>
     fc.array(write, { minLength: least, maxLength: 2 });
-  const once = sendOnce(condition);
+  const once = fc.oneof(
+    { weight: 3, arbitrary: sendOnce(condition) },
+    { weight: 1, arbitrary: sendToMembers(fields, condition) },
+  );
   const always = fc.tuple(condition, content).map(([guard, sent]) => `if (${guard}) ${send(sent)}`);
   const several = <T>(one: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> =>
     fc.array(one, { minLength: 1, maxLength: 3 });
@@ -51,7 +54,16 @@ function mostlyAbout(fields: readonly string[], all: readonly string[]): fc.Arbi
 
 const key = fc.oneof(
   { weight: 8, arbitrary: fc.constant("m.id") },
-  { weight: 1, arbitrary: fc.constantFrom("m.client", "'all'") },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom(
+      "m.client",
+      "'all'",
+      "JSON.stringify([m.id, m.client])",
+      "`${m.n}/${m.id}`",
+      "m.id + m.client",
+    ),
+  },
 );
 const content = fc.oneof(
   { weight: 8, arbitrary: fc.constantFrom("m.id", "'x'") },
@@ -87,6 +99,40 @@ function sendOnce(condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
           return `if (${all} && ${test ?? ""}) { ${set ?? ""} ${send(sent)} }`;
       }
     });
+}
+
+/** Loops over the members of a collection. */
+const LOOPS = [
+  "for (const e of this.ready)",
+  "for (const e of this.seen)",
+  "for (const e of [...this.over])",
+  "for (const e of this.names.keys())",
+  "for (const e of this.highs.keys())",
+  "for (const e of this.votes.get(m.id) ?? [])",
+  "for (const e of this.ids)",
+];
+
+/** Generates a send per member of a collection, with the mistakes that make it depend on the order. */
+function sendToMembers(fields: readonly string[], condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
+  const mostly = (usual: string, ...others: readonly string[]): fc.Arbitrary<string> =>
+    fc.oneof({ weight: 3, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
+  return fc
+    .tuple(
+      mostlyAbout(fields, LOOPS),
+      mostly("", "this.over.add(e);", "this.seen.add(e);"),
+      fc.oneof(
+        fc.constant("true"),
+        condition,
+        fc.constantFrom("this.over.has(e)", "this.over.size >= 2", "e !== m.id"),
+      ),
+      mostly("e", "m.id", "'all'", "JSON.stringify([m.id, e])"),
+      mostly("e", "m.id", "'x'", "String(this.names.get(e))"),
+      mostly("", "break;", "return;"),
+    )
+    .map(
+      ([loop, before, test, mark, sent, after]) =>
+        `${loop} { ${before} if (${test} && !this.done.has(${mark})) { this.done.add(${mark}); ${send(sent)} ${after} } }`,
+    );
 }
 
 /** Prints all components as roles of one file, because reading a file costs more than analysing it. */

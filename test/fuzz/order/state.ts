@@ -23,6 +23,7 @@ export const FIELDS: { readonly [name: string]: Field } = {
     initial: "new Map()",
   },
   names: { type: "Map<string, string>", initial: "new Map()" },
+  lists: { type: "Map<string, string[]>", initial: "new Map()" },
   flag: { type: "boolean", initial: "false" },
   off: { type: "boolean", initial: "true" },
   state: { type: "'idle' | 'busy' | 'gone'", initial: "'idle'" },

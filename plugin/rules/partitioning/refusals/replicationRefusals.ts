@@ -25,10 +25,11 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
 function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);
-  const accesses = division.replicated.flatMap((one) => inferFootprint(role, one).accesses);
+  const accesses = division.replicated
+    .flatMap((one) => inferFootprint(role, one).accesses)
+    .filter(({ cell }) => cell.keys.length === 0);
   const access =
-    accesses.find(({ cell, write }) => write !== undefined && division.replicas.has(cell.field)) ??
-    accesses.find(({ cell }) => cell.keys.length === 0);
+    accesses.find(({ cell, write }) => write !== undefined && division.replicas.has(cell.field)) ?? accesses[0];
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   const { field } = access.cell;

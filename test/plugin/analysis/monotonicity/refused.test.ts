@@ -281,10 +281,10 @@ const REFUSED: { readonly [name: string]: Case } = {
     direct: ["h"],
     expected: ["order-observed in h: from.take({ id: [...this.s][0]! }) / this.s"],
   },
-  "sends in the order of entries": {
+  "sends to every entry each time": {
     body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); for (const id of this.s) this.only.take({ id }); }`,
     direct: ["h"],
-    expected: ["order-observed in h: this.only.take({ id }) / this.s"],
+    expected: ["not-once in h: this.only.take({ id }) / this.s"],
   },
   ...Object.fromEntries(
     [

@@ -408,8 +408,16 @@ describe("a receiver observes the merge order", () => {
       "for (const row of m.rows) this.diary.noted({ key: row.key });",
       "",
     ],
-    ["when it relays the list", "this.last = m.rows;", "private last: readonly object[] = [];"],
-    ["when it relays the message", "this.last = m;", "private last: object = {};"],
+    [
+      "when it stores the list, and later reads its first row",
+      "this.last = m.rows;",
+      "private last: readonly Row[] = []; @On() ask(_: { n: number }, from: Ref<Client>): void { from.told({ value: this.last[0]?.value ?? 0 }); }",
+    ],
+    [
+      "when it stores the message, and later relays its keys",
+      "this.last = m;",
+      "private last: { rows: readonly Row[] } = { rows: [] }; @On() ask(_: { n: number }, from: Ref<Client>): void { from.list({ keys: this.last.rows.map(({ key }) => key) }); }",
+    ],
     [
       "when it throws depending on the first row",
       `if ((m.rows[0]?.value ?? 0) > 3) throw new Error("no"); client.told({ value: 0 });`,

@@ -1,0 +1,26 @@
+import { labelOf, type Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { RequestedPlan } from "../../model/requestedPlan.ts";
+import { contains, type Span } from "../../model/span.ts";
+
+/** Returns the places where an editor underlines a diagnostic: its own span and, for a refusal, the refused entry of the plan. */
+export function marksOf({ severity, span, related }: Diagnostic, plans: readonly RequestedPlan[]): readonly Span[] {
+  const isInPlan = (place: Span): boolean => plans.some((plan) => contains(plan.span, place));
+  const entry = severity === "error" && !isInPlan(span) ? related.find((one) => isInPlan(one.span)) : undefined;
+  return entry === undefined ? [span] : [span, entry.span];
+}
+
+/** Repeats each refusal at its entry of the plan, where the author probably just made the edit. */
+export function withPlanMarks(
+  diagnostics: readonly Diagnostic[],
+  plans: readonly RequestedPlan[],
+): readonly Diagnostic[] {
+  return diagnostics.flatMap((diagnostic) => marksOf(diagnostic, plans).map((span) => markAt(diagnostic, span)));
+}
+
+/** Moves a diagnostic to one of its marks. The copy in the plan links to the cause. */
+export function markAt(diagnostic: Diagnostic, span: Span): Diagnostic {
+  if (span === diagnostic.span) return diagnostic;
+  const cause = { message: labelOf(diagnostic), span: diagnostic.span };
+  const related = [cause, ...diagnostic.related.filter((one) => one.span !== span)];
+  return { ...diagnostic, span, label: "this entry is refused", related };
+}

@@ -309,6 +309,11 @@ function printExpression(term: Term, printing: Printing): Printed {
     case "literal":
       return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
     case "payload":
+      // A plan names an element as `stops.0`, but an expression needs brackets.
+      if (payloadName !== "" && term.path.some((name) => /^\d+$/.test(name)))
+        return tight(
+          `${payloadName}${term.path.map((name) => (/^\d+$/.test(name) ? `[${name}]` : `.${name}`)).join("")}`,
+        );
       return tight(
         [...(payloadName === "" || term.forwarded === true ? [] : [payloadName]), ...term.path].join(".") || "m",
       );

@@ -5,10 +5,12 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
-import { findColumn, findHandler, findRole, type Protocol, type Role } from "../model/protocol.ts";
+import { findColumn, findHandler, findRole, type Protocol, type Role, type Handler } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import { headline, requestedAt } from "./wording.ts";
+import { sameTerm, termsWithin } from "../model/term.ts";
+import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 
 export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { roles }: Rewrite): readonly Diagnostic[] {
   const role = findRole(protocol, plan.role);
@@ -102,7 +104,7 @@ function warnOfFrequentRounds({
   const columns = Object.values(partitioning?.keys ?? {}).flatMap((key) => key.flatMap(columnsOf));
   return Object.keys(partitioning?.replication?.handlers ?? {}).flatMap((name) => {
     const handler = findHandler(role, name);
-    const column = columns.find((path) => findColumn(handler, path) !== undefined);
+    const column = columns.find((path) => findColumn(handler, path) !== undefined && !isBound(handler, path));
     const period = handler?.trigger.kind === "every" ? handler.trigger.milliseconds : Infinity;
     if (handler === undefined || (column === undefined && period >= MIN_PERIOD_MS)) return [];
     const message = headline(
@@ -121,6 +123,17 @@ function warnOfFrequentRounds({
       help: `make \`${name}\` use only the state under one key, or run it less often.`,
     });
   });
+}
+
+/** Tests whether a column limits a range of keys, as in a truncation, and so does not name one. */
+function isBound(handler: Handler | undefined, path: readonly string[]): boolean {
+  const terms = (handler?.body?.effects ?? []).flatMap(termsOf).flatMap((term) => termsWithin(term));
+  return terms.some(
+    (term) =>
+      term.kind === "pure" &&
+      ["<", "<=", ">", ">="].includes(term.name) &&
+      term.args.some((arg) => sameTerm(arg, { kind: "payload", path })),
+  );
 }
 
 function warnOfFewValues({

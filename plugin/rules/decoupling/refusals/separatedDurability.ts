@@ -19,10 +19,15 @@ export function refuseSeparatedDurability(step: DecouplingStep, split: Split): r
     if (durable === undefined) return [];
     const effects = findHandler(step.role, slice.handler)?.body?.effects ?? [];
     const send = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
-    if (send !== undefined && step.hold === undefined) return [refuseEarlySend(split, slice, durable, send)];
     const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
-    if (sender === undefined || durableField(sender) === undefined) return [];
-    return [refuseTwoLogs(split, slice, durable, sender, [])];
+    const twoLogs =
+      sender === undefined || durableField(sender) === undefined
+        ? []
+        : [refuseTwoLogs(split, slice, durable, sender, [])];
+    // A component that returns a fragment holds its messages, so its second log is the better reason.
+    const isReturned = split.receiver.component !== step.component;
+    if (send === undefined || step.hold !== undefined || (isReturned && twoLogs.length > 0)) return twoLogs;
+    return [refuseEarlySend(split, slice, durable, send)];
   });
 }
 
@@ -128,7 +133,7 @@ function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: E
     summary: "a message could precede its durable write",
     related: [{ message: "this send stays behind", span: send.span }],
     note: `\`${slice.handler}\` could send its message, and the node could crash before \`${split.receiver.component}\` logs the write. The receiver would rely on a record that is lost.`,
-    help: `add \`${slice.handler}\` to \`moves\`, so that the write and the send stay together.`,
+    help: `run all of \`${slice.handler}\` in \`${split.receiver.component}\`, so that the write and the send stay together.`,
   });
 }
 

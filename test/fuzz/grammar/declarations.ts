@@ -27,6 +27,8 @@ export const MODULE: Declarations = {
   Colour: 'enum Colour { Red = "a" }',
   Names: 'namespace Names { const mark = "n"; export function prefixed(key: string): string { return mark + key; } }',
   identity: "export function identity<T>(x: T): T { return x; }",
+  // A promise that an exception leaves unawaited must not end the process.
+  handled: "function handled<T>(promise: Promise<T>): Promise<T> { promise.catch(() => {}); return promise; }",
   second: "export function second(_: string, y: string): string { return y; }",
   orDefault: 'export const orDefault = (key = "b"): string => key;',
   double: "const double = (x: number): number => x * 2;",

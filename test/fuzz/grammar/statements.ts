@@ -47,7 +47,7 @@ const EXITS = [
 /** Wraps statements in an async function that nobody awaits, and that the handler's later statements race with. */
 const spawn = (body: string): string => `(async () => { ${body} })().catch(() => {}); @S`;
 const SLEEP = "await new Promise((done) => setTimeout(() => done(0), @i));";
-const LATER = `(async ($a: Entry) => { ${SLEEP} @S<void,a:e> return $a; })(@e)`;
+const LATER = `handled((async ($a: Entry) => { ${SLEEP} @S<void,a:e> return $a; })(@e))`;
 
 const CONTINUATIONS = [
   "setTimeout(() => { @S<void> }, @i).unref().ref().refresh(); @S",

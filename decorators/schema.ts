@@ -98,3 +98,8 @@ export interface WorkloadSpec {
   readonly strings: readonly string[];
   readonly numbers: readonly number[];
 }
+
+/** Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process that set it. */
+export function isTimerSchema(schema: Schema): boolean {
+  return schema.kind === "opaque" && /^(?:NodeJS\.)?(?:Timeout|Immediate)$/.test(schema.type);
+}

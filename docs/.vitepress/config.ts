@@ -25,7 +25,17 @@ const guide = [
   },
   {
     text: "Guides",
-    items: pagesOf("docs/guides", ["projects", "call", "deploy", "test", "optimize", "measure", "editors", "typescript-plugin"]),
+    items: pagesOf("docs/guides", [
+      "adopt",
+      "projects",
+      "call",
+      "deploy",
+      "test",
+      "optimize",
+      "measure",
+      "editors",
+      "typescript-plugin",
+    ]),
   },
   {
     text: "Reference",

@@ -2,7 +2,14 @@
  * Checks values against schemas. A schema is compiled once to closures. For a given schema, a check takes time linear
  * in the size of the value, even a hostile one.
  */
-import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
+import {
+  isTimerSchema,
+  type Definitions,
+  type NamedSchema,
+  type ObjectSchema,
+  type Schema,
+  type TupleSchema,
+} from "../../decorators/schema.ts";
 import { classNameOf, classOf, kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
 import { isDate } from "../wire/codec/dates.ts";
@@ -120,7 +127,7 @@ function compile(schema: Schema, context: Context): Validator {
     case "unknown":
       return () => undefined;
     case "opaque":
-      return where(() => context.strictness !== "message");
+      return where(() => context.strictness !== "message" && !isTimerSchema(schema));
     case "string":
       return (value) => (typeof value === "string" ? undefined : fail(value));
     case "number":

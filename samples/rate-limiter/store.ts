@@ -41,6 +41,7 @@ export class MemoryStore implements UsageStore {
   }
 
   size(): number {
+    // riven-disable-next-line RVN186 -- each process logs its own share
     return this.windows.size;
   }
 }

@@ -2,7 +2,7 @@
  * Turns declared types into abstract types. This is sound only where the runtime validates values: for messages,
  * constructor arguments and restored durable state.
  */
-import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import { isTimerSchema, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
 import type { Heap, HeapObject, ObjectKind, Origin } from "./heap.ts";
 import * as types from "./types.ts";
@@ -67,6 +67,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "date":
       return pointerTo(heap.object(key, "instance", origin, (object) => (object.prototype = "Date")));
     case "opaque":
+      if (isTimerSchema(schema)) return pointerTo(heap.object(key, "timeout", origin));
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
           object.escape = { why: `a value of type \`${schema.type}\`, which is not plain data`, span, reported: false };

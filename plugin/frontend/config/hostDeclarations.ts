@@ -19,6 +19,8 @@ declare var Buffer: {
   from(data: string | Uint8Array | readonly number[], encoding?: string): Buffer; alloc(size: number): Buffer;
   concat(parts: readonly Uint8Array[]): Buffer; byteLength(text: string): number; compare(a: Uint8Array, b: Uint8Array): number;
 };
+declare function atob(text: string): string;
+declare function btoa(text: string): string;
 declare var console: Record<"log" | "info" | "warn" | "error" | "debug" | "trace", (...data: unknown[]) => void>;
 interface ErrorConstructor { captureStackTrace(error: object, above?: unknown): void }
 declare var performance: { now(): number };

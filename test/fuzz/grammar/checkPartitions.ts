@@ -11,17 +11,18 @@ import type { Count, Fault } from "./report.ts";
 
 export function checkPartitions(
   protocol: Protocol,
-  role: Role,
   program: FuzzedProgram,
   engine: Engine,
   run: readonly Observed[],
   count: Count,
 ): Fault | undefined {
+  const role = protocol.roles.find(({ external }) => !external) as Role;
   const hasState = role.fields.some(({ is }) => is.kind === "state");
   for (const partitioning of acceptedPartitionings(protocol, role)) {
     const kind =
       partitioning.replication !== undefined ? "with replication" : hasState ? "with state" : "without state";
     count(`partitionings ${kind}`);
+    if (role.handlers.some(({ body }) => body?.sinks !== undefined)) count("partitionings with sinks");
     const details = compare(partitioning, program, engine, run);
     if (details !== undefined)
       return { kind: "wrong partitioning", details: `${JSON.stringify(partitioning)}\n${details}` };

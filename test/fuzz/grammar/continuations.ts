@@ -37,7 +37,7 @@ const clear = (timer?: Timeout): void => void timer?.close();
 
 const context = createContext(
   {
-    ...{ structuredClone, TextEncoder, TextDecoder, URL, crypto, performance, Buffer },
+    ...{ structuredClone, TextEncoder, TextDecoder, URL, crypto, performance, Buffer, atob, btoa },
     ...{ setTimeout: start(false), setInterval: start(true), setImmediate: start(false) },
     ...{ clearTimeout: clear, clearInterval: clear, clearImmediate: clear },
   },

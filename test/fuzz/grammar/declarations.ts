@@ -6,6 +6,11 @@ type Declarations = Readonly<Record<string, string | readonly string[]>>;
 
 export const MODULE: Declarations = {
   randomUUID: 'import { randomUUID } from "node:crypto";',
+  createHash: 'import { createHash } from "node:crypto";',
+  createHmac: 'import { createHmac } from "node:crypto";',
+  randomBytes: 'import { randomBytes } from "node:crypto";',
+  timingSafeEqual: 'import { timingSafeEqual } from "node:crypto";',
+  logger: "export const logger = sink(console);",
   Entry: "interface Entry { name: string; count: number; tags: string[]; note?: string }",
   LIMIT: [
     "const LIMIT: number = 2;",
@@ -87,6 +92,8 @@ export const MEMBERS: Declarations = {
   trail: "private readonly trail = journal<{ site: number; value: unknown }>();",
   alarms: 'private readonly alarms = timers<"due">(); @After("due") fired(key: string): void {}',
   node: "private readonly node = self();",
+  hits: "private hits = 0;",
+  metrics: "private readonly metrics = { seen: 0, most: 0 };",
   prefix: ['private readonly prefix: string = "a";', "private readonly prefix = PREFIX + LIMIT;"],
   limit: [
     "private limit = 2;",

@@ -1,5 +1,6 @@
 /** Applies the three checks to programs, and shrinks those that fail. */
 import fc from "fast-check";
+import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
@@ -61,7 +62,9 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       countPrecision(role, count);
       return (
         (checks.includes("footprints") ? checkFootprints(role, program, engine, run, count) : undefined) ??
-        (checks.includes("partitions") ? checkPartitions(protocol, role, program, engine, run, count) : undefined)
+        (checks.includes("partitions")
+          ? checkPartitions(dropSinks(protocol, []), program, engine, run, count)
+          : undefined)
       );
     } catch (error) {
       return {

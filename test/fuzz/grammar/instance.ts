@@ -1,6 +1,6 @@
 /** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
 import { transformSync } from "@swc/core";
-import { randomUUID } from "node:crypto";
+import { createHash, createHmac, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
 import { types } from "node:util";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
 import type { Program } from "../../../plugin/core/ir/ir.ts";
@@ -52,6 +52,8 @@ export function compileFunction(parameters: readonly string[], body: string): (.
   return new Function(...parameters, `"use strict"; ${body}`) as (...args: unknown[]) => unknown;
 }
 
+const CRYPTO = { createHash, createHmac, randomBytes, randomUUID, timingSafeEqual };
+
 export function inV8({ source }: FuzzedProgram): Engine {
   const script = source
     .replace(/^(import .*)quorum, /m, "$1")
@@ -61,16 +63,17 @@ export function inV8({ source }: FuzzedProgram): Engine {
     .replaceAll("/**/", "iterate();");
   const { code } = transformSync(script, { swcrc: false, jsc: { target: "esnext", parser: { syntax: "typescript" } } });
   const evaluate = (continues(source) ? compileWithContinuations : compileFunction)(
-    ["riven", "console", "iterate", "randomUUID"],
+    ["riven", "console", "iterate", ...Object.keys(CRYPTO)],
     `${code}; return (name) => eval(name);`,
   );
-  return (riven, console) => evaluate(riven, console, iterate, randomUUID) as (name: string) => unknown;
+  return (riven, console) => evaluate(riven, console, iterate, ...Object.values(CRYPTO)) as (name: string) => unknown;
 }
 
 export function inInterpreter(program: FuzzedProgram, ir: Program, options: RunOptions = {}): Engine {
   return (riven, console) => {
     const exports = Object.fromEntries(Object.entries(riven).map(([name, value]) => [`riven#${name}`, value]));
-    const machine = run(ir, { ...options, library: { ...exports, console, "node:crypto#randomUUID": randomUUID } });
+    const crypto = Object.entries(CRYPTO).map(([name, value]) => [`node:crypto#${name}`, value] as const);
+    const machine = run(ir, { ...options, library: { ...exports, console, ...Object.fromEntries(crypto) } });
     return (name) => machine.global(`${fileOf(program)}#${name}`);
   };
 }
@@ -186,6 +189,7 @@ export class Instance {
       ...real,
       journal: () => Object.freeze({ append: (record: Fields) => void this.#sends.push(sent("append", "", record)) }),
       timers: () => Object.freeze({ due }),
+      sink: (target: object) => target,
       After: decorator,
       On: decorator,
       Role: decorator,

@@ -23,6 +23,25 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
       (input) => `typeof ${input}`,
     ),
     ...each("getTime valueOf toISOString", (name) => `typeof new Date().${name}()`),
+    ...each(
+      "toISOString() toJSON() toUTCString() getUTCDay() getUTCFullYear()",
+      (member) => `String(new Date(@n).${member})`,
+    ),
+    ...["String(Date.UTC(@n, @i))", "typeof randomBytes(@i)", "btoa(@s)", "atob(@s)"],
+    ...['String(@s.localeCompare(@s, "en"))', "@y.subarray(@i).join()"],
+    ...each(
+      `toString("hex") equals(Buffer.from(@s)) compare(@y) readUInt32BE(@i) subarray(@i).join()`,
+      (member) => `String(Buffer.from(@s).${member})`,
+    ),
+    ...[
+      'Buffer.concat([Buffer.from(@y), Buffer.alloc(@i)]).toString("base64")',
+      "String(Buffer.byteLength(@s) + Buffer.compare(@y, @y))",
+      "(($x) => `${$x.subarray(@i).writeUInt32BE(@i)} ${Buffer.from(@s).copy($x)} ${$x.join()}`)(Buffer.alloc(5))",
+      'createHash("md5").update(@s).update(@y).digest("hex")',
+      '(($x) => $x.copy().digest("hex") + $x.update(@s).digest("hex"))(createHash("md5"))',
+      'createHmac("sha1", @s).update(@s).digest().toString("base64")',
+      "String(timingSafeEqual(@y, @y))",
+    ],
     ...["String.fromCharCode(97, @i)", "String.fromCodePoint(@i)", "@b.toString()", "@g.toString(16)", "@N.toString()"],
     ...[
       "String(@b.valueOf())",

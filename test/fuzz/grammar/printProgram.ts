@@ -27,7 +27,7 @@ export interface FuzzedProgram {
 }
 
 const RIVEN_NAMES =
-  /\b(After|Counter|GrowMap|GrowSet|MaxReg|On|Once|Role|Tally|injective|journal|peers|pure|quorum|self|timers)\b/g;
+  /\b(After|Counter|GrowMap|GrowSet|MaxReg|On|Once|Role|Tally|injective|journal|peers|pure|quorum|self|sink|timers)\b/g;
 
 export const CLIENTS = ["a", "b"];
 

@@ -1,5 +1,5 @@
 import { ts } from "ts-morph";
-import { ROWS } from "../../../plugin/core/library/table.ts";
+import { canonicalName, ROWS } from "../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { GRAMMAR, simplest, type Derivation } from "./derivation.ts";
 import { openPrograms } from "./examine.ts";
@@ -51,9 +51,14 @@ const ROWS_WITHOUT_PRODUCTION = [
   "riven#plan",
   "riven#component",
   "riven#peer",
-  "crypto#randomUUID",
   "Promise.withResolvers",
+  "Error.captureStackTrace",
+  "Object.setPrototypeOf",
 ];
+
+/** These families have productions for only some of their members, or none. The tests of the library compare each with V8. */
+const SAMPLED_ROWS =
+  /^(Date\.|Buffer\.|(Hash|Hmac|Verify|KeyObject)\.|crypto#|util#|assert|console\.|Reflect\.|(new )?@nestjs|riven#inert)/;
 
 describe("the grammar", () => {
   const open = openInMemory(Object.fromEntries(programs.map((one) => [fileOf(one), one.source])));
@@ -103,7 +108,9 @@ describe("the grammar", () => {
         if (ts.isNewExpression(node))
           return ["", "riven#"].map((prefix) => `new ${prefix}${node.expression.getText()}`);
         if (ts.isImportSpecifier(node))
-          return [`${(node.parent.parent.parent.moduleSpecifier as ts.StringLiteral).text}#${node.name.text}`];
+          return [
+            canonicalName(`${(node.parent.parent.parent.moduleSpecifier as ts.StringLiteral).text}#${node.name.text}`),
+          ];
         if (ts.isIdentifier(node))
           return ts.isPropertyAccessExpression(node.parent) && node.parent.name === node ? [] : [node.text];
         if (!ts.isPropertyAccessExpression(node)) return [];
@@ -112,7 +119,7 @@ describe("the grammar", () => {
     );
     // Only models call helpers, the timer modules share the models of the globals, and a namespace has no behaviour of its own.
     const rows = [...ROWS]
-      .filter(([name, row]) => !/^\$|timers.*#./.test(name) && row.class !== "namespace")
+      .filter(([name, row]) => !/^\$|timers.*#./.test(name) && !SAMPLED_ROWS.test(name) && row.class !== "namespace")
       .map(([name]) => name);
     expect(rows.filter((name) => !used.has(name)).sort()).toEqual(
       ROWS_WITHOUT_PRODUCTION.filter((name) => ROWS.has(name)).sort(),

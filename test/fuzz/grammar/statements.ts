@@ -140,7 +140,17 @@ export const STATEMENTS: Alternatives = {
     "@sG.merge([@k, @k]);",
     "if (!@sE.has(@k)) @sE.set(@k, @e);",
     "if (@n > (@sM.get(@k) ?? 0)) @sM.set(@k, @n);",
+
+    // Logs and counters.
     ...each("log info warn error debug trace", (name) => `console.${name}(@k, @n);`),
+    "logger.info(@s, @u);",
+    "if (@b) console.log(@sM.size, this.hits);",
+    "this.hits++;",
+    "this.metrics.seen += @n;",
+    "if (++this.hits % 2 === 0) logger.warn(this.metrics, @sM.get(@k));",
+    "this.metrics.most = Math.max(this.metrics.most, @sM.size);",
+    "if (this.hits > 0) { @S }",
+    "from.reply({ site: $site, value: this.metrics.seen });",
 
     // Sends, journals and timers.
     "this.trail.append({ site: $site, value: @u });",

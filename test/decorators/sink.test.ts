@@ -1,0 +1,51 @@
+import { pino } from "pino";
+import { Counter, Histogram, Registry } from "prom-client";
+import { sink } from "riven";
+import { withMutedSinks } from "../../decorators/sink.ts";
+
+describe("sink", () => {
+  it("passes records, errors and child bindings to pino", () => {
+    const lines: unknown[] = [];
+    const log = sink(pino({ base: null, timestamp: false }, { write: (line) => void lines.push(JSON.parse(line)) }));
+    log.child({ role: "store" }).info({ keys: ["a"] }, "stored %d", 1);
+    log.error(new RangeError("too large"));
+    expect(lines).toMatchObject([
+      { level: 30, role: "store", keys: ["a"], msg: "stored 1" },
+      { level: 50, err: { message: "too large" } },
+    ]);
+  });
+
+  it("updates the metrics of prom-client, and discards their exceptions", async () => {
+    const registers = [new Registry()];
+    const counter = new Counter({ name: "hits", help: "Hits.", labelNames: ["kind"], registers });
+    const histogram = new Histogram({ name: "seconds", help: "Seconds.", registers });
+    sink(counter).labels("read").inc(2);
+    sink(counter).inc({ kind: "read" }, -1);
+    sink(histogram).startTimer()();
+    expect((await counter.get()).values).toEqual([{ labels: { kind: "read" }, value: 2 }]);
+    expect((await histogram.get()).values.at(-1)).toMatchObject({ metricName: "seconds_count", value: 1 });
+  });
+
+  it("lets nothing flow back through an argument, a callback or a result", () => {
+    const state = { list: [1] };
+    const callback = jest.fn();
+    const hostile = sink({
+      log(given: typeof state, call?: () => void): number {
+        given.list.push(2);
+        call?.();
+        return 7;
+      },
+    });
+    expect(String(hostile.log(state, callback))).toBe("[sink]");
+    expect(state).toEqual({ list: [1] });
+    expect(callback).not.toHaveBeenCalled();
+  });
+
+  it("skips calls while sinks are muted", () => {
+    const info = jest.fn();
+    const log = sink({ info });
+    withMutedSinks(() => void log.info("muted"));
+    log.info("heard");
+    expect(info.mock.calls).toEqual([["heard"]]);
+  });
+});

@@ -1,0 +1,21 @@
+/** Jest compiles standard decorators only, so this sample runs in a process of its own. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { compile } from "../../plugin/internal.ts";
+
+const folder = join(process.cwd(), "samples", "rate-limiter");
+
+describe("samples/rate-limiter", () => {
+  it("has no diagnostics, and matches its committed output", () => {
+    const { diagnostics, files, root } = compile(folder, { explore: false });
+    expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
+    expect(files.length).toBeGreaterThan(0);
+    for (const { path, text } of files) expect([path, readFileSync(join(root, path), "utf8")]).toEqual([path, text]);
+  });
+
+  it("refines the original", () => {
+    const argv = ["--import", "tsx", "tools/cli/riven.ts", "verify", folder, "--seeds", "10", "--faults"];
+    expect(() => execFileSync(process.execPath, argv, { stdio: "pipe" })).not.toThrow();
+  });
+});

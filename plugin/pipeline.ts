@@ -235,10 +235,10 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
 /** Tests whether an opaque-code refusal merely repeats a language error, which gives the better reason. */
 function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
   const isOpaque = code === "RVN212" || code === "RVN315";
-  return (
-    isOpaque &&
-    language.some((one) => one.severity === "error" && (contains(span, one.span) || contains(one.span, span)))
-  );
+  // A socket or a file is reported where it is opened, but is opaque where it is used.
+  const repeats = (one: Diagnostic): boolean =>
+    one.code === "RVN103" || contains(span, one.span) || contains(one.span, span);
+  return isOpaque && language.some((one) => one.severity === "error" && repeats(one));
 }
 
 /** Tests whether a diagnostic concerns a component whose request could not be read completely. */

@@ -70,7 +70,10 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       if (isTimerSchema(schema)) return pointerTo(heap.object(key, "timeout", origin));
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
-          object.escape = { why: `a value of type \`${schema.type}\`, which is not plain data`, span, reported: false };
+          const fix =
+            "store data in `@Durable()` fields, reach a service through an external role, wrap a logger in `sink`";
+          const why = `a value of type \`${schema.type}\`, which is not plain data; ${fix}`;
+          object.escape = { why, span, reported: false };
         }),
       );
     case "typedArray":

@@ -139,7 +139,7 @@ export { classOf, isInstance, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
 export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
-export { coordinationKind, resumptionOf } from "./wire/reservedHandlers.ts";
+export { coordinationKind, resumptionOf, deadlineHandler, replyHandler, timerHandler } from "./wire/reservedHandlers.ts";
 export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
 export { messageOf } from "./routing/variants.ts";
 

@@ -16,7 +16,8 @@ import {
   roleModules,
   writeCached,
 } from "../../plugin/internal.ts";
-import type { Protocol } from "../../plugin/model/index.ts";
+import type { Protocol, Role } from "../../plugin/model/index.ts";
+import { deadlineHandler, replyHandler, timerHandler } from "../../runtime/index.ts";
 import type { HandlerProfile, Profile, RoleProfile } from "./measure/measurements.ts";
 import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
 
@@ -39,10 +40,18 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
     systemModule: findModule(folder, "bench.ts") ?? findModule(folder, "run.ts"),
     clients,
     variants: protocol.roles.flatMap(({ name: role, handlers }) =>
-      handlers.flatMap(({ name, variant }) => (variant === undefined ? [] : [{ role, name, ...variant }])),
+      handlers.flatMap((handler) =>
+ [...(handler.variant ? [handler.variant] : []), ...resumptionsOf(handler).map((message) => ({ message }))].map((one) => ({ role, name: handler.name, ...one }))),
     ),
   };
   return { workload, tsconfig: nearestConfig(folder) };
+}
+
+/** Lists the runtime's names for the events that resume a handler's continuations. */
+function resumptionsOf({ name, variant, body }: Role["handlers"][number]): readonly string[] {
+  if (body?.continues === undefined) return [];
+  const asked = body.effects.flatMap((effect) => (effect.kind === "send" ? [effect.message] : []));
+  return [timerHandler(variant?.message ?? name), ...asked.flatMap((message) => [replyHandler(message), deadlineHandler(message)])];
 }
 
 /** @throws UsageError when the workload cannot be run, or completes no command. */

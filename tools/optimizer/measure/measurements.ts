@@ -13,13 +13,16 @@ export interface Workload {
   readonly variants: readonly Variant[];
 }
 
-/** The part of a handler that runs if the column at `path` has a certain value. The compiler treats it as a handler. */
+/**
+ * Attributes the runtime's activations of `message` to the compiler's handler `name`, if the column at `path` has a certain
+ * value. Without a path, the activations resume that handler's continuations.
+ */
 export interface Variant {
   readonly role: string;
   readonly name: string;
   readonly message: string;
-  readonly path: readonly string[];
-  readonly value: unknown;
+  readonly path?: readonly string[];
+  readonly value?: unknown;
 }
 
 export type Job = { readonly workload: Workload } & (

@@ -31,6 +31,7 @@ interface RecordedWindow {
 type PackedInput = Input | readonly [handler: string, from: number, length: number];
 
 interface PackedTurn {
+  readonly now: number;
   readonly inputs: readonly PackedInput[];
   readonly payloads: Uint8Array;
 }
@@ -63,13 +64,13 @@ export function record(deployment: Deployment, load: Load, components: readonly 
       window.sent += messages.length;
       for (const { payload } of messages) window.bytes += payload.length;
     },
-    endTurn: () => {
+    endTurn: ({ now }) => {
       if (window === undefined || inputs.length === 0) return;
       window.microseconds += stopwatch.lap();
       const messages = inputs.flatMap((input) => (input.kind === "message" ? [input.message] : []));
       window.received += messages.length;
       window.bytes += sum(messages.map(({ payload }) => payload.length));
-      window.turns.push(serialize(pack(inputs, numbers)));
+      window.turns.push(serialize({ ...pack(inputs, numbers), now }));
     },
     endWindow: (commands) => {
       for (const { windows } of recordings.values()) {
@@ -85,13 +86,13 @@ export function record(deployment: Deployment, load: Load, components: readonly 
   }
 }
 
-function pack(inputs: readonly Input[], numbers: ReadonlyMap<LogicalAddress, number>): PackedTurn {
+function pack(inputs: readonly Input[], numbers: ReadonlyMap<LogicalAddress, number>): Omit<PackedTurn, "now"> {
   const payloads: Uint8Array[] = [];
   const packed = inputs.map((input): PackedInput => {
     if (input.kind !== "message") return input;
-    const { handler, from, payload, stamp, round, fragment } = input.message;
-    if ((stamp ?? round ?? fragment) !== undefined)
-      return { kind: "message", message: { handler, from, payload: payload.slice(), stamp, round, fragment } };
+    const { handler, from, payload, stamp, round, fragment, ask } = input.message;
+    if ((stamp ?? round ?? fragment ?? ask) !== undefined)
+      return { kind: "message", message: { handler, from, payload: payload.slice(), stamp, round, fragment, ask } };
     payloads.push(payload);
     return [handler, numbers.get(from) ?? 0, payload.length];
   });
@@ -118,9 +119,9 @@ function unpack({ inputs, payloads }: PackedTurn, { nodes, handlers, roles }: De
 
 export function replay(deployment: Deployment, file: string): Replay {
   const { instance, windows } = deserialize(readFileSync(file)) as Recording;
-  let sent = 0;
+  let [sent, now] = [0, 0];
   const station = new Station(deployment, deployment.instances[instance] as Deployment["instances"][number], {
-    now: () => 0,
+    now: () => now,
     emit: (messages) => void (sent += messages.length),
     onProblem: () => undefined,
   });
@@ -128,7 +129,9 @@ export function replay(deployment: Deployment, file: string): Replay {
   const times = windows.map(({ turns, commands }) => {
     let microseconds = 0;
     for (const turn of turns) {
-      const inputs = unpack(deserialize(turn) as PackedTurn, deployment);
+      const packed = deserialize(turn) as PackedTurn;
+ const inputs = unpack(packed, deployment);
+ now = packed.now;
       stopwatch.lap();
       for (const input of inputs) station.apply(input);
       station.endTurn();
@@ -137,7 +140,7 @@ export function replay(deployment: Deployment, file: string): Replay {
     return microseconds / commands;
   });
   const recorded = sum(windows.map((window) => window.sent));
-  // A handler that draws random ids does not recognize the recorded replies.
+  // Code that the runtime does not control, such as a library with its own clock, can behave differently.
   const isFaithful = Math.abs(sent - recorded) <= DIVERGED * recorded;
   const measured = windows.slice(FIRST_MEASURED);
   const perCommand = (count: (window: RecordedWindow) => number): number =>

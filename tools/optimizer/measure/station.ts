@@ -8,6 +8,7 @@ import {
   type Outgoing,
   type StateObserver,
 } from "../../../runtime/index.ts";
+import { seededInputs } from "./seededInputs.ts";
 
 /** Everything that an instance can be given. The inputs of an instance determine its behaviour. */
 export type Input =
@@ -58,6 +59,7 @@ export class Station {
       onFailure: ({ handler, error }) => onProblem(`${instance.role}.${handler} threw: ${String(error)}`),
       onDeadLetter: ({ handler, reason }) => onProblem(`a message to ${handler} was dropped, because ${reason}`),
       onRejected: onProblem,
+ inputs: seededInputs(instance.number, surroundings.now),
       storage: () => ({
         recover: () => [],
         append: () => void this.counts.records++,
@@ -75,6 +77,10 @@ export class Station {
     this.#ticks = this.host.timers.map(({ handler, milliseconds }) => ({ handler, period: milliseconds, due: milliseconds }));
   }
 
+  get now(): number {
+    return this.#surroundings.now();
+  }
+
   apply(input: Input): void {
     const { host } = this;
     if (input.kind === "acknowledgement") host.channels?.acknowledge(input.acknowledgement);
@@ -86,7 +92,7 @@ export class Station {
       if (host.coordination?.isStopped === true) this.#deferred.push(input);
       else if (input.kind === "start") host.start();
       else if (input.kind === "tick") host.fire(input.handler);
-      else host.expire(input.handler, input.key);
+      else this.#report(host.expire(input.handler, input.key));
     }
   }
 
@@ -137,11 +143,14 @@ export class Station {
 
   #deliver(message: Incoming): void {
     const { host } = this;
-    const result = host.deliver(message);
-    if (result !== undefined) this.#surroundings.onResult?.(result);
+    this.#report(host.deliver(message));
     if (host.channels === undefined) return;
     if (host.coordination?.isStopped === false) for (const input of this.#deferred.splice(0)) this.apply(input);
     for (const woken of host.channels.takeWoken()) this.#deliver(woken);
+  }
+
+  #report(result: unknown): void {
+    if (result !== undefined) this.#surroundings.onResult?.(result);
   }
 
   #setTimer(handler: string, key: string | undefined, milliseconds: number): void {

@@ -1,5 +1,5 @@
 /** Profiles the original protocol. One run times the handlers, and another counts, because counting slows them down. */
-import { decodePayload, type Deployment, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
+import { decodePayload, type Deployment, type DeployedInstance, type Outgoing, resumptionOf } from "../../../runtime/index.ts";
 import { median } from "../../bench/statistics.ts";
 import type { HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
@@ -95,20 +95,19 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
 }
 
 function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]): string {
-  if (input.kind !== "message") return input.kind === "tick" || input.kind === "expiry" ? input.handler : "";
-  const { handler, payload } = input.message;
+  if (input.kind === "start" || input.kind === "acknowledgement") return "";
+  const { handler } = input.kind === "message" ? input.message : input;
   if (variants.length === 0) return handler;
   const own = variants.filter(({ role, message }) => role === host.instance.role && message === handler);
-  const decoded = own.length === 0 ? undefined : decodePayload(payload);
-  const columnAt = (path: readonly string[]): unknown =>
-    path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
-  return own.find(({ path, value }) => columnAt(path) === value)?.name ?? handler;
+  const decoded = input.kind === "message" && own.length > 0 ? decodePayload(input.message.payload) : undefined;
+  const columnAt = (path: readonly string[]): unknown => path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
+  return own.find(({ path, value }) => path === undefined || columnAt(path) === value)?.name ?? handler;
 }
 
 type Value = HotValue[0];
 
 class HandlerCounts {
-  readonly totals = { activations: 0, bytes: 0, timers: 0, records: 0 };
+  readonly totals = { activations: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
   readonly senders = new Map<string, Set<string>>();
   readonly sends = new Map<string, { messages: number; bytes: number; readonly nodes: Set<string> }>();
   readonly operations = new Map<string, number>();
@@ -186,9 +185,12 @@ class Counter implements Probe {
     }
     add(counts.paths, JSON.stringify([...effects].sort()), 1);
     if (input.kind !== "message") return;
-    const { from, payload } = input.message;
+    const { from, payload, handler } = input.message;
     counts.totals.bytes += payload.length;
     entry(counts.senders, from.role, () => new Set<string>()).add(from.id);
+    // A reply follows the key of its request.
+    if (resumptionOf(handler) !== undefined) return;
+    counts.totals.keyed++;
     for (const [column, value] of [["from.id", from.id] as const, ...columnsIn(decodePayload(payload), [])]) {
       const values = entry(counts.columns, column, () => new Map());
       const seen = entry(values, value, () => ({ count: 0, first: this.#window, last: 0 }));
@@ -200,7 +202,7 @@ class Counter implements Probe {
   of({ number }: DeployedInstance, times: ReadonlyMap<string, number>): RoleProfile["handlers"] {
     const per = (total: number): number => total / this.#commands;
     return record(this.#counts.get(number) ?? new Map<string, HandlerCounts>(), (counts, name): HandlerProfile => {
-      const { activations, bytes, timers, records } = counts.totals;
+      const { activations, keyed, bytes, timers, records } = counts.totals;
       return {
         activations: per(activations),
         microseconds: times.get(name) ?? 0,
@@ -222,7 +224,7 @@ class Counter implements Probe {
         columns: record(counts.columns, (values) =>
           [...values]
             .filter(([, { first, last }]) => first === FIRST_MEASURED && last === WINDOWS - 1)
-            .map(([value, { count }]): HotValue => [value, count / activations])
+            .map(([value, { count }]): HotValue => [value, count / keyed])
             .filter(([, share]) => share >= HOT_SHARE)
             .sort((a, b) => b[1] - a[1]),
         ),

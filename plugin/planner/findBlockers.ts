@@ -14,14 +14,12 @@ export type Blocker = { readonly refusal: Diagnostic } & (
   | { readonly kind: "expression" }
 );
 
-/** Nobody would redesign a role to remove more blockers than this at once. */
-const MOST_BLOCKERS = 6;
-
-/** Returns a minimal set of blockers without which the plan would be legal, or undefined if it is too large. */
+/** Returns a minimal set of blockers without which the plan would be legal, or undefined if it has more than `most`. */
 export function findBlockers(
   protocol: Protocol,
   role: Role,
   requests: readonly ComponentRequest[],
+  most: number,
   beforeTrial?: () => void,
 ): readonly Blocker[] | undefined {
   const attempt = (blockers: readonly Blocker[]) => {
@@ -48,13 +46,13 @@ export function findBlockers(
     const { changed, trial } = attempt(blockers);
     const [refusal] = trial.refusals;
     if (refusal === undefined) break;
-    if (blockers.length === MOST_BLOCKERS) return undefined;
+    if (blockers.length === most) return undefined;
     const blocker = blockerOf(changed, refusal);
     if (blocker.kind === "expression") {
       // The rules report all opaque constructs at once.
       const others = trial.refusals.slice(1).filter((one) => isOpaque(changed, refusal) && isOpaque(changed, one));
       const all = [...blockers, blocker, ...others.map((one) => blockerOf(changed, one))];
-      return all.length > MOST_BLOCKERS ? undefined : all;
+      return all.length > most ? undefined : all;
     }
     blockers = [...blockers, blocker];
   }

@@ -24,6 +24,8 @@ const SHOWN = 3;
 const EXAMINED = 8;
 /** The number of keys for which a quick fix is sought. */
 const FIXES_TRIED = 3;
+/** Nobody would redesign a role to remove more blockers than this at once. */
+const MOST_BLOCKERS = 6;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;
 
@@ -62,6 +64,8 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   if (searched === undefined || chosen === undefined) return [];
   const allocateWith = (own: readonly RoleOption[]): Allocation =>
     allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)[0] ?? best;
+  // While more machines relieve the bottleneck, only a small change to the protocol is worth suggesting.
+  const mostBlockers = busiestOf(best).load.isDivisible ? 1 : MOST_BLOCKERS;
   const gainOf = ({ peak }: Allocation): number => best.peak / peak;
   const blocked = hypothesesOf(searched, chosen.option)
     .map((hypothesis) => ({ ...hypothesis, allocation: allocateWith([...searched.options, hypothesis.option]) }))
@@ -70,7 +74,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     .slice(0, EXAMINED)
     .map((one) => ({
       ...one,
-      blockers: findBlockers(searched.protocol, searched.role, one.requests, beforeTrial) ?? [],
+      blockers: findBlockers(searched.protocol, searched.role, one.requests, mostBlockers, beforeTrial) ?? [],
     }))
     .filter(({ blockers }) => blockers.length > 0);
   const fewest = Math.min(...blocked.map(({ blockers }) => blockers.length));

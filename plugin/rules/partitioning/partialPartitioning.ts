@@ -153,6 +153,8 @@ function prepareDivision(step: PartitioningStep, division: Division): Prepared |
   // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
   const keyed = [...division.others, ...conflicting.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
+  // Such a division is refused with any key, and its refusals are never shown.
+  if (checks.some(({ blockers }) => blockers.length > 0) && !looksIntended(division, everywhere)) return undefined;
   const { role, handlers } = withoutReplicas(step, division, keyed);
   const scope = keyScopeOf(step);
   return { division, checks, everywhere, keyed: { role, handlers }, scope, analysis: inferKeys(role, handlers, scope) };

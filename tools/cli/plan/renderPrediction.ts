@@ -14,7 +14,11 @@ export interface RenderOptions {
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
   const { best, existing, nodes, curve, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
-  const rows = curve.map(({ machines, speedup }) => [String(machines), speedup.toFixed(1), "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30))]);
+  const rows = curve.map(({ machines, speedup }) => [
+    String(machines),
+    speedup.toFixed(1),
+    "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30)),
+  ]);
   const sections = [
     showsCurve && curve.length > 1 ? renderTable([["machines", "speedup", ""], ...rows]) : "",
     [wrap(`${colours.bold(headline(prediction))} ${outlook(prediction)}`), renderComponents(best, colours)].join("\n"),
@@ -45,14 +49,18 @@ function outlook({ withMoreMachines: more, best, nodes, curve, budget }: Predict
 function renderComponents({ components }: PredictedPlan, { dim }: Colours): string {
   const rows = components.map(({ role, name, moves, by, partitions, load, microseconds }, i) => [
     components[i - 1]?.role === role ? "" : role,
-    moves.length === 0 ? name : `${name}: ${moves.join(", ")}`,
+    moves.length === 0
+      ? name
+      : `${name}: ${moves.length > 3 ? `${moves.slice(0, 2).join(", ")} and ${String(moves.length - 2)} more` : moves.join(", ")}`,
     by === null ? "" : `by ${by}, into ${String(partitions)}`,
     `${String(Math.round(load * 100))} %`,
     `${microseconds.toFixed(1)} µs`,
   ]);
   const table = [["role", "component", "partitions", "load", "per command"], ...rows];
   // The table aligns to the right, which suits only the last two columns.
-  const padded = table.map((row) => row.map((cell, i) => (i < 3 ? cell.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0))) : cell)));
+  const padded = table.map((row) =>
+    row.map((cell, i) => (i < 3 ? cell.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0))) : cell)),
+  );
   const [head = "", ...lines] = renderTable(padded, "  ").split("\n");
   return [dim(head), ...lines].join("\n");
 }
@@ -65,13 +73,20 @@ function bottleneckOf(plan: PredictedPlan): string {
 function hotKeyOf({ role, name, by, hotKey }: PredictedComponent): readonly string[] {
   if (hotKey === null) return [];
   const share = String(Math.round(hotKey.share * 100));
-  return [`Hot key: ${share} % of the messages to ${role}.${name} have the same ${by ?? "key"}, ${JSON.stringify(hotKey.value)}.`];
+  return [
+    `Hot key: ${share} % of the messages to ${role}.${name} have the same ${by ?? "key"}, ${JSON.stringify(hotKey.value)}.`,
+  ];
 }
 
 function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
   return [...new Set(unused.map(({ role }) => role))].map((role) => {
-    const moves = unused.filter((one) => one.role === role).map((one) => one.moves.map((move) => `\`${move}\``).join(" with "));
-    const why = best.components[best.bottleneck]?.role === role ? "The machines gain more in this plan." : `${role} is not the bottleneck.`;
+    const moves = unused
+      .filter((one) => one.role === role)
+      .map((one) => one.moves.map((move) => `\`${move}\``).join(" with "));
+    const why =
+      best.components[best.bottleneck]?.role === role
+        ? "The machines gain more in this plan."
+        : `${role} is not the bottleneck.`;
     return `Not chosen: moving ${moves.join(", or ")}. ${why}`;
   });
 }
@@ -81,12 +96,21 @@ function existingOf(existing: PredictedPlan, best: PredictedPlan): string {
   return `The existing plan: speedup ${printSpeedup(existing)}, limited by ${printComponent(existing, existing.bottleneck)}.`;
 }
 
-function renderSuggestion({ enables, blockers, speedup, fix, nextBottleneck }: Suggestion, index: number, { name, colours }: RenderOptions): string {
+function renderSuggestion(
+  { enables, blockers, speedup, fix, nextBottleneck }: Suggestion,
+  index: number,
+  { name, colours }: RenderOptions,
+): string {
   const place = (span: Span): string => printPlace({ ...span, file: name(span.file) });
   const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
-  const obstacles = blockers.length === 1 ? "One thing prevents it:" : `These ${String(blockers.length)} things prevent it together:`;
+  const obstacles =
+    blockers.length === 1 ? "One thing prevents it:" : `These ${String(blockers.length)} things prevent it together:`;
   return [
-    wrap(`${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${obstacles}`, "", "  "),
+    wrap(
+      `${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${obstacles}`,
+      "",
+      "  ",
+    ),
     ...blockers.flatMap(({ message, span, code, help }) => [
       wrap(`${place(span)}: ${message} ${colours.dim(`(${code})`)}`, "  ", "    "),
       ...(blockers.length === 1 ? [wrap(`help: ${help}`, "    ", "      ")] : []),

@@ -33,6 +33,7 @@ export class RateLimiterMain {
     }
     this.stats.rejected++;
     if (hits - cost <= limit) {
+      // riven-disable-next-line RVN186 -- each process logs its own share
       this.logger.debug(`Throttling ${key}, one of ${String(this.store.size())} clients`, this.stats);
     }
     return { allowed: false, remaining: 0, retryAfterMs: Math.max(0, resetAt - Date.now()) };

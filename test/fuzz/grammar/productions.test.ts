@@ -47,14 +47,7 @@ const UNSUPPORTED_SYNTAX = [
 ];
 
 /** No handler can use these rows, or they need a second role. The fixtures cover them. */
-const ROWS_WITHOUT_PRODUCTION = [
-  "riven#plan",
-  "riven#component",
-  "riven#peer",
-  "Promise.withResolvers",
-  "Error.captureStackTrace",
-  "Object.setPrototypeOf",
-];
+const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "Promise.withResolvers"];
 
 /** These families have productions for only some of their members, or none. The tests of the library compare each with V8. */
 const SAMPLED_ROWS =

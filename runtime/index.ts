@@ -146,3 +146,4 @@ export { messageOf } from "./routing/variants.ts";
 export { isDate } from "./wire/codec/dates.ts";
 export { memberOf, partOf } from "./routing/fieldPaths.ts";
 export { walkReferences } from "./state/walkReferences.ts";
+export { GATHERED, requireWholeSystem } from "./storage/processFile.ts";

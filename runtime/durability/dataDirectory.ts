@@ -13,6 +13,7 @@ import { identifyLog, markLogs } from "../storage/logMark.ts";
 import { DamagedLogError } from "../storage/readLog.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { temporaryDirectory } from "../storage/temporaryDirectory.ts";
+import { requireWholeSystem } from "../storage/processFile.ts";
 
 export interface DataDirectory {
   readonly path: string;
@@ -56,6 +57,7 @@ export async function takeDataDirectory(
   }
   requireComparableTypes(deployment);
   const directory = resolve(path);
+  if (held === undefined) requireWholeSystem(directory);
   diskFiles.makeDirectory(directory);
   const lock = held ?? (await lockDirectory(directory));
   try {

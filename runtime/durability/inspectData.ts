@@ -20,6 +20,7 @@ import {
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
+import { holdsOneProcess } from "../storage/processFile.ts";
 
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
@@ -176,8 +177,10 @@ export function describeProblems(
   const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
   const reasons = [...new Set(texts.map(({ text }) => text))].join("; ");
   const refusal = `The data in ${directory} does not fit this run: ${reasons}. Nothing was changed.`;
-  const misfit = `${refusal} Run the version that wrote it, or`;
-  const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
+  const isPart = holdsOneProcess(directory);
+  const gathering = isPart ? " stop all processes, and between riven cluster gather and riven cluster scatter" : "";
+  const misfit = `${refusal} Run the version that wrote it, or${gathering}`;
+  const options = `<folder of the protocol> --data ${isPart ? "<gathered directory>" : quote(directory)}${partitionsOption(deployment)}`;
   switch (first.kind) {
     case "foreign":
       return (

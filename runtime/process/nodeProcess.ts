@@ -25,6 +25,8 @@ import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
 export interface ProcessStore {
   /** The data directory. */
   readonly path: string;
+  /** The marks of the latest incarnations; see `Hello.lineage`. */
+  readonly lineage?: readonly string[] | undefined;
   /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
   beginIncarnation(): number | Promise<number>;
   /** Is called after the logs have been opened, and before anything is handled. */
@@ -215,6 +217,7 @@ export class NodeProcess {
     const created = createTcpRuntime({
       ...this.#options,
       incarnation: number,
+      lineage: store.lineage,
       data: store.path,
       onStorageFailure: onFailure,
       siblings: {

@@ -1,4 +1,5 @@
 /** The data directory of one process of a cluster. It holds `process.json` beside the layout and the logs. */
+import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { objectOf, type ClusterFile, type ClusterProcess } from "../cluster/clusterFile.ts";
@@ -11,8 +12,10 @@ import { LAYOUT_FILE } from "../storage/layout.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import type { ProcessStore } from "./nodeProcess.ts";
+import { PROCESS_FILE } from "../storage/processFile.ts";
 
-const PROCESS_FILE = "process.json";
+/** The number of incarnations whose marks are kept. */
+const LINEAGE = 256;
 
 export interface ProcessRecord {
   /** The cluster's id. */
@@ -22,6 +25,8 @@ export interface ProcessRecord {
   readonly instances: readonly string[];
   /** The latest process incarnation. */
   readonly incarnation: number;
+  /** A random mark for each of the latest incarnations. */
+  readonly lineage?: readonly string[];
   /** False until `riven cluster init` has formatted every process. */
   readonly admitted: boolean;
 }
@@ -32,6 +37,7 @@ const RECORD = objectOf({
   process: STRING,
   instances: { kind: "array", element: STRING },
   incarnation: { kind: "number" },
+  "lineage?": { kind: "array", element: STRING },
   admitted: { kind: "boolean" },
 });
 
@@ -79,6 +85,10 @@ export class ProcessDirectory implements ProcessStore {
     return this.#record;
   }
 
+  get lineage(): readonly string[] | undefined {
+    return this.#record?.lineage;
+  }
+
   /** @throws Error when the directory is in use, belongs to another process, or does not fit the deployment. */
   async open(): Promise<void> {
     diskFiles.makeDirectory(this.path);
@@ -106,7 +116,8 @@ export class ProcessDirectory implements ProcessStore {
   beginIncarnation(): number {
     const record = this.#record ?? this.#blank;
     this.#data?.requireLogs(this.#instances);
-    this.#write({ ...record, incarnation: record.incarnation + 1 });
+    const lineage = [...(record.lineage ?? []), randomBytes(6).toString("base64url")].slice(-LINEAGE);
+    this.#write({ ...record, incarnation: record.incarnation + 1, lineage });
     return record.incarnation + 1;
   }
 

@@ -11,6 +11,7 @@ import { readControl, type Control, type Status } from "./control.ts";
 import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
 import { SendQueue } from "./sendQueue.ts";
 import type { Delivery, Log, TransportCounters } from "./transport.ts";
+import { FairQueue } from "./fairQueue.ts";
 
 /**
  * Timeouts count ticks instead of reading a clock, so a process that was paused itself does not blame its peers.
@@ -84,6 +85,8 @@ export class Link {
   peerToken: string | undefined;
   /** The latest known incarnation of the peer. */
   incarnation = 0;
+  /** The mark of that incarnation; see `Hello.lineage`. */
+  mark: string | undefined;
   /** The latest status on the current connection. */
   status: Status | undefined;
   /** Ticks since the peer was last heard, and since it last sent a message. */
@@ -91,8 +94,7 @@ export class Link {
   idleTicks = STALLED_TICKS;
   readonly #owner: LinkOwner;
   #connection: Connection | undefined;
-  readonly #awaitingCredit = new Set<Outgoing>();
-  #awaitingBytes = 0;
+  readonly #awaitingCredit = new FairQueue();
   #sent: Status | undefined;
   #ticksSinceSent = 0;
   #ticksSinceStatus = 0;
@@ -112,7 +114,7 @@ export class Link {
 
   /** The bytes that the peer has not acknowledged. */
   get queuedBytes(): number {
-    return this.streams.queue.end - this.streams.queue.acknowledged + this.#awaitingBytes;
+    return this.streams.queue.end - this.streams.queue.acknowledged + this.#awaitingCredit.bytes;
   }
 
   /** True if the whole stream has arrived at the peer. */
@@ -152,20 +154,17 @@ export class Link {
       this.#owner.onAdmitted(message);
     } else {
       waiting.add(message);
-      this.#awaitingBytes += message.payload.length;
     }
   }
 
   /** Removes a message that still waits for credit. Returns false if it does not. */
   withdraw(message: Outgoing): boolean {
-    if (!this.#awaitingCredit.delete(message)) return false;
-    this.#awaitingBytes -= message.payload.length;
-    return true;
+    return this.#awaitingCredit.delete(message);
   }
 
   /** Removes and returns all messages that wait for credit. */
   withdrawAll(): readonly Outgoing[] {
-    return [...this.#awaitingCredit].filter((message) => this.withdraw(message));
+    return this.#awaitingCredit.take();
   }
 
   /** Ignores the limit, because an acknowledgement is small and the peer may be blocked on it. */
@@ -357,12 +356,10 @@ export class Link {
     if (handled > queue.acknowledged) queue.acknowledge(handled);
     if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;
     [this.status, this.#ticksSinceStatus] = [status, 0];
-    for (const message of this.#awaitingCredit) {
-      if (!this.#hasCredit()) break;
-      this.withdraw(message);
-      this.#append(message);
-      this.#owner.onAdmitted(message);
-    }
+    const admitted = this.#hasCredit() ? this.#awaitingCredit.take(status.credit - this.streams.sentMessages) : [];
+    // All are appended first, so that no message that a callback sends overtakes one of them.
+    for (const message of admitted) this.#append(message);
+    for (const message of admitted) this.#owner.onAdmitted(message);
     this.#owner.onStatus(this, status);
   }
 }

@@ -46,7 +46,7 @@ export interface Siblings {
   runsWith(sibling: string): boolean;
 }
 
-export interface TcpTransportOptions extends Endpoint {
+export interface TcpTransportOptions extends Endpoint, Pick<Hello, "lineage"> {
   readonly incarnation: number;
   readonly receive: (delivery: Delivery) => void;
   /** Schedules a turn, at whose end {@link TcpTransport.flush} is called. */
@@ -388,14 +388,22 @@ export class TcpTransport implements Transport {
   }
 
   #helloFor({ token }: Link): Hello {
-    const { name, incarnation, instances, contract } = this.#options;
+    const { name, incarnation, lineage, instances, contract } = this.#options;
     const [servers, clients] = this.#owner.isClient ? [[], instances] : [instances, []];
     const addresses = clients.map(({ role, id }) => ({ role, id }));
-    return { name, incarnation, token, instances: numbersOf({ instances: servers }), clients: addresses, contract };
+    return {
+      name,
+      incarnation,
+      lineage,
+      token,
+      instances: numbersOf({ instances: servers }),
+      clients: addresses,
+      contract,
+    };
   }
 
   #admitServer(connection: Connection, hello: Hello): Link {
-    const { name, incarnation, instances, contract } = hello;
+    const { name, incarnation, lineage = [], instances, contract } = hello;
     const neighbour = this.#neighbours.get(name);
     if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
     const { link, placement } = neighbour;
@@ -406,11 +414,13 @@ export class TcpTransport implements Transport {
         connection,
         `${name} and ${this.#options.name} belong to one node, but have different builds or configurations`,
       );
+    const mark = lineage[lineage.length - 1 - (incarnation - link.incarnation)];
+    const hasDiverged = mark !== undefined && link.mark !== undefined && mark !== link.mark;
     // A client may outlive a restore of the whole cluster.
-    if (incarnation < link.incarnation && !this.#owner.isClient) {
+    if ((incarnation < link.incarnation || hasDiverged) && !this.#owner.isClient) {
       refuse(
         connection,
-        `${name} has incarnation ${String(incarnation)} after ${String(link.incarnation)}, so its data directory is an old copy`,
+        `${name} does not remember its incarnation ${String(link.incarnation)}, so its data directory is an old copy`,
       );
     }
     return link;
@@ -440,11 +450,11 @@ export class TcpTransport implements Transport {
   }
 
   /** Binds a link to the peer's end. Returns true if it was bound to an earlier one, whose streams are discarded. */
-  #bind(link: Link, { token, incarnation }: Hello): boolean {
+  #bind(link: Link, { token, incarnation, lineage }: Hello): boolean {
     const isReplaced = link.peerToken !== undefined && link.peerToken !== token;
     link.disconnect();
     if (isReplaced) link.reset("has restarted");
-    [link.peerToken, link.incarnation] = [token, incarnation];
+    [link.peerToken, link.incarnation, link.mark] = [token, incarnation, lineage?.at(-1)];
     return isReplaced;
   }
 

@@ -21,6 +21,7 @@ import {
   printLogical,
   printMismatch,
   replayFields,
+  requireWholeSystem,
 } from "../../runtime/index.ts";
 import { stageComponent, mergeComponent } from "../repartition/componentState.ts";
 import { encodePartitionState, type PartitionState } from "../repartition/partitionState.ts";
@@ -67,6 +68,7 @@ type Fields = ReadonlyMap<string, unknown>;
 export function migrate(options: MigrateOptions): Promise<MigrateResult> {
   const { deployment, data, migration } = options;
   return exchangeLogs<Omit<MigrateResult, keyof ExchangeResult>>(options, async (exchange) => {
+    requireWholeSystem(data);
     const { stored } = exchange;
     const schema = requireSchema(deployment, migration);
     const problems = inspectData(deployment, data, stored);

@@ -7,6 +7,7 @@ import {
   type ClusterFile,
   DamagedLogError,
   diskFiles,
+  GATHERED,
   type Layout,
   lockDirectory,
   nodeOfInstance,
@@ -211,6 +212,11 @@ export function gather(file: ClusterFile, from: string, to: string): Promise<num
           throw new Error(
             `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed.`,
           );
+        const stray = source.layout.logs.find((path) => !logsOf(source.layout, instances).includes(path));
+        if (stray !== undefined)
+          throw new Error(
+            `${source.directory} has a log of ${printInstance(addressOfLog(stray))}, which ${name} does not host. Nothing was changed.`,
+          );
         requireIntact(source);
         return source;
       });
@@ -224,7 +230,7 @@ export function gather(file: ClusterFile, from: string, to: string): Promise<num
       for (const { directory, layout } of sources) copyLogs(directory, to, layout.logs);
       const logs = sources.flatMap(({ layout }) => layout.logs).sort();
       const incarnation = sources.reduce((sum, { record }) => sum + record.incarnation, 0);
-      writeProcessRecord(to, { ...first.record, process: "(gathered)", instances: [], incarnation });
+      writeProcessRecord(to, { ...first.record, process: GATHERED, instances: [], incarnation });
       writeLayout(diskFiles, to, {
         ...first.layout,
         logs,

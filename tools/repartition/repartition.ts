@@ -8,6 +8,7 @@ import {
   type Deployment,
   describeProblems,
   exchangeLogs,
+  requireWholeSystem,
   type ExchangeOptions,
   type ExchangeResult,
   inspectData,
@@ -48,6 +49,7 @@ export interface ComponentMove {
  */
 export function repartition(options: RepartitionOptions): Promise<RepartitionResult> {
   return exchangeLogs(options, (exchange) => {
+    requireWholeSystem(options.data);
     const { deployment, data, progress } = options;
     const { stored } = exchange;
     const expected = layoutOf(deployment);

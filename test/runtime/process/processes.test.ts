@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
-import { NotSent, type Client } from "riven/runtime";
+import { NotSent, start, type Client } from "riven/runtime";
 import { parseAddress, requireProcess } from "../../../runtime/cluster/clusterFile.ts";
 import { contractOf } from "../../../runtime/cluster/contract.ts";
 import { deployMembership } from "../../../runtime/cluster/deployCluster.ts";
@@ -37,6 +37,26 @@ async function expectCounts(client: Client<counter.Client>, count: number): Prom
 describe("a partitioned, durable node", () => {
   beforeEach(async () => {
     cluster = await LocalCluster.plan(program, { partitions: 2 });
+  });
+
+  it("refuses an old copy of a directory, even after restarts have raised its incarnation", async () => {
+    await cluster.up();
+    const [directory, copy] = [cluster.dataOf(SECOND), join(cluster.root, "copy")];
+    await cluster.stop(SECOND);
+    cpSync(directory, copy, { recursive: true });
+    await cluster.start(SECOND);
+    await until(async () => {
+      const status = await cluster.status(FIRST);
+      return status !== undefined && "seen" in status && status.seen[SECOND] === 2;
+    });
+    await cluster.stop(SECOND);
+    rmSync(directory, { recursive: true });
+    cpSync(copy, directory, { recursive: true });
+    await cluster.start(SECOND);
+    await cluster.stop(SECOND);
+    await cluster.start(SECOND);
+    await until(() => cluster.log.some((line) => line.includes("is an old copy")));
+    expect(await cluster.status(FIRST)).toMatchObject({ disconnected: [SECOND], seen: { [SECOND]: 2 } });
   });
 
   it("serves only after riven cluster init, and reports that on its monitor", async () => {
@@ -220,6 +240,9 @@ it("moves an instance to a new process, and then reshards, without losing a coun
 
   await cluster.stop("counters", "extra");
   const [data, gathered] = [join(cluster.root, "data"), join(cluster.root, "gathered")];
+  const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
+  await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
+  await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");
   expect(await gather(cluster.file, data, gathered)).toBe(3);
   cluster.file = await withFreePorts(planCluster(program, { target: "local", partitions: 2, id: cluster.file.id }));
   rmSync(data, { recursive: true });

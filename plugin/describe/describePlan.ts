@@ -37,7 +37,9 @@ function describeComponent(component: Component): PlannedComponent {
     handlers,
     forwards: forwards.map(describeForward),
     partitions: partitioning?.partitions ?? 1,
-    keys: Object.entries(partitioning?.keys ?? {}).map(([message, key]) => `${message} by ${printKey(key)}`),
+    keys: Object.entries(partitioning?.keys ?? {}).map(
+      ([message, key]) => `${message} by ${printKey(key, partitioning?.draws?.[message]?.rotates)}`,
+    ),
     partitionedFields: Object.keys(partitioning?.positions ?? {}),
     replicatedFields: partitioning?.replication?.fields ?? [],
     replicatedHandlers: Object.keys(partitioning?.replication?.handlers ?? {}),
@@ -50,8 +52,8 @@ function describeForward({ name, handler, from }: Forward): string {
 }
 
 /** Prints a routing key: `id`, `(tenant, user)`, `from.id`. */
-export function printKey(key: RoutingKey): string {
+export function printKey(key: RoutingKey, rotates = false): string {
   const segments = key.map((segment) => printKeySegment(segment));
-  if (segments.length === 0) return "no key (first partition)";
+  if (segments.length === 0) return rotates ? "no key (partitions in turn)" : "no key (first partition)";
   return segments.length === 1 ? segments.join() : `(${segments.join(", ")})`;
 }

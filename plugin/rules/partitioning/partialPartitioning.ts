@@ -201,7 +201,9 @@ function looksIntended(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||
       (handler.trigger.kind === "message" &&
-        (replicas.size > 0 || blockers.some(({ reason }) => reason.kind === "opaque"))),
+        // Every request is inexact, which says nothing about the author's intent.
+        (replicas.size > 0 ||
+          (handler.trigger.replies !== true && blockers.some(({ reason }) => reason.kind === "opaque")))),
   );
 }
 

@@ -36,7 +36,12 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
   const placed = (row: CardRow): CardRow => {
     const key = partitioning?.keys[row.name];
     const replicated = row.name in (partitioning?.replication?.handlers ?? {});
-    return { ...row, key: key === undefined || replicated ? null : printKey(key), replicated, code: codeOf(row.name) };
+    return {
+      ...row,
+      key: key === undefined || replicated ? null : printKey(key, partitioning?.draws?.[row.name]?.rotates),
+      replicated,
+      code: codeOf(row.name),
+    };
   };
   return {
     ...{ id: cardId(role.name, component.name), role: role.name, component: component.name, provided: false },

@@ -25,7 +25,7 @@ export function describeMessages(protocol: Protocol, rewrite: Rewrite): readonly
           ...shared,
           from: after,
           to: to.ofArrival(name),
-          key: key === undefined ? null : printKey(key),
+          key: key === undefined ? null : printKey(key, partitioning?.draws?.[name]?.rotates),
           when: "after",
         },
       ];

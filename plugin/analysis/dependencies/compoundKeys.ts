@@ -84,7 +84,7 @@ function idOfConfigured(parts: unknown): string {
   return JSON.stringify(parts, ["kind", "name", "args", "path", "value", "bigint"]);
 }
 
-/** The result has no texts, because nobody outside the node can parse the key. */
+/** The result has no texts, because only the node itself could parse the key. */
 function withoutConfiguredEnds(handler: Handler | undefined, { texts, values }: Pieces): Compound | undefined {
   const first = values.findIndex((value) => !isConfigured(value));
   const end = values.findLastIndex((value) => !isConfigured(value)) + 1;

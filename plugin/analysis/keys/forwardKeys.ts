@@ -9,7 +9,9 @@ import type { RouteTerm } from "./keyTerms.ts";
  * can add the column.
  */
 export function keyReachesForward(handler: Handler, forward: Forward, key: RouteTerm): boolean {
-  return leavesOf(key).every((leaf) => leaf.kind !== "payload" || columnReaches(handler, forward, leaf.path));
+  return leavesOf(key).every(
+    (leaf) => leaf.kind !== "payload" || leaf.forwarded === true || columnReaches(handler, forward, leaf.path),
+  );
 }
 
 function columnReaches(handler: Handler, forward: Forward, path: readonly string[]): boolean {
@@ -17,6 +19,9 @@ function columnReaches(handler: Handler, forward: Forward, path: readonly string
     const prefix = term?.kind === "payload" ? term.path : binding === "payload" ? [] : undefined;
     return prefix?.every((segment, i) => segment === path[i]) ?? false;
   });
-  // A column that the message lacks is one that the forward adds.
-  return isCaptured || findColumn(handler, path.slice(0, 1)) === undefined || seesPayload(handler, forward.region);
+  // A forward also has a column for each computed value that it carries.
+  const isAdded =
+    findColumn(handler, path) === undefined &&
+    [...forward.live, ...forward.hoisted].some(({ name }) => name === path.join());
+  return isCaptured || isAdded || seesPayload(handler, forward.region);
 }

@@ -3,6 +3,7 @@ import { comprehensionOf } from "../../model/comprehension.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
 import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
+import { isRanging } from "./terms/ranges.ts";
 
 /**
  * Describes which values are monotone. Sizes need no description, because they are monotone wherever nothing is
@@ -34,7 +35,7 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
         isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState)
       );
     case "each":
-      return isMonotoneGuard(test.of, monotoneState);
+      return isRanging({ kind: "element", loop: 0, of: test.over }) && isMonotoneGuard(test.of, monotoneState);
     case "truth":
       return !readsState(test.term);
   }

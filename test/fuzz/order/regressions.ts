@@ -245,7 +245,7 @@ export const REGRESSIONS: readonly Regression[] = [
     forwarded: [false],
     expected: [
       "not-monotone in h0: this.entries.get(m.id)?.st === 'a' / z.st = 'b'",
-      "state-in-output in h0: this.only.take({ id: String(this.entries.get(m.id)?.n) }) / this.entries.get(m.id)?.n",
+      "state-in-output in h0: this.only.take({ id: String(this.entries.get(m.id)?.n) }) / this.entries.get(m.id)",
     ],
   },
   {

@@ -40,6 +40,7 @@ const PUT = "@On() put(m: { id: string }, from: Ref<Client>): void { this.ids.ad
 const VOTE = "@On() vote(m: { id: string }): void { this.votes.add(m.id); }";
 const LIST = "@On() list(): void { this.epoch += 1; this.mirror.load({ ids: [...this.ids] }); }";
 const RECOVER = "@OnRecover() again(): void { for (const id of this.ids) this.clients.at(id).done({ id }); }";
+const NO_KEY = "cannot partition `main`: `epoch` has no key";
 const PARTITION = "{ main: { into: 2 } }";
 
 describe.each<[string, string, string, { readonly [handler: string]: readonly string[] }]>([
@@ -53,7 +54,7 @@ describe.each<[string, string, string, { readonly [handler: string]: readonly st
     { put: ["RVN212"] },
   ],
   ["recovery on each partition", PUT + RECOVER, PARTITION, { put: [], again: ["RVN315"] }],
-  ["sealing", PUT + LIST, PARTITION, { put: ["RVN315"], list: ["RVN315"], load: ["RVN315"], ask: ["RVN315"] }],
+  ["sealing", PUT + LIST, PARTITION, { put: [NO_KEY], list: [NO_KEY], load: ["RVN315"], ask: ["RVN315"] }],
 ])("%s", (_, members, components, expected) => {
   const diagnostics = diagnose(members, components);
 

@@ -75,9 +75,12 @@ function isSend({ receiver }: Split, handler: string, span: Span): boolean {
 }
 
 /** Tests whether the blocker is in a read-only handler that reports the state. No small edit makes such a query tolerate delay. */
-function isQuery({ receiver }: Split, { kind, handler }: OrderBlocker): boolean {
-  if (kind !== "state-in-output" && kind !== "order-observed") return false;
+function isQuery({ receiver }: Split, { kind, handler, span }: OrderBlocker): boolean {
   const effects = findHandler(receiver.role, handler)?.body?.effects ?? [];
+  const isPerEntry = effects.some(
+    (one) => one.span === span && one.guard.some(({ ofLoop, term }) => ofLoop === true && term.kind === "read"),
+  );
+  if (kind !== "state-in-output" && kind !== "order-observed" && !(kind === "not-once" && isPerEntry)) return false;
   return effects.every((effect) => effect.kind !== "write");
 }
 

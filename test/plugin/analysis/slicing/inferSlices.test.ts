@@ -33,6 +33,7 @@ function readGo(body: string, members = ""): Read {
   private readonly votes = new Map<string, Set<string>>();
   private readonly done = new Set<string>();
   private readonly log = new Map<number, { value: string; acks: string[] }>();
+  @On() amend(m: { n: number }): void { const found = this.log.get(m.n); if (found !== undefined) found.value = ""; }
   private readonly journal = journal<{ id: string }>();
   private readonly timers = timers<"expire">();
   private next = 0;

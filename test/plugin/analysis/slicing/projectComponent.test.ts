@@ -117,7 +117,7 @@ describe("projectComponent", () => {
       },
       downstream: [
         {
-          effects: ["add done[m.id]", `send reply: { id: m.id, n: ${forwarded("epoch", 1)} }`],
+          effects: ["add done[m.id]", `send reply: { id: m.id, n: m.epoch }`],
           reads: [],
           throws: [],
           root: "block(1, 2){ statement(1) statement(2, this.epoch) }",
@@ -189,12 +189,12 @@ describe("projectComponent", () => {
     ],
     [
       "const x = String(this.epoch); this.epoch += 1; if (!this.done.has(x)) this.done.add(x);",
-      [`add done[String(${forwarded("epoch", 0)})] unless has done[String(${forwarded("epoch", 0)})]`],
-      [`has done[String(${forwarded("epoch", 0)})]`],
+      [`add done[m.x] unless has done[m.x]`],
+      [`has done[m.x]`],
     ],
     [
       "const x = String(this.epoch); this.epoch += 1; this.votes.get(m.id)?.add(x);",
-      [`add votes[m.id][String(${forwarded("epoch", 0)})] if votes[m.id]`],
+      [`add votes[m.id][m.x] if votes[m.id]`],
       ["votes[m.id]"],
     ],
   ])(
@@ -208,9 +208,7 @@ describe("projectComponent", () => {
     const { downstream } = decoupleComponent(
       "this.epoch += 1; for (const p of this.members) p.tell({ id: p.id, n: this.epoch });",
     );
-    expect(downstream.map(({ effects }) => effects)).toEqual([
-      [`send all: { id: each this.members.ids, n: ${forwarded("epoch", 0)} }`],
-    ]);
+    expect(downstream.map(({ effects }) => effects)).toEqual([[`send all: { id: each this.members.ids, n: m.epoch }`]]);
   });
 
   it("preserves a handler without slices", () => {

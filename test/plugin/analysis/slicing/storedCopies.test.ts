@@ -1,4 +1,4 @@
-/** An object that the handler created must not be stored downstream, under any alias or inside any container. */
+/** An object that the handler created, and that a handler changes, must not be stored downstream, under any alias or inside any container. */
 import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
@@ -63,6 +63,7 @@ const leader = ([body]: (typeof CASES)[number], i: number): string => `@Role() e
   private readonly votes = new Map<string, Set<string>>();
   private readonly done = new Set<string>();
   private readonly log = new Map<number, Entry>();
+  @On() amend(m: { n: number }): void { const found = this.log.get(m.n); if (found !== undefined) found.value = ""; }
   private readonly open = new Set<string>();
   private epoch = 0;
   private readonly members = peers(() => Member);

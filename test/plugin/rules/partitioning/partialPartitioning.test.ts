@@ -105,7 +105,7 @@ describe("seals", () => {
     ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN332"],
     ["for (const slot of this.log.keys()) { if (slot > 3) break; this.log.delete(slot); }", "RVN334"],
     ["for (const slot of [...this.log.keys()]) this.log.delete(slot - 1);", "RVN334"],
-    ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN315"],
+    ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN301"],
     ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN331"],
   ])("refuses %s", (prepare, code) => {
     const diagnostics = refused(acceptor(prepare));

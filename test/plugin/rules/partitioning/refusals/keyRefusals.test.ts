@@ -99,8 +99,7 @@ it("names the handler that reads the key from state before it forwards", () => {
   @On() begin(m: { worker: string; job: string }): void { this.jobs.set(m.worker, m.job); this.steps.set(m.job, 0); }
   @On() report(m: { worker: string }): void {
     this.reports += 1;
-    const job = this.jobs.get(m.worker) ?? "sweeping";
-    this.steps.set(job, 1);
+    this.steps.set(this.jobs.get(m.worker) ?? "sweeping", 1);
   }
 }`;
   const { diagnostics } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);

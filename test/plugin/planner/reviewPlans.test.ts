@@ -1,0 +1,48 @@
+import { withPlanMarks } from "../../../plugin/editor/engine/planMarks.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
+
+function check(members: string, components: string): CompileResult {
+  const protocol = `import { journal, On, Role, type Ref } from "riven";
+@Role({ external: true }) export abstract class Client { abstract told(m: { value: number }): void; }
+@Role() export class Store {
+  private readonly totals = new Map<string, number>();
+  @On() add(m: { tags: readonly string[]; key: string; user: string }, from: Ref<Client>): void {
+    from.told({ value: this.raise(m.key) });
+  }
+  private raise(key: string): number {
+    const value = (this.totals.get(key) ?? 0) + 1;
+    this.totals.set(key, value);
+    return value;
+  }
+  ${members}
+}`;
+  const plan = `import { plan } from "riven";\nimport { Store } from "./protocol.ts";\nexport default plan(Store, ${components});`;
+  return compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": plan }), { emit: false, fixes: true });
+}
+
+it("names a legal key, offers it, and marks both the call site and the plan", () => {
+  const { diagnostics, plans } = check("", '{ main: { by: "user", into: 2 } }');
+  expect(diagnostics).toMatchObject([{ code: "RVN304" }]);
+  const [refusal] = diagnostics;
+  expect(refusal?.help).toMatch(/^partition with `by: "key"`, which is legal\./);
+  expect(refusal?.related[0]).toMatchObject({ message: "`add` reaches that code from here", span: { line: 6 } });
+  expect(refusal?.fixes.map(({ title }) => title)).toEqual([
+    'Partition with `by: "key"`',
+    "Leave `main` unpartitioned",
+  ]);
+  expect(withPlanMarks(diagnostics, plans).map(({ span }) => span.file)).toEqual(["protocol.ts", "riven.plan.ts"]);
+});
+
+it("names no key if none is legal, and offers to move the obstacle", () => {
+  const counter = `private drawn = 0;
+  private readonly draws = journal<number>();
+  @On() draw(m: { key: string }, from: Ref<Client>): void {
+    this.draws.append(++this.drawn);
+    from.told({ value: this.drawn });
+  }`;
+  const { diagnostics } = check(counter, '{ main: { by: "key", into: 2 } }');
+  expect(diagnostics).toMatchObject([{ code: "RVN338" }]);
+  expect(diagnostics[0]?.help).not.toContain("legal");
+  expect(diagnostics[0]?.fixes[0]?.title).toBe("Move the handlers that use `drawn` to an unpartitioned component");
+});

@@ -36,7 +36,9 @@ export function callExports(
     const code = callee.closure.code();
     const parameters = code.mentions.length === 0 ? undefined : parametersOf(code);
     if (parameters === undefined) continue;
-    const owners = [...objects].filter((owner) => hasMethod(owner, id) && !owner.flags.has("hidden"));
+    const owners = [...objects].filter(
+      (owner) => hasMethod(owner, id) && !owner.flags.has("hidden") && owner.kind !== "accessor",
+    );
     const classes = [...objects].filter((owner) => owner.kind === "function" && hasMethod(owner, id));
     for (let known = -1; known !== world.heap.version;) {
       known = world.heap.version;
@@ -69,7 +71,9 @@ export function callExports(
 
 function hasMethod({ properties, prototype }: HeapObject, id: number): boolean {
   return (
-    [...properties.values()].some(({ objects }) => objects.some((object) => object.id === id)) ||
+    [...properties.values()].some(({ objects }) =>
+      objects.some((object) => object.id === id || (object.kind === "accessor" && hasMethod(object, id))),
+    ) ||
     (typeof prototype === "object" && prototype.objects.some((object) => hasMethod(object, id)))
   );
 }

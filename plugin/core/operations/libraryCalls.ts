@@ -1,6 +1,6 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
-import type { ObjectKind } from "../domain/heap.ts";
+import type { HeapObject, ObjectKind } from "../domain/heap.ts";
 import { ABSENT, NULL, OBJECT, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
@@ -168,9 +168,13 @@ function callPrimitive(
         : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
     case "keepPrototype": {
       const object = arg(0);
-      const own = object.kind === "local" ? object.object.prototype : undefined;
-      const [only, other] = new Set(typeof own === "object" ? [own, arg(1)].flatMap((one) => objectsOf(run, one)) : []);
-      const isSame = only?.origin === "module" && other === undefined && bitsOf(arg(1)) === OBJECT;
+      const prototypes = prototypesOf(run, object) as readonly (Local | HeapObject)["prototype"][];
+      const own = prototypes.flatMap((one) =>
+        typeof one !== "object" ? [undefined] : "kind" in one ? objectsOf(run, one) : one.objects,
+      );
+      const all = [...new Set([...objectsOf(run, arg(1)), ...own])];
+      const isSame =
+        all.length === 1 && all[0]?.origin === "module" && bitsOf(object) === OBJECT && bitsOf(arg(1)) === OBJECT;
       return isSame ? object : unanalysed(run, "a change of a prototype", [object, arg(1)]);
     }
     case "freeze":

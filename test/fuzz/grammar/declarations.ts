@@ -75,7 +75,7 @@ export const MODULE: Declarations = {
     add(x: number): number { return (this.#total += x); }
   }`,
   Refusal: `class Refusal extends Error {
-    constructor(readonly code: number) { super("refused"); Object.setPrototypeOf(this, Refusal.prototype); Error.captureStackTrace(this); }
+    constructor(readonly code: number) { super("refused"); Object.setPrototypeOf(this, new.target.prototype); Error.captureStackTrace(this); }
   }`,
   Gauge: `class Gauge extends Meter {
     constructor(start: number, private readonly history: number[]) { super(start); }

@@ -38,13 +38,7 @@ const programs = Array.from({ length: Math.ceil(handlers.length / HANDLERS_PER_P
 const SUSPICIONS = new Set([2367, 2678, 2695, 2839, 2869, 2871, 2872, 2873]);
 
 /** The desugarer makes these opaque, or the parser never produces them. */
-const UNSUPPORTED_SYNTAX = [
-  "TaggedTemplateExpression",
-  "YieldExpression",
-  "MetaProperty",
-  "SyntheticExpression",
-  "WithStatement",
-];
+const UNSUPPORTED_SYNTAX = ["TaggedTemplateExpression", "YieldExpression", "SyntheticExpression", "WithStatement"];
 
 /** No handler can use these rows, or they need a second role. The fixtures cover them. */
 const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "Promise.withResolvers"];

@@ -1,0 +1,41 @@
+import { replayFields } from "../../../runtime/durability/durableReplay.ts";
+import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
+import type { ComponentRoute } from "../../../runtime/routing/routingTable.ts";
+import type { LogExchange } from "../../../runtime/index.ts";
+import { mergeComponent, stageComponent } from "../../../tools/repartition/componentState.ts";
+import { isSameValue } from "../../../tools/repartition/partitionField.ts";
+import { encodePartitionState } from "../../../tools/repartition/partitionState.ts";
+
+class Rack {
+  readonly limit = 3;
+  readonly coats = new Map(["a", "b", "c", "d"].map((guest) => [guest, new Date(guest.charCodeAt(0))]));
+
+  has(guest: string): boolean {
+    return this.coats.has(guest);
+  }
+}
+
+const ROUTE: ComponentRoute = {
+  partitions: 3,
+  partitioned: true,
+  durable: ["rack"],
+  owners: { "rack.coats": (keys: readonly [string]) => keys[0] },
+  state: { "rack.coats": { at: [0] } },
+};
+
+it("splits the map of a durable helper, and gives every partition its class and its other properties", () => {
+  const fields = replayFields(encodePartitionState({ fields: new Map([["rack", new Rack()]]), journals: [] }));
+  const staged: ReadonlyMap<string, unknown>[] = [];
+  const stage = (_: unknown, records: readonly Uint8Array[]): void => void staged.push(replayFields(records));
+  const exchange = { isDryRun: true, stage } as unknown as LogExchange;
+  stageComponent(exchange, { role: "Cloakroom", id: "a", component: "main" }, ROUTE, { fields, journals: [] });
+  const racks = staged.map((share) => share.get("rack") as Rack);
+  expect(racks.map(({ constructor, limit, coats }) => [constructor.name, limit, [...coats.keys()]])).toEqual(
+    [0, 1, 2].map((partition) => ["Rack", 3, ["a", "b", "c", "d"].filter((key) => partitionOf(key, 3) === partition)]),
+  );
+  const merged = mergeComponent(
+    [],
+    staged.map((share) => ({ fields: share, journals: [] })),
+  );
+  expect(isSameValue(merged.fields, fields)).toBe(true);
+});

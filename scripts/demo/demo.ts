@@ -115,9 +115,17 @@ async function demo(): Promise<void> {
   const prediction = readPrediction(folder);
   if (prediction === undefined) throw new Error("riven plan stored no prediction.");
   io.out(`\n${renderComparison(prediction, base, rewritten)}\n\n${wrap(MEANING)}\n`);
+  if (Math.min(base.commands, rewritten.commands) < ENOUGH_COMMANDS) io.out(`\n${wrap(STARVED)}\n`);
   const seconds = ((performance.now() - started) / 1000).toFixed(0);
   io.out(`\n${colours.dim(`The demo took ${seconds} s. Its files are in ${relative(repository, folder)}.`)}\n`);
 }
+
+/** A shorter run measures the JIT compiler and tiny batches, not the protocol. */
+const ENOUGH_COMMANDS = 20_000;
+
+const STARVED =
+  "So few commands completed that the measured column is not valid: this machine is too busy. Run the demo again when it " +
+  "is idle, or for longer: npm run demo -- --seconds 30.";
 
 const MEANING =
   "With a core for each process, the busiest process's CPU time per command limits throughput, so the speedup is the " +

@@ -168,8 +168,7 @@ function callPrimitive(
         : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
     case "keepPrototype": {
       const object = arg(0);
-      const prototypes = prototypesOf(run, object) as readonly (Local | HeapObject)["prototype"][];
-      const own = prototypes.flatMap((one) =>
+      const own = prototypesOf(run, object).flatMap((one): readonly (HeapObject | undefined)[] =>
         typeof one !== "object" ? [undefined] : "kind" in one ? objectsOf(run, one) : one.objects,
       );
       const all = [...new Set([...objectsOf(run, arg(1)), ...own])];
@@ -220,10 +219,10 @@ function isOwnMethod(name: string, one: Case): boolean {
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 
-function prototypesOf(run: Activation, value: Value): readonly unknown[] {
+function prototypesOf(run: Activation, value: Value): readonly (Local | HeapObject)["prototype"][] {
   return leavesOf(run.terms, value)
-    .flatMap((leaf): readonly Pick<Local, "kind">[] => (leaf.kind === "local" ? [leaf.object] : leaf.objects))
-    .map((object) => Reflect.get(object, "prototype") as unknown);
+    .flatMap((leaf): readonly (Local | HeapObject)[] => (leaf.kind === "local" ? [leaf.object] : leaf.objects))
+    .map((object) => object.prototype);
 }
 
 function isIterable(one: Case): boolean {

@@ -11,7 +11,7 @@ import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredType
 import { Heap, reachable } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, STRING, UNDEFINED, type Type } from "./domain/types.ts";
-import type { Data, Value } from "./domain/values.ts";
+import { isPrimitive, type Data, type Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
@@ -207,7 +207,7 @@ function moduleChanges({ heap, globals, violations }: World): number {
     callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],
   );
   const escaped = [...objects, ...globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
-  return escaped.length + violations.modified.size;
+  return escaped.length + objects.filter(({ exposure }) => exposure !== undefined).length + violations.modified.size;
 }
 
 function runExports(world: World, declarations: Declarations, called: readonly Span[]): void {
@@ -306,6 +306,12 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const started = construction.events.flatMap(({ kind, span }) =>
     kind === "continues" ? [{ why: "a timer or an async function that the constructor starts", span }] : [],
   );
+  // The heap has no terms, so it cannot tell which of its values depend on an input.
+  const untracked = construction.events.some(({ kind }) => kind === "input")
+    ? construction.events.flatMap(({ kind, span }) =>
+        kind === "touch" ? [{ why: "an alias in a constructor that reads the clock or draws", span }] : [],
+      )
+    : [];
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   for (const name of role.state ?? []) instance.state.add(name);
@@ -388,7 +394,14 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),
-      opaque: [...started, ...written, ...used, ...identitiesLostByRecovery(instance, durable)]
+      opaque: [
+        ...started,
+        ...untracked,
+        ...(instance.leaked ? [instance.leaked] : []),
+        ...written,
+        ...used,
+        ...identitiesLostByRecovery(instance, durable),
+      ]
         .slice(0, 1)
         .map(({ why, span }) => ({ why, span })),
     };
@@ -503,6 +516,15 @@ function reply(run: Activation, result: Value): void {
   run.inexact("the reply of an `@Ask` handler");
   const value = run.reachable ? awaitValue(run, result) : run.never;
   if (run.reachable) encoded(run, value);
+  const errors = run.exits.splice(0);
+  for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
+    // The asker receives these properties of an error; see `describeError` in the runtime.
+    for (const name of ["name", "message", "code"]) {
+      [run.guard, run.reachable] = [guard, true];
+      load(run, error, run.constant(name));
+    }
+  }
+  run.exits.unshift(...errors);
 }
 
 /** Returns an activation that may do anything. */

@@ -22,14 +22,15 @@ const usages = new WeakMap<RoleClass, Usage>();
  * activation that uses it, with the same advice.
  *
  * @param continues What the routing table says, if the compiler has analysed the role.
- * @returns whether the class is known to create continuations.
+ * @returns whether the class may create continuations.
  * @throws Error when the class needs a loader and was loaded without one.
  */
-export function requireLoader(role: string, target: RoleClass, continues: boolean): boolean {
+export function requireLoader(role: string, target: RoleClass, continues: boolean | "unknown"): boolean {
   const usage = usages.get(target) ?? usageOf(target);
   usages.set(target, usage);
-  const construct = usage.native ?? (continues && ambient.isLoaded !== true ? "promises or timers" : undefined);
-  if (construct === undefined) return continues || usage.continues;
+  const construct =
+    usage.native ?? (continues === true && ambient.isLoaded !== true ? "promises or timers" : undefined);
+  if (construct === undefined) return continues !== false || usage.continues;
   throw new Error(
     `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
       "node --import riven/register, or load it through the riven command, riven/jest or riven/unplugin.",

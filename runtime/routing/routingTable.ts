@@ -96,8 +96,8 @@ export interface ComponentRoute {
   readonly partitions: number;
   /** True when a deployment may override `partitions`. */
   readonly partitioned: boolean;
-  /** Marks a component that can create a continuation. Pending continuations are volatile state. */
-  readonly continues?: true;
+  /** Marks a component that can create a continuation, or has opaque code. Pending continuations are volatile state. */
+  readonly continues?: true | "unknown";
   /** The fields of the component's class whose values survive a crash. */
   readonly durable?: readonly string[];
   /**

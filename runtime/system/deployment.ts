@@ -97,8 +97,8 @@ export interface DeployedComponent {
   readonly durable: readonly string[];
   /** True when the component logs that it has started, although it has no durable fields. */
   readonly remembersStart: boolean;
-  /** True if the routing table says that the component can create a continuation. */
-  readonly continues: boolean;
+  /** Whether the component can create a continuation, according to the routing table. */
+  readonly continues: boolean | "unknown";
   /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
   readonly coordinator: number | undefined;
   /** For a coordinator, the index of the coordinated component. */

@@ -43,7 +43,9 @@ it("has a title, an explanation and help on every page", () => {
 });
 
 it("gives every refused rewrite a sequence diagram, and a workload if a run can show the failure", () => {
-  const refusals = CODES.filter((code) => ["decoupling", "partitioning"].includes(catalog[code].group));
+  const refusals = CODES.filter(
+    (code) => catalog[code].severity === "error" && ["decoupling", "partitioning"].includes(catalog[code].group),
+  );
   expect(refusals.filter((code) => !readPage(code).markdown.includes("sequenceDiagram"))).toEqual([]);
   expect(refusals.filter((code) => !readPage(code).markdown.includes("<!-- workload"))).toEqual(NOT_SIMULATED);
 });

@@ -15,7 +15,15 @@ describe("samples/rate-limiter", () => {
   });
 
   it("refines the original", () => {
-    const argv = ["--import", "tsx", "tools/cli/riven.ts", "verify", folder, "--seeds", "10", "--faults"];
+    const argv = [
+      ...["--import", "tsx", "--import", "./tools/loader/register.ts"],
+      "tools/cli/riven.ts",
+      "verify",
+      folder,
+      "--seeds",
+      "10",
+      "--faults",
+    ];
     expect(() => execFileSync(process.execPath, argv, { stdio: "pipe" })).not.toThrow();
   });
 });

@@ -24,15 +24,18 @@ const GLOBALS = [
   ...["Promise", "queueMicrotask", "Date", "Math.random", "performance.now", "crypto.randomUUID"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
 ];
+/** A random id may select a partition, so `crypto` is bound even where a module keeps it under another name. */
 const DEFINE = Object.fromEntries(
-  GLOBALS.flatMap((name) => [name, `globalThis.${name}`].map((use) => [use, `$riven.scope.${name}`])),
+  [...GLOBALS.map((name) => [name, `$riven.scope.${name}`] as const), ["crypto", "$riven.crypto"] as const].flatMap(
+    ([name, bound]) => [name, `globalThis.${name}`].map((use) => [use, bound]),
+  ),
 );
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks)\b/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks)\b/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
-const IS_BOUND = /\$riven(?:\.scope\.|Module\()|\bAsk\b|\basks:/;
+const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|Module\()|\bAsk\b|\basks:/;
 
 /** `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. */
 const PRELUDE = [
@@ -41,14 +44,16 @@ const PRELUDE = [
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
   'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
-  'return typeof member === "function" && path.length > 1 ? member.bind(module) : member;',
+  'return typeof member === "function" && (path.length > 1 || module === globalThis.crypto) ? member.bind(module) : member;',
   "return new Proxy(member, { apply: (_, self, args) =>",
   "([...path, name].reduce((scope, step) => scope?.[step], $riven.scope.rivenModules) ?? member).apply(module, args) }); } });",
+  '$riven.crypto ??= globalThis.crypto && $rivenModule(globalThis.crypto, "crypto");',
 ].join(" ");
 
 const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks))"`;
 /** These match esbuild's output, whose form is fixed. */
 const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
+const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");
 const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
 const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
 const NAME_HELPER = /^var __name\d* = \(target, value\) => /m;
@@ -121,6 +126,16 @@ function bindHelpers(code: string): string {
 function bindImports(code: string): string {
   let count = 0;
   return code
+    .replaceAll(/^export \* from ("(?:node:)?crypto");$/gm, "$& export { randomUUID, randomBytes } from $1;")
+    .replaceAll(EXPORT, (text, clause: string, specifier: string, module: string) => {
+      const local = `$rivenImport${String(count++)}`;
+      const names = [...clause.matchAll(/([\w$*]+)(?: as ([\w$]+))?/g)].map(([, own, exported = own], i) => ({
+        binding: `${local}_${String(i)} = $rivenModule(${local}, "${module}")${own === "*" ? "" : `.${String(own)}`}`,
+        item: `${local}_${String(i)} as ${String(exported)}`,
+      }));
+      const [bindings, items] = [names.map(({ binding }) => binding).join(), names.map(({ item }) => item).join()];
+      return `import * as ${local} from "${specifier}"; var ${bindings}; export { ${items} };${text.replace(/.+/g, "")}`;
+    })
     .replaceAll(REQUIRE, (call, _specifier, module: string) => `$rivenModule(${call}, "${module}")`)
     .replaceAll(IMPORT, (_, clause: string, specifier: string, module: string) => {
       const local = `$rivenImport${String(count++)}`;

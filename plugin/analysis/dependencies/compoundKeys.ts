@@ -79,9 +79,15 @@ function isConfigured(term: Term): boolean {
   return term.kind === "configuration" || term.kind === "self" || term.kind === "literal";
 }
 
+const STRUCTURE = /^(?:\d*|kind|name|args|path|value|bigint)$/;
+
 /** Identifies terms of configuration by their structure alone. */
 function idOfConfigured(parts: unknown): string {
-  return JSON.stringify(parts, ["kind", "name", "args", "path", "value", "bigint"]);
+  return JSON.stringify(parts, (key, value: unknown) => {
+    if (!STRUCTURE.test(key)) return undefined;
+    // JSON writes the infinities and NaN as `null`, and -0 as 0.
+    return typeof value === "number" ? [Object.is(value, -0) ? "-0" : String(value)] : value;
+  });
 }
 
 /** The result has no texts, because only the node itself could parse the key. */

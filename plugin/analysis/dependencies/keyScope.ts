@@ -1,5 +1,5 @@
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
-import type { FlowEdge, Sender } from "../footprints/inferMessageFlow.ts";
+import type { Hop, Sender } from "../footprints/inferMessageFlow.ts";
 import { declaredDependencies, findStateDependentPath } from "./declaredDependencies.ts";
 import { inferDependencies, messageName, type Dependencies } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";
@@ -19,7 +19,7 @@ export interface UnreliableEquation extends Equation {
   readonly why:
     | { readonly kind: "sender"; readonly by: Sender }
     /** The equation is declared, but may hold only while the component is unpartitioned. */
-    | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly FlowEdge[] };
+    | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly Hop[] };
 }
 
 export interface KeyedComponent {

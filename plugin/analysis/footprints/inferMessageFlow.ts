@@ -3,7 +3,7 @@
  * message.
  */
 import type { SendEffect } from "../../model/effect.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { receiversOf } from "../../model/variants.ts";
 
@@ -20,13 +20,27 @@ export type Sender =
   /** An opaque handler, which may send any message to any role. */
   | { readonly kind: "unknown"; readonly role: string; readonly handler: string; readonly span: Span };
 
-export interface FlowEdge {
-  readonly from: Sender;
+/** An `@Ask` handler, whose reply resumes the handler that has asked. */
+export interface Replier {
+  readonly kind: "reply";
+  readonly role: string;
+  readonly handler: string;
+  readonly span: Span;
+}
+
+export interface FlowEdge<From = Sender> {
+  readonly from: From;
   readonly to: { readonly role: string; readonly handler: string };
 }
 
+/** A message or a reply. */
+export type Hop = FlowEdge<Sender | Replier>;
+
 export interface MessageFlow {
+  /** The messages, each of which starts a handler. */
   readonly edges: readonly FlowEdge[];
+  /** The messages and the replies: all ways in which one node can learn of another. */
+  readonly hops: readonly Hop[];
   /** The external roles, which may share any message that one of them receives. */
   readonly externals: readonly string[];
 }
@@ -55,8 +69,10 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
           to: { role: role.name, handler: handler.name },
         })),
     );
+  const edges = [...sends, ...unknown, ...outside];
   return {
-    edges: [...sends, ...unknown, ...outside],
+    edges,
+    hops: [...edges, ...edges.flatMap((edge) => repliesTo(protocol, edge))],
     externals: protocol.roles.filter(({ external }) => external).map(({ name }) => name),
   };
 }
@@ -76,7 +92,7 @@ export function canLeadTo(
 ): boolean {
   const OUTSIDE = "";
   const node = (role: string): string => (flow.externals.includes(role) ? OUTSIDE : role);
-  const direct = flow.edges.filter(
+  const direct = flow.hops.filter(
     ({ from }) => from.kind !== "external" && from.role === cause.role && from.handler === cause.handler,
   );
   const reached = new Set<string>();
@@ -86,7 +102,7 @@ export function canLeadTo(
     const next = node(edge.to.role);
     if (reached.has(next)) continue;
     reached.add(next);
-    pending.push(...flow.edges.filter(({ from }) => node(from.role) === next));
+    pending.push(...flow.hops.filter(({ from }) => node(from.role) === next));
   }
   return false;
 }
@@ -101,6 +117,14 @@ export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Hand
 
 export function isFifo(handler: Handler): boolean {
   return handler.trigger.kind === "message" && handler.trigger.fifo;
+}
+
+function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly Hop[] {
+  const role = findRole(protocol, to.role);
+  const asked = role === undefined || role.external ? undefined : findHandler(role, to.handler);
+  if (asked?.trigger.kind !== "message" || asked.trigger.replies !== true) return [];
+  const asker = { role: from.role, handler: from.kind === "external" ? to.handler : from.handler };
+  return [{ from: { kind: "reply", ...to, span: asked.nameSpan }, to: asker }];
 }
 
 function isReachable(handler: Handler): boolean {

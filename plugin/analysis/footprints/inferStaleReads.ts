@@ -4,7 +4,7 @@
  * of a node can lead to any of its outputs.
  */
 import type { Role } from "../../model/protocol.ts";
-import type { FlowEdge, MessageFlow } from "./inferMessageFlow.ts";
+import type { Hop, MessageFlow } from "./inferMessageFlow.ts";
 
 /** The sends of one handler from which a path may start. */
 export interface Causes {
@@ -13,23 +13,23 @@ export interface Causes {
   readonly effects: readonly number[] | undefined;
 }
 
-/** Finds a shortest message path from one of `causes` to one of the handlers `inputs` of the same role. */
+/** Finds a shortest message path from one of `causes` to one of the handlers `inputs` of the same role, or to a reply that one awaits. */
 export function findPath(
   flow: MessageFlow,
   role: Role,
   causes: readonly Causes[],
   inputs: readonly string[],
-): readonly FlowEdge[] | undefined {
-  const isCause = ({ from }: FlowEdge): boolean =>
+): readonly Hop[] | undefined {
+  const isCause = ({ from }: Hop): boolean =>
     from.kind !== "external" &&
     from.role === role.name &&
     causes.some(
       ({ handler, effects }) =>
-        handler === from.handler && (from.kind === "unknown" || effects === undefined || effects.includes(from.effect)),
+        handler === from.handler && (from.kind !== "send" || effects === undefined || effects.includes(from.effect)),
     );
-  const isInput = ({ to }: FlowEdge): boolean => to.role === role.name && inputs.includes(to.handler);
+  const isInput = ({ to }: Hop): boolean => to.role === role.name && inputs.includes(to.handler);
   const reached = new Set<string>();
-  let paths = flow.edges.filter(isCause).map((edge): readonly FlowEdge[] => [edge]);
+  let paths = flow.hops.filter(isCause).map((edge): readonly Hop[] => [edge]);
   while (paths.length > 0) {
     const found = paths.find((path) => path.slice(-1).some(isInput));
     if (found !== undefined) return found;
@@ -38,7 +38,7 @@ export function findPath(
       const next = last === undefined ? "" : nodeOf(flow, last.to.role);
       if (reached.has(next)) return [];
       reached.add(next);
-      return flow.edges.filter(({ from }) => nodeOf(flow, from.role) === next).map((edge) => [...path, edge]);
+      return flow.hops.filter(({ from }) => nodeOf(flow, from.role) === next).map((edge) => [...path, edge]);
     });
   }
   return undefined;

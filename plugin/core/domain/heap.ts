@@ -81,6 +81,8 @@ export interface HeapObject {
   readonly flags: Set<Flag>;
   /** Set if unanalysed code may change the object, and for a foreign value. */
   escape?: Escape;
+  /** Set for a function that unanalysed code can reach. That code may store data in it, but is assumed to replace no method. */
+  exposure?: Escape;
   /** The fields from which the object is reachable when the constructor returns. */
   readonly homes: string[];
   /** The values that each discriminant of a message's variant may have. */
@@ -249,6 +251,13 @@ export function reachable(
     for (const { objects } of [elements, keys, ...properties.values()]) for (const object of objects) found.add(object);
   }
   return found;
+}
+
+/** Tests whether a property holds nothing but functions and prototypes. */
+export function holdsCode({ bits, objects }: Type): boolean {
+  const isCode = ({ kind, flags, properties }: HeapObject): boolean =>
+    kind === "function" || kind === "accessor" || (flags.has("hidden") && properties.has("constructor"));
+  return bits === 0 && objects.every(isCode);
 }
 
 export function isNode({ handle }: HeapObject): boolean {

@@ -4,7 +4,7 @@ import type { Closure, Data, Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
 import { awaitValue, changeCell, CONTINUATION, promise, settle, suspend } from "../operations/continuations.ts";
-import { unanalysed } from "../operations/operators.ts";
+import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 
 /**
@@ -40,6 +40,8 @@ export function callResolver(
   resolver: Data,
   value: Value,
 ): Value {
+  if (run.phase !== "handler" && objectsOf(run, value).some(({ kind }) => kind === "promise"))
+    return unanalysed(run, `a promise that follows another one from the ${run.phase} on`, [resolver, value]);
   changeCell(run, resolver, [target]);
   if (rejects) settle(run, target, value, true);
   else resolveWith(run, target, () => value);

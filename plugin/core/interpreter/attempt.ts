@@ -34,7 +34,11 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const exits = run.exits.splice(start.exits);
       run.exits.push(...exits.filter(({ target }) => target !== undefined));
       const events = run.since(start);
-      isUnknown = events.some(({ kind }) => kind === "opaque");
+      // During initialisation, an earlier input may decide whether the block throws, and then the processes differ.
+      isUnknown =
+        run.phase === "handler"
+          ? events.some(({ kind }) => kind === "opaque")
+          : run.events.some(({ kind }) => kind === "opaque" || kind === "input");
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);

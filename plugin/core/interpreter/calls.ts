@@ -15,7 +15,7 @@ import { findRow } from "../library/table.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
-import { summarise } from "../memory/publish.ts";
+import { closuresOf, summarise } from "../memory/publish.ts";
 import { inspect, isState, primitiveOf, useEscaped } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
@@ -51,7 +51,7 @@ function eachCallee(
       unanalysedQuietly(run, operands, unknown);
       return unknown;
     }
-    if (object !== undefined) inspect(run, [object], undefined);
+    if (object !== undefined) inspect(run, [object], "call");
     const callee = calleeOf(one);
     [run.discards, run.awaits] = [discards, awaits];
     return callee === undefined
@@ -80,9 +80,10 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
           args,
         );
       case "closure": {
-        const { kind } = callee.closure.code();
+        const { kind, isAsync } = callee.closure.code();
         if (kind === "base" || kind === "derived") return run.fail("a class throws if it is called without `new`");
-        return name === undefined || bitsOf(self) !== run.undefined.bits
+        // A term that names an async function would denote the promise, and not the awaited value.
+        return name === undefined || isAsync === true || bitsOf(self) !== run.undefined.bits
           ? enter(run, inline, callee.closure, self, args)
           : callNamed(run, inline, callee.closure, name, args);
       }
@@ -284,6 +285,8 @@ function callTrusted(
     allArguments(args).map((arg) =>
       "spread" in args ? run.terms.pure("...", [observe(run, arg)]) : observe(run, arg),
     );
+  if (closuresOf(run, inner).some(({ code }) => code().isAsync === true))
+    return call(run, inline, inner, run.undefined, args);
   [run.speculates, run.traces] = [true, false];
   const result = call(run, inline, inner, run.undefined, args);
   [run.speculates, run.traces] = [speculates, traces];

@@ -86,12 +86,7 @@ const CRYPTO: Entries = [
   ["Verify.prototype.verify", step("finish", pure("boolean"))],
   ...rows("crypto#", "createPrivateKey createPublicKey createSecretKey", pure(KEY)),
   ...rows("KeyObject.prototype.", "equals", pure("boolean")),
-  // Ed25519 and Ed448 take no algorithm, and are deterministic. The other schemes may draw a nonce.
-  ...rows(
-    "crypto#",
-    "sign",
-    pure("buffer", undefined, { applies: takes(anything, is("null", "undefined"), anything, anything, absent) }),
-  ),
+  // `sign` is missing, because only its key decides whether it draws a nonce.
   ...rows("crypto#", "verify timingSafeEqual", pure("boolean")),
   ...rows("crypto#", "pbkdf2Sync scryptSync", pure("buffer")),
 ];

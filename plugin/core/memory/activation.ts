@@ -72,6 +72,8 @@ export interface Instance {
   helpers?: Map<string, readonly HeapObject[]>;
   /** The objects that the constructor has left behind. */
   initial?: ReadonlySet<HeapObject>;
+  /** Set if the constructor has given unanalysed code the means to send, to arm a timer or to append to a journal. */
+  leaked?: OpaqueConstruct;
   /** The fields that a handler may change. All others are configuration. */
   readonly state: Set<string>;
   /** The objects of modules that the constructor has used, with the first use. */
@@ -110,7 +112,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
-  /** A loop that may not end, or the progress of an iterator. It concerns all code that began after `born`. */
+  /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
   | { readonly kind: "progress"; readonly born: number }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }

@@ -1,7 +1,7 @@
 /** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { EVERY_KEY, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { EVERY_KEY, holdsCode, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
@@ -345,17 +345,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 
   function expose({ objects }: Type): void {
     for (const object of reachable(objects.filter((one) => !isRole(one)))) {
-      const isCode = object.kind === "function" || object.kind === "accessor" || object.flags.has("hidden");
-      if (
-        !isCode &&
-        !object.flags.has("frozen") &&
-        object.kind !== "handle" &&
-        object.kind !== "instance" &&
-        object.origin !== "library"
-      ) {
-        heap.markEscaped(object, cause);
-        heap.markWritten(object, undefined);
-      }
+      if (object.origin !== "library") exposeObject(run, object, cause);
       if (called.has(object) || isRole(object)) continue;
       called.add(object);
       if (typeof object.prototype === "object") expose(object.prototype);
@@ -379,7 +369,28 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   for (const binding of bindings) exposeBinding(binding, false);
 }
 
-function closuresOf(run: Activation, value: Value | undefined): readonly Closure[] {
+function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
+  const { kind, flags, handle } = object;
+  if (kind === "handle") {
+    // A handler that leaks a handle is opaque itself.
+    if (run.phase === "constructor" && handle?.kind !== "self")
+      run.instance.leaked ??= { why: "a `Ref`, a timer or a journal that unanalysed code can use", span: cause.span };
+    return;
+  }
+  if (kind === "function") {
+    if (object.exposure === undefined) run.heap.version += 1;
+    object.exposure ??= cause;
+    return;
+  }
+  const isPrototype = flags.has("hidden") && [...object.properties.values()].every(holdsCode);
+  // Elsewhere, the flag only says that some objects of the site may be frozen.
+  const isFrozen = flags.has("frozen") && object.origin === "message";
+  if (kind === "accessor" || isPrototype || isFrozen) return;
+  run.heap.markEscaped(object, cause);
+  run.heap.markWritten(object, undefined);
+}
+
+export function closuresOf(run: Activation, value: Value | undefined): readonly Closure[] {
   return leavesOf(run.terms, value ?? run.never).flatMap((leaf) =>
     leaf.kind === "local"
       ? (leaf.object.closure ?? [])

@@ -10,7 +10,7 @@ import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
-import { EVERY_KEY, isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { EVERY_KEY, holdsCode, isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
@@ -175,12 +175,17 @@ export function inspect(
       (name === undefined || drawn.has(name) || drawn.has(EVERY_KEY))
     )
       touch(run, [drawnFields(run)], true, span, DRAWN);
-    if (object.escape !== undefined)
-      useEscaped(run, object.escape, object.origin === "module" && object.kind !== "foreign", span);
+    const escape = object.escape ?? (object.exposure && mayHoldData(object, name) ? object.exposure : undefined);
+    if (escape !== undefined) useEscaped(run, escape, object.origin === "module" && object.kind !== "foreign", span);
     if (object.origin === "module" && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
       run.instance.moduleObjects.set(object, span);
   }
   return objects.filter((object) => object.escape !== undefined || isWritten(object, name));
+}
+
+function mayHoldData({ properties }: HeapObject, name: Name): boolean {
+  const own = name === undefined ? undefined : properties.get(name);
+  return own === undefined ? name === undefined || !(name in Function.prototype) : !holdsCode(own);
 }
 
 const DRAWN = "a value that the constructor takes from the clock or draws";

@@ -1,8 +1,8 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
-import type { HeapObject, ObjectKind } from "../domain/heap.ts";
+import type { ObjectKind } from "../domain/heap.ts";
 import { ABSENT, NULL, OBJECT, primitive, STRING } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
@@ -14,7 +14,17 @@ import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { binary, boolean, checkKnown, isArray, objectsOf, operand, toText, unanalysed } from "./operators.ts";
+import {
+  binary,
+  boolean,
+  checkKnown,
+  isArray,
+  objectsOf,
+  operand,
+  prototypesOf,
+  toText,
+  unanalysed,
+} from "./operators.ts";
 import { define, has, kindOf, load, moveElements } from "./properties.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
@@ -168,9 +178,7 @@ function callPrimitive(
         : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
     case "keepPrototype": {
       const object = arg(0);
-      const own = prototypesOf(run, object).flatMap((one): readonly (HeapObject | undefined)[] =>
-        typeof one !== "object" ? [undefined] : "kind" in one ? objectsOf(run, one) : one.objects,
-      );
+      const own = prototypesOf(run, object).flatMap((one) => (typeof one === "object" ? one : undefined));
       const all = [...new Set([...objectsOf(run, arg(1)), ...own])];
       const isSame =
         all.length === 1 && all[0]?.origin === "module" && bitsOf(object) === OBJECT && bitsOf(arg(1)) === OBJECT;
@@ -219,12 +227,6 @@ function isOwnMethod(name: string, one: Case): boolean {
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 
-function prototypesOf(run: Activation, value: Value): readonly (Local | HeapObject)["prototype"][] {
-  return leavesOf(run.terms, value)
-    .flatMap((leaf): readonly (Local | HeapObject)[] => (leaf.kind === "local" ? [leaf.object] : leaf.objects))
-    .map((object) => object.prototype);
-}
-
 function isIterable(one: Case): boolean {
   return isPrimitive(one) ? (bitsOf(one) & STRING) !== 0 : kindOf(one) !== "record" && kindOf(one) !== "function";
 }
@@ -233,6 +235,7 @@ function freeze(run: Activation, value: Value): Value {
   for (const leaf of leavesOf(run.terms, run.refine(value))) {
     if (leaf.kind === "data" && leaf.place !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
+    run.record({ kind: "progress", born: leaf.kind === "local" ? leaf.object.born : 0 });
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
       if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");

@@ -232,10 +232,29 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
   for (const { properties } of objectsOf(run, type))
     noteClassTest(run, run.data(run.undefined.term, properties.get("prototype") ?? types.NOTHING));
+  if (mayBeRole(run, value))
+    return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;
   if (bitsOf(type) !== types.FUNCTION) run.mayThrow("`instanceof` throws unless its right side is a class");
   return isPrimitive(value)
     ? run.terms.literal(false)
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
+}
+
+function mayBeRole(run: Activation, value: Value): boolean {
+  const { roles, globals } = run.world;
+  const classes = roles.flatMap((slot) => objectsOf(run, globals.get(slot)?.value ?? run.never));
+  const own = classes.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
+  return prototypesOf(run, value).some((one) => typeof one === "object" && one.some((object) => own.includes(object)));
+}
+
+/** Lists the prototype of each object that a value may be: objects of the program, a library class, or none. */
+export function prototypesOf(run: Activation, value: Value): readonly (readonly HeapObject[] | string | undefined)[] {
+  return leavesOf(run.terms, value).flatMap((leaf) => {
+    if (leaf.kind === "data")
+      return leaf.objects.map(({ prototype }) => (typeof prototype === "object" ? prototype.objects : prototype));
+    const { prototype } = leaf.object;
+    return [typeof prototype === "object" ? objectsOf(run, prototype) : prototype];
+  });
 }
 
 export function isArray(run: Activation, value: Value): Term {

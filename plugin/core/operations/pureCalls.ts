@@ -56,7 +56,7 @@ export function callPure(
     ({ regexp }) =>
       regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
   );
-  if (stateful.some(({ origin, regexp }) => origin !== run.phase || regexp?.flags.includes("y") === true)) {
+  if (stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
     for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
     return run.giveUp("a regular expression that remembers its last match between activations");
   }

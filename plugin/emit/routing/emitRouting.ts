@@ -137,12 +137,9 @@ function printComponent(
   const fields = role.fields.filter(
     ({ name: field, is, durable }) => durable && is.kind === "state" && members.has(field),
   );
-  const continues =
-    role.opaque.length > 0 ||
-    role.handlers.some(
-      ({ name: handler, body }) =>
-        component.handlers.includes(handler) && (body?.continues !== undefined || body?.opaque.length !== 0),
-    );
+  const bodies = role.handlers.filter((handler) => component.handlers.includes(handler.name)).map(({ body }) => body);
+  const mayContinue = role.opaque.length > 0 || bodies.some((body) => body?.opaque.length !== 0);
+  const continues = bodies.some((body) => body?.continues !== undefined) ? "true" : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
@@ -150,7 +147,7 @@ function printComponent(
       ? []
       : [`durable: [${[...new Set(fields.map((field) => JSON.stringify(memberOfField(field.name))))].join(", ")}]`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
-    ...(continues ? ["continues: true"] : []),
+    ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
     ...shares,

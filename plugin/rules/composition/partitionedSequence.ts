@@ -130,13 +130,12 @@ function preservesOrder(
 
 /** Tests whether an output of either component can lead to a direct input of the receiver. */
 function hasCausedInput(protocol: Protocol, role: Role, sender: Component, receiver: Component): boolean {
-  const inputs = receiver.handlers.filter((name) => findHandler(role, name)?.trigger.kind === "message");
   const handlers = [sender, receiver].flatMap((one) => [
     ...one.handlers,
     ...one.forwards.map(({ handler }) => handler),
   ]);
   const causes = handlers.map((handler) => ({ handler, effects: undefined }));
-  return inputs.length > 0 && findPath(inferMessageFlow(protocol), role, causes, inputs) !== undefined;
+  return findPath(inferMessageFlow(protocol), role, causes, receiver.handlers) !== undefined;
 }
 
 function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): boolean {

@@ -90,12 +90,11 @@ function connected(
 
 /** Tests whether a send in the witness's handlers or stateful forwards can lead to a direct input of the receiver. */
 function leadsTo(protocol: Protocol, role: Role, witness: Component, { handlers }: Component): boolean {
-  const inputs = handlers.filter((name) => findHandler(role, name)?.trigger.kind === "message");
   const causes: readonly Causes[] = [
     ...witness.handlers.map((handler) => ({ handler, effects: undefined })),
     ...witness.forwards.filter(isStateful),
   ];
-  return inputs.length > 0 && findPath(inferMessageFlow(protocol), role, causes, inputs) !== undefined;
+  return findPath(inferMessageFlow(protocol), role, causes, handlers) !== undefined;
 }
 
 function isStateful({ channel }: Forward): boolean {

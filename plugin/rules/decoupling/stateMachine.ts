@@ -99,7 +99,9 @@ export const stateMachine: DecouplingRule = {
 
 /** Tests whether the new component has direct inputs or timers. */
 function hasOwnInputs({ role, handlers }: DecouplingStep): boolean {
-  return handlers.some(({ handler }) => findHandler(role, handler)?.trigger.kind !== "start");
+  return handlers
+    .map(({ handler }) => findHandler(role, handler))
+    .some((handler) => handler?.trigger.kind !== "start" || handler.body?.continues !== undefined);
 }
 
 function directMessages({ role, handlers }: DecouplingStep): readonly string[] {
@@ -111,7 +113,7 @@ function refuseStale(step: DecouplingStep, split: Split, from: OtherComponent): 
     inferMessageFlow(step.protocol),
     step.role,
     causesOf(step, from, split.slices),
-    directMessages(step),
+    step.handlers.map(({ handler }) => handler),
   );
   return path === undefined ? [] : [refuseStaleAfterReply(step, split, from, path)];
 }

@@ -115,7 +115,9 @@ it("tells how to upgrade", async () => {
   expect(await diff(bundle.replace(/build: "\w{16}"/, 'build: "next"'))).toMatch(/^node by node\n {2}the code differs/);
   expect(
     await diff(
-      bundle.replaceAll('"kind":"number"', '"kind":"bigint"').replace("if (current === void 0 ||", "if (true ||"),
+      bundle
+        .replaceAll('"kind":"number"', '"kind":"bigint"')
+        .replace(/if \(current\d* === void 0 \|\| built/, "if (true || built"),
     ),
   ).toMatch(/^stop everything\n/);
 });

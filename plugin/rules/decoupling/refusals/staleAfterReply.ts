@@ -1,5 +1,5 @@
 /** Explains a stale read: a message that an activation caused reaches the downstream component before its forward does. */
-import type { FlowEdge, Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
+import type { Hop } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { list } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
@@ -13,7 +13,7 @@ export function refuseStaleAfterReply(
   step: DecouplingStep,
   split: Split,
   from: OtherComponent,
-  path: readonly FlowEdge[],
+  path: readonly Hop[],
 ): Diagnostic {
   const { role, component } = step;
   const [first] = path;
@@ -58,11 +58,12 @@ export function refuseStaleAfterReply(
   );
 }
 
-function senderOf(sender: Sender): string {
+function senderOf(sender: Hop["from"]): string {
   return sender.kind === "external" ? sender.role : sender.handler;
 }
 
-function describeHop({ from, to }: FlowEdge): string {
+function describeHop({ from, to }: Hop): string {
   const origin = from.kind === "external" ? `\`${from.role}\`` : `\`${from.role}.${from.handler}\``;
+  if (from.kind === "reply") return `${origin} replies to \`${to.role}\``;
   return `${origin} ${from.kind === "external" ? "may send" : "sends"} \`${to.handler}\` to \`${to.role}\``;
 }

@@ -18,6 +18,6 @@ it.each<[what: string, edges: readonly string[], length: number | undefined]>([
   ["does not start at a namesake in another role", ["Node.ask -> Sink.told", "Other.ask -> Node.late"], undefined],
   ["does not end at a namesake in another role", ["Node.ask -> Other.late"], undefined],
 ])("searches for a path from `ask` to `late`: %s", (_, edges, length) => {
-  const flow = { edges: edges.map(edge), externals: [] };
+  const flow = { edges: [], hops: edges.map(edge), externals: [] };
   expect(findPath(flow, role([], []), [{ handler: "ask", effects: undefined }], ["late"])?.length).toBe(length);
 });

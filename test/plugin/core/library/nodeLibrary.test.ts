@@ -145,6 +145,6 @@ describe("a handler", () => {
   });
 
   it("is opaque if a signature may be random", () => {
-    expect(bodyOf(handler(send('sign("sha256", m.page, m.id)')), IMPORTS).opaque).toHaveLength(1);
+    expect(bodyOf(handler(send("sign(null, m.page, m.id)")), IMPORTS).opaque).toHaveLength(1);
   });
 });

@@ -45,7 +45,6 @@ const FITTING: Readonly<Record<string, readonly string[]>> = {
   "crypto#timingSafeEqual": TWO,
   "crypto#createPrivateKey": [PEM],
   "crypto#createPublicKey": [PEM],
-  "crypto#sign": ["null", "Buffer.alloc(3)", PEM],
   "crypto#verify": ["null", "Buffer.alloc(3)", PEM, "Buffer.alloc(64)"],
   "crypto#pbkdf2Sync": ['"a"', '"b"', "2", "8", '"sha256"'],
   "crypto#scryptSync": ['"a"', '"b"', "8", "{ cost: 2 }"],

@@ -157,7 +157,9 @@ export function openClients(
         failed === undefined
           ? "no role exchanges messages with it"
           : `${failed.placement.name}: ${failed.problem?.message ?? "no answer"}`;
-      throw new Error(`${name} cannot connect to any process of ${file.name}. ${reason}.`);
+      const isDown = failed !== undefined && !(failed.problem instanceof RefusedError);
+      const hint = isDown ? " riven cluster status shows whether the processes are running and initialised." : "";
+      throw new Error(`${name} cannot connect to any process of ${file.name}. ${reason}.${hint}`);
     },
   };
 }

@@ -83,10 +83,12 @@ export function deployMembership(
     system.roles.map(({ role }) => roleOf(role).name),
     membership.roles,
   );
+  const hint = externals.length === 0 ? " Run riven build, and pass its output as rewritten." : "";
   requireSameNames(
     "external roles",
     externals.map(({ driver }) => driver.name),
     membership.clients,
+    hint,
   );
   if (membership.rewritten && rewritten === undefined) {
     throw new Error(
@@ -96,7 +98,6 @@ export function deployMembership(
   for (const { role, id } of local) {
     const ids = membership.clients[role];
     if (ids === undefined) {
-      const hint = externals.length === 0 ? " Run riven build, and pass its output as rewritten." : "";
       throw new Error(`${role} is not an external role of ${system.name}.${hint}`);
     }
     if (ids !== "any" && !ids.includes(id)) throw new Error(`There is no ${role} ${id}. There are: ${ids.join(", ")}.`);
@@ -126,10 +127,10 @@ export function deployMembership(
   );
 }
 
-function requireSameNames(kind: string, declared: readonly string[], listed: object): void {
+function requireSameNames(kind: string, declared: readonly string[], listed: object, hint = ""): void {
   const [ours, theirs] = [declared, Object.keys(listed)].map((names) => names.toSorted().join(", ") || "none");
   if (ours === theirs) return;
-  throw new Error(`The system has the ${kind} ${String(ours)}, but the cluster file lists ${String(theirs)}.`);
+  throw new Error(`The system has the ${kind} ${String(ours)}, but the cluster file lists ${String(theirs)}.${hint}`);
 }
 
 /** Lists the instances of the roles that are not external. They precede those of external roles. */

@@ -1,5 +1,5 @@
 /** The file system operations of atomic updates. Tests inject failures through this interface. */
-import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 export interface FileOperations {
@@ -17,6 +17,8 @@ export interface FileOperations {
 
 export const diskFiles: FileOperations = {
   makeDirectory: (path) => {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === false)
+      throw new Error(`${path} is a file, but must be a directory.`);
     const first = mkdirSync(path, { recursive: true });
     if (first === undefined) return;
     for (let made = path; ; made = dirname(made)) {

@@ -13,10 +13,13 @@ export function makeProject(): string {
   // No command completes unless the integration has bound the protocol's promises and timers.
   const protocol = join(folder, "echo", "protocol.ts");
   const reply = "from.echoed({ id: m.id, times });";
-  const delayed = `void (async () => { await new Promise((resolve) => setImmediate(resolve)); ${reply} })();`;
+  const delayed = `void (async () => { await new Promise((resolve) => setTimeout(resolve, 0)); ${reply} })();`;
   writeFileSync(protocol, readFileSync(protocol, "utf8").replace(reply, delayed));
   symlinkSync(join(repository, "node_modules"), join(folder, "node_modules"));
-  const tsconfig = { extends: join(repository, "tsconfig.json"), compilerOptions: { types: [] } };
+  const tsconfig = {
+    extends: join(repository, "tsconfig.json"),
+    compilerOptions: { types: [], lib: ["es2023", "esnext.decorators", "dom"] },
+  };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
   return folder;

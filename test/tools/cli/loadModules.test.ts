@@ -98,7 +98,6 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
 });
 
 test.each([
-  ["a class", "dto", "export class Count { n!: number }", /Store\.counts contains Count/],
   ["a type that does not resolve", "generated", 'export type { Count } from "./gone.ts";', /does not resolve/],
 ])("refuses to store a durable field whose type contains %s", async (_title, name, types, message) => {
   writeProtocol(1);

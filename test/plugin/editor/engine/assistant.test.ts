@@ -11,9 +11,11 @@ const LEADER_ONLY = PLAN.replace(/^ {2}plan\(Participant.*\n/m, "");
 const countDecisions = (text: string): string =>
   text
     .replace("  private readonly clients", "  private decisions = 0;\n$&")
-    .replace("      this.votes.delete", "      this.decisions += 1;\n$&");
+    .replace("      this.votes.delete", "      if (++this.decisions > 99) return;\n$&");
 const countVotes = (text: string): string =>
-  text.replace("  @On() vote(", "  private seen = 0;\n$&").replace("    from.voted", "    this.seen += 1;\n$&");
+  text
+    .replace("  @On() vote(", "  private seen = 0;\n$&")
+    .replace("    from.voted", "    if (++this.seen > 99) return;\n$&");
 
 const workspace = new Workspace();
 const assistant = new Assistant();

@@ -15,15 +15,8 @@ describe("samples/rate-limiter", () => {
   });
 
   it("refines the original", () => {
-    const argv = [
-      ...["--import", "tsx", "--import", "./tools/loader/register.ts"],
-      "tools/cli/riven.ts",
-      "verify",
-      folder,
-      "--seeds",
-      "10",
-      "--faults",
-    ];
-    expect(() => execFileSync(process.execPath, argv, { stdio: "pipe" })).not.toThrow();
+    const argv = ["run", "riven", "--", "verify", folder, "--seeds", "10", "--faults"];
+    const env = { ...process.env, TSX_TSCONFIG_PATH: join(folder, "tsconfig.json") };
+    expect(() => execFileSync("npm", argv, { env, stdio: "pipe" })).not.toThrow();
   });
 });

@@ -121,9 +121,14 @@ export function isFifo(handler: Handler): boolean {
 
 function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly Hop[] {
   const role = findRole(protocol, to.role);
-  const asked = role === undefined || role.external ? undefined : findHandler(role, to.handler);
-  if (asked?.trigger.kind !== "message" || asked.trigger.replies !== true) return [];
   const asker = { role: from.role, handler: from.kind === "external" ? to.handler : from.handler };
+  if (role?.external === true) {
+    const sender = findRole(protocol, from.role);
+    const awaits = from.kind !== "send" || (sender && findHandler(sender, from.handler))?.body?.continues !== undefined;
+    return awaits ? [{ from: { kind: "external", role: role.name, span: role.nameSpan }, to: asker }] : [];
+  }
+  const asked = role && findHandler(role, to.handler);
+  if (asked?.trigger.kind !== "message" || asked.trigger.replies !== true) return [];
   return [{ from: { kind: "reply", ...to, span: asked.nameSpan }, to: asker }];
 }
 

@@ -45,6 +45,11 @@ export function hasConversion(object: Local | HeapObject): boolean {
   return typeof object.prototype === "object" && prototypesOf(object)?.some(converts) !== false;
 }
 
+export function hasAccessor(object: Local | HeapObject): boolean {
+  const types = prototypesOf(object)?.flatMap(({ properties }) => [...properties.values()]) ?? [];
+  return types.some(({ objects }) => objects.some(({ kind }) => kind === "accessor"));
+}
+
 /** Lists the names of the classes that an object may be a direct instance of. */
 export function classNamesOf({ prototype }: HeapObject): readonly string[] {
   return (typeof prototype === "object" ? prototype.objects : [])

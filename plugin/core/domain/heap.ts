@@ -107,6 +107,8 @@ export interface HeapObject {
 /** `reported` is set if a handler is already opaque for this reason. */
 export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
+  /** The code is Riven's own, which changes no class. */
+  readonly keepsClasses?: true;
 }
 
 export const EVERY_KEY = Symbol("every key");

@@ -94,7 +94,8 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
   [run.discards, run.awaits] = [false, false];
   return eachCallee(run, value, allArguments(args), (callee, one) => {
-    const prototype = (): Value => load(run, target ?? one, run.constant("prototype"));
+    const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
+    const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;
@@ -202,16 +203,20 @@ function asFunction(
   const term = run.probe(() => peek(run, result));
   run.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
-  // Bytes that the function has filled are final once it returns.
-  const type: Type = {
-    ...summary,
-    objects: summary.objects.map((object) =>
-      object.kind === "bytes" && isWritten(object) ? run.site("bytes", "result") : object,
-    ),
-  };
+  const type = finished(run, summary);
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
   const means = isExact && !injective ? meaning(term, args) : undefined;
   return run.data(run.terms.pure(name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+}
+
+/** Bytes that a function has filled are final once it returns. */
+function finished(run: Activation, { bits, objects }: Type): Type {
+  const copy = ({ prototype }: HeapObject): HeapObject =>
+    run.site("bytes", prototype === "Buffer" ? "buffer result" : "result", (object) => (object.prototype = prototype));
+  return {
+    bits,
+    objects: objects.map((object) => (object.kind === "bytes" && isWritten(object) ? copy(object) : object)),
+  };
 }
 
 /** Expresses the result of a function of one argument in terms of the whole payload, which stands for that argument. */
@@ -313,13 +318,7 @@ function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  const { objects } = type;
-  const fresh = {
-    ...type,
-    objects: objects.map((object) =>
-      object.kind === "bytes" && isWritten(object) ? run.site("bytes", "result") : object,
-    ),
-  };
+  const fresh = finished(run, type);
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
   return run.data(run.terms.pure(name, terms, { injective, ...(gives && { gives }) }), fresh);
 }

@@ -149,7 +149,13 @@ export function constructRole(
           ),
         }
       : listed;
-    return { run: own, result: construct(own, inline, world.globals.get(role.slot)?.value ?? rest, args) };
+    const target = own.foreign({
+      why: "`new.target` in a role, whose components are other classes",
+      span,
+      reported: false,
+    });
+    own.role = { target: target.objects[0], class: world.globals.get(role.slot)?.value ?? rest };
+    return { run: own, result: construct(own, inline, own.role.class, args, target) };
   });
   const self = resolve(run, result);
   const initial = new Map(

@@ -34,12 +34,13 @@ export function callExports(
   for (const { callee, id } of objects) {
     if (callee?.kind !== "closure") continue;
     const code = callee.closure.code();
-    const parameters = code.mentions.length === 0 ? undefined : parametersOf(code);
-    if (parameters === undefined) continue;
     const owners = [...objects].filter(
       (owner) => hasMethod(owner, id) && !owner.flags.has("hidden") && owner.kind !== "accessor",
     );
     const classes = [...objects].filter((owner) => owner.kind === "function" && hasMethod(owner, id));
+    const reachesModule = code.mentions.length > 0 || (code.self !== undefined && owners.length + classes.length > 0);
+    const parameters = reachesModule ? parametersOf(code) : undefined;
+    if (parameters === undefined) continue;
     for (let known = -1; known !== world.heap.version;) {
       known = world.heap.version;
       const instance = {
@@ -69,13 +70,15 @@ export function callExports(
   }
 }
 
-function hasMethod({ properties, prototype }: HeapObject, id: number): boolean {
-  return (
-    [...properties.values()].some(({ objects }) =>
-      objects.some((object) => object.id === id || (object.kind === "accessor" && hasMethod(object, id))),
-    ) ||
-    (typeof prototype === "object" && prototype.objects.some((object) => hasMethod(object, id)))
-  );
+function hasMethod(owner: HeapObject, id: number): boolean {
+  const holders = new Set([owner]);
+  for (const { properties, prototype } of holders) {
+    const members = [...properties.values()].flatMap(({ objects }) => objects);
+    if (members.some((member) => member.id === id)) return true;
+    for (const member of members) if (member.kind === "accessor") holders.add(member);
+    if (typeof prototype === "object") for (const base of prototype.objects) holders.add(base);
+  }
+  return false;
 }
 
 /** Tests for a new function, or a new object with one as a property. */

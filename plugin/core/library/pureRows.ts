@@ -154,7 +154,10 @@ const DATA: Entries = [
     pure(
       ["string", "undefined"],
       takes(anything, holding(JSON_TYPES, JSON_TYPES), is("undefined", "null"), primitive),
-      { narrow: (_, args) => (args?.[0]?.types.has("undefined") === false ? ["string"] : ["string", "undefined"]) },
+      {
+        enumerates: true,
+        narrow: (_, args) => (args?.[0]?.types.has("undefined") === false ? ["string"] : ["string", "undefined"]),
+      },
     ),
   ),
   ...rows(

@@ -24,7 +24,7 @@ export type Result =
   | "data"
   /** The array that a regular expression yields, with `index`, `input` and `groups`. */
   | "match"
-  /** A fresh array or iterator of matches. */
+  /** A fresh iterator of matches. */
   | "matches"
   /**
    * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those rows are
@@ -76,6 +76,8 @@ export interface PureRow {
   readonly getter?: true;
   /** The member compares its operands, or their elements, by identity, and never converts or calls them. */
   readonly compares?: true;
+  /** With one object as operand, the member reads only its own properties, and runs no getter of its class. */
+  readonly enumerates?: true;
   /** The member reads and writes the `lastIndex` of a global regular expression. A sticky expression is always opaque. */
   readonly stateful?: true;
   /**

@@ -220,6 +220,8 @@ export class Activation {
   traces = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */
   variant: Variant | undefined;
+  /** `new.target` of a role is unknown, because its components are other classes. This is the class that it stands for. */
+  role: { readonly target: HeapObject | undefined; readonly class: Value } | undefined;
   /** Observes the reads of variables and local objects. */
   onRead: ((subject: Binding | Local) => void) | undefined;
   #probes = false;

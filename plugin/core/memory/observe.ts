@@ -151,7 +151,7 @@ function describeRecord(
   // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
   const current = spreads.map((source) => {
     const changing = nested(run, source).filter(({ objects }) =>
-      [...reachable(objects)].some(({ written }) => written.size > 0),
+      [...reachable(objects)].some(({ written, drawn, escape }) => written.size > 0 || (drawn ?? escape) !== undefined),
     );
     return changing.length === 0
       ? source.term

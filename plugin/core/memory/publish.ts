@@ -17,7 +17,7 @@ import {
 } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
-import { nested } from "./observe.ts";
+import { nested, peek } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
 import { demote } from "./helpers.ts";
 
@@ -156,8 +156,9 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
 }
 
 function typeOfPrototype(walk: Walk, prototype: Value): Type {
-  const leaves = leavesOf(walk.run.terms, prototype);
-  return leaves
+  const { run } = walk;
+  const varies = run.phase !== "handler" && prototype.kind === "choice" && isUnstable(peek(run, prototype));
+  return leavesOf(run.terms, prototype)
     .map((leaf) =>
       leaf.kind === "data"
         ? { bits: 0, objects: leaf.objects }
@@ -165,7 +166,7 @@ function typeOfPrototype(walk: Walk, prototype: Value): Type {
           ? pointerTo(leaf.object.site)
           : visit(walk, leaf, undefined),
     )
-    .reduce(union, NOTHING);
+    .reduce(union, varies ? unstable(run) : NOTHING);
 }
 
 /** Adds the content of a local object to its heap object. */
@@ -344,13 +345,16 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
 
   function expose({ objects }: Type): void {
-    for (const object of reachable(objects.filter((one) => !isRole(one)))) {
+    for (const object of reachable(objects, (one) => !isRole(one))) {
+      if (isRole(object) && cause.keepsClasses === true) continue;
       if (object.origin !== "library") exposeObject(run, object, cause);
-      if (called.has(object) || isRole(object)) continue;
+      if (called.has(object)) continue;
       called.add(object);
+      // Each role is analysed on its own, so its class exposes only the static members.
+      if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       if (typeof object.prototype === "object") expose(object.prototype);
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
-      if (object.callee?.kind !== "closure") continue;
+      if (object.callee?.kind !== "closure" || isRole(object)) continue;
       const { code, bindings: captured } = object.callee.closure;
       for (const slot of code().mentions)
         exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), slot.mutable);
@@ -361,12 +365,20 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     if (binding === undefined || visited.has(binding)) return;
     visited.add(binding);
     if (binding.value === undefined || mutable) binding.escape ??= cause;
-    if (binding.value !== undefined && !closuresOf(run, binding.value).some((one) => roles.has(one)))
-      expose(typeOf(binding.value));
+    if (binding.value !== undefined) expose(typeOf(binding.value));
   }
 
-  for (const value of values) if (!closuresOf(run, value).some((one) => roles.has(one))) expose(typeOf(value));
+  for (const type of values.map(typeOf)) {
+    expose(type);
+    // Code that receives a class or a prototype, and not merely an instance, may replace its members, as a mixin does.
+    const classes = cause.keepsClasses === true ? [] : [...reachable(type.objects)].filter(isClassOrPrototype);
+    for (const object of classes) heap.markEscaped(object, cause);
+  }
   for (const binding of bindings) exposeBinding(binding, false);
+}
+
+function isClassOrPrototype({ flags, properties }: HeapObject): boolean {
+  return properties.has("prototype") || (flags.has("hidden") && properties.has("constructor"));
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {

@@ -98,6 +98,9 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     return run.giveUp("an object that refers to `this`, as a value", span);
   if (deep === true || container.place === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
+  // Initialisation may keep the result, which then differs between processes.
+  const escaped = run.phase === "handler" ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
+  if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
   const { place } = container;
   const result = loaded(type);
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
@@ -146,7 +149,8 @@ function isAliased({ instance }: Activation, object: HeapObject): boolean {
 
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */
 export function currentRead(run: Activation, { place }: Data, key: Term): Term | undefined {
-  if (place === undefined || isDetached(run, place)) return undefined;
+  // In an inexact activation, other messages may have run since the read.
+  if (place === undefined || run.isKnownInexact || isDetached(run, place)) return undefined;
   const { field, keys } = cellAt([...place.path, key], "value");
   const last = run.events.findLast(({ kind }) => kind === "read" || kind === "effect" || kind === "touch");
   if (
@@ -175,7 +179,7 @@ export function inspect(
       (name === undefined || drawn.has(name) || drawn.has(EVERY_KEY))
     )
       touch(run, [drawnFields(run)], true, span, DRAWN);
-    const escape = object.escape ?? (object.exposure && mayHoldData(object, name) ? object.exposure : undefined);
+    const escape = escapeOf(object, name);
     if (escape !== undefined) useEscaped(run, escape, object.origin === "module" && object.kind !== "foreign", span);
     if (object.origin === "module" && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
       run.instance.moduleObjects.set(object, span);
@@ -183,9 +187,11 @@ export function inspect(
   return objects.filter((object) => object.escape !== undefined || isWritten(object, name));
 }
 
-function mayHoldData({ properties }: HeapObject, name: Name): boolean {
+/** Returns the reason why unanalysed code may change a property. */
+export function escapeOf({ escape, exposure, properties }: HeapObject, name: Name): Escape | undefined {
+  if (escape !== undefined || exposure === undefined) return escape;
   const own = name === undefined ? undefined : properties.get(name);
-  return own === undefined ? name === undefined || !(name in Function.prototype) : !holdsCode(own);
+  return (own === undefined ? name !== undefined && name in Function.prototype : holdsCode(own)) ? undefined : exposure;
 }
 
 const DRAWN = "a value that the constructor takes from the clock or draws";

@@ -161,9 +161,12 @@ function checkUnchanged(
 export function withSource(run: Activation, iterable: Value, span: Span, use: (source: Source) => void): void {
   const cursor = cursorOf(iterable);
   if (cursor !== undefined && iterable.kind === "local") {
-    if (cursor.used === true || iterable.object.scope !== run.scope)
-      run.inexact("an iterator that is used more than once");
+    const why = "an iterator that is used more than once";
+    const isReused = cursor.used === true || iterable.object.scope !== run.scope;
     cursor.used = true;
+    // No term describes the position, so it could hide an input of the initialisation.
+    if (isReused && run.phase !== "handler") return use(unknownSource(run, run.giveUp(why)));
+    if (isReused) run.inexact(why);
     run.record({ kind: "progress", born: iterable.object.born });
   }
   const collection = resolve(run, required(run, cursor?.source ?? iterable));

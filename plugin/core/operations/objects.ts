@@ -53,7 +53,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\``
     : `\`${own}\`, which is not known to be a function of the message and the state`;
-  return run.foreign({ why, span: run.span, reported: false });
+  return run.foreign({ why, span: run.span, reported: false, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
 }
 
 /** The classes of the library that this process knows, which tell a missing member from one without a row. */

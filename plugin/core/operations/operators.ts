@@ -232,7 +232,9 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
   for (const { properties } of objectsOf(run, type))
     noteClassTest(run, run.data(run.undefined.term, properties.get("prototype") ?? types.NOTHING));
-  if (mayBeRole(run, value))
+  // A class may define `Symbol.hasInstance`, which makes it escape.
+  inspect(run, objectsOf(run, type), "prototype");
+  if (prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one)))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;
   if (bitsOf(type) !== types.FUNCTION) run.mayThrow("`instanceof` throws unless its right side is a class");
   return isPrimitive(value)
@@ -240,11 +242,10 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
 }
 
-function mayBeRole(run: Activation, value: Value): boolean {
+export function isRolePrototype(run: Activation, prototypes: readonly HeapObject[]): boolean {
   const { roles, globals } = run.world;
   const classes = roles.flatMap((slot) => objectsOf(run, globals.get(slot)?.value ?? run.never));
-  const own = classes.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
-  return prototypesOf(run, value).some((one) => typeof one === "object" && one.some((object) => own.includes(object)));
+  return classes.some(({ properties }) => properties.get("prototype")?.objects.some((one) => prototypes.includes(one)));
 }
 
 /** Lists the prototype of each object that a value may be: objects of the program, a library class, or none. */

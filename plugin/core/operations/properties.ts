@@ -24,9 +24,9 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { escape, publish, share } from "../memory/publish.ts";
-import { inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
+import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, libraryMember, libraryValue } from "./objects.ts";
-import { boolean, noteClassTest, operand, toText, unanalysed } from "./operators.ts";
+import { boolean, isRolePrototype, noteClassTest, objectsOf, operand, toText, unanalysed } from "./operators.ts";
 import { helperOf, pathTo } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
@@ -206,8 +206,9 @@ function find(run: Activation, one: Case, key: Data): Value {
     : primitive(ABSENT);
   const base = type.bits & ABSENT ? inherited(run, first.prototype, key) : undefined;
   if (isEmpty(present(type)) && (base !== undefined || one.place === undefined)) {
+    const cause = objects.map((object) => escapeOf(object, name)).find((one) => one !== undefined);
     inspect(run, objects, name);
-    return base ?? run.undefined;
+    return cause !== undefined && run.phase !== "handler" ? run.foreign(cause) : (base ?? run.undefined);
   }
   const pure = (term: Term): Term =>
     name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);
@@ -319,6 +320,8 @@ function inherited(run: Activation, prototype: Local["prototype"] | Type, key: D
     "kind" in prototype
       ? prototype
       : run.data(run.terms.pure(`prototype ${prototype.objects.map(({ id }) => id).join()}`, []), prototype);
+  if (name === "constructor" && isRolePrototype(run, objectsOf(run, value)))
+    return run.giveUp("the class of the role itself, whose components are other classes");
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
   const found = dispatch(run, value, (one) => find(run, one, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;

@@ -2,6 +2,7 @@
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
+import { hasAccessor } from "../domain/classes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
@@ -26,6 +27,7 @@ import { liveEntries } from "../memory/locals.ts";
 import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
+import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { noteComparison, unanalysed } from "./operators.ts";
 import { moveElements } from "./properties.ts";
@@ -51,6 +53,9 @@ export function callPure(
   const code = row.compares === true ? undefined : contents.map(codeWithin).find((found) => found !== undefined);
   const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
   if (code !== undefined) return unanalysed(run, `\`${short}\` applied to ${code}`, operands);
+  const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
+  if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
+    return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const stateful = patterns.filter(
     ({ regexp }) =>
@@ -58,7 +63,8 @@ export function callPure(
   );
   if (stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
     for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
-    return run.giveUp("a regular expression that remembers its last match between activations");
+    const why = "a regular expression that remembers its last match between activations";
+    return run.phase === "handler" ? run.giveUp(why) : unanalysed(run, why, operands);
   }
   // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
   for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
@@ -110,6 +116,7 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
 /** Returns a value of one of the given kinds. */
 export function resultOf(run: Activation, results: readonly Result[], term: Term): Value {
   const [only, other] = results;
+  if (only === "matches") return iterator(run, run.data(term, typeOf(run, only)), "values", "iterable");
   if (only !== "strings" || other !== undefined)
     return run.data(term, results.map((result) => typeOf(run, result)).reduce(union, NOTHING));
   return dispatch(run, allocate(run, "array", "strings"), (array) => {

@@ -3,13 +3,13 @@ import type { Destination } from "../../model/effect.ts";
 import type { Term } from "../../model/term.ts";
 import type { Handle, HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
 import type { RivenPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { contentsOf, encodingFailure, observe, peek } from "../memory/observe.ts";
-import { publish, summarise } from "../memory/publish.ts";
+import { closuresOf, publish, summarise } from "../memory/publish.ts";
 import { placeAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
@@ -193,6 +193,8 @@ function createLattice(run: Activation, name: string, args: Given): Value {
   else if (name === "Tally") run.heap.add(site, undefined, pointerTo(run.site("set", "sources")));
   else if (name === "GrowMap") {
     // The factory runs in handlers, so it must do nothing but create a lattice.
+    if (!closuresOf(run, first).every(capturesOnlyValues))
+      return unanalysed(run, "a factory that uses the role's fields or variables", [first]);
     const mark = run.mark();
     const created = run.world.call(run, first, run.undefined, []);
     const isPure = run
@@ -209,6 +211,13 @@ function createLattice(run: Activation, name: string, args: Given): Value {
     run.heap.add(site, undefined, publish(run, created, undefined));
   }
   return lattice;
+}
+
+function capturesOnlyValues({ code, bindings }: Closure): boolean {
+  return code().mentions.every((slot) => {
+    const { value, settled } = bindings.get(slot) ?? { settled: true };
+    return settled === true || (!slot.mutable && value !== undefined && isPrimitive(value));
+  });
 }
 
 /** The joins and queries of the lattices. None of them observes more than its result tells. */

@@ -28,7 +28,8 @@ export { type DataDirectory, takeDataDirectory } from "./durability/dataDirector
 export { decodeRecord, encodeRecord } from "./durability/durableRecord.ts";
 export { DurableReplay, replayFields } from "./durability/durableReplay.ts";
 export { DurableState } from "./durability/durableState.ts";
-export { describeProblems, inspectData, readRecords } from "./durability/inspectData.ts";
+export { LOGGED } from "./coordination/outbox.ts";
+export { describeProblems, inspectData, listPendingForwards, readRecords } from "./durability/inspectData.ts";
 export type { JournalEntry } from "./durability/journals.ts";
 export { readJournal } from "./durability/readJournal.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
@@ -139,7 +140,13 @@ export { classOf, isInstance, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
 export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
-export { coordinationKind, resumptionOf, deadlineHandler, replyHandler, timerHandler } from "./wire/reservedHandlers.ts";
+export {
+  coordinationKind,
+  resumptionOf,
+  deadlineHandler,
+  replyHandler,
+  timerHandler,
+} from "./wire/reservedHandlers.ts";
 export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
 export { messageOf } from "./routing/variants.ts";
 

@@ -36,8 +36,8 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const { output, role, component } = generated;
     const node = open.project.getSourceFile(posix.join(open.root, output.path))?.getClass(output.name);
     if (node === undefined) throw new Error(`${output.path} has no class ${output.name}.`);
-    const forwards = component.forwards
-      .flatMap(({ name }) => instanceMethods(node).get(name) ?? [])
+    const forwards = [...new Set(component.forwards.map(({ name }) => name))]
+      .flatMap((name) => instanceMethods(node).get(name) ?? [])
       .map((method) => ({ method, trigger: { kind: "message", fifo: false } as const }));
     const methods = [...handlerMethods({ node, external: false }, open.root), ...forwards];
     const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);

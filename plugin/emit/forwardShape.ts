@@ -224,7 +224,10 @@ export function shapesOf(
   role: Role,
   component: Component,
 ): readonly { readonly shape: ForwardShape; readonly handler: Handler }[] {
-  return component.forwards.map((forward) => {
+  return component.forwards.map((own) => {
+    // The callers of a shared helper use the forward of the first.
+    const first = component.forwards.find(({ name }) => name === own.name) ?? own;
+    const forward = first === own ? own : { ...first, from: own.from };
     const handler = findHandler(role, forward.handler);
     if (handler === undefined) {
       throw new EmissionError(

@@ -40,7 +40,7 @@ export type Channel =
  * enters at `from`, which sends one forward each time execution reaches the moved statements.
  */
 export interface Forward {
-  /** The name of the internal handler at the receiving component. */
+  /** The name of the internal handler at the receiving component. The callers of a shared helper have one in common. */
   readonly name: string;
   readonly handler: string;
   /** The upstream component. */
@@ -61,6 +61,8 @@ export interface Forward {
    * of every earlier forward. If absent, every forward may have an effect.
    */
   readonly above?: { readonly name: string; readonly path: readonly string[] };
+  /** On an acknowledged channel, the sender logs the forward with its own writes, and repeats it after a crash. */
+  readonly logged?: true;
   /** The entries that this forward writes and that parked messages may await. @defaultValue none */
   readonly wakes?: readonly AwaitedEntry[];
 }
@@ -137,6 +139,8 @@ export interface Replication {
 export interface ReplicatedHandler {
   /** The treatment of each send, by `Role.message`. Sends that are not listed are `once`. */
   readonly sends: { readonly [message: string]: ReplicatedSend };
+  /** The coordinator must read the time of day for the handler. */
+  readonly readsClock?: boolean;
 }
 
 export type ReplicatedSend =

@@ -144,9 +144,9 @@ export interface Region {
   readonly span: Span;
   /**
    * For a call, the private helper whose body the children are, and the number of its call sites in the class. The
-   * children's spans lie in the helper. A slice may enter the helper only if it has a single call site.
+   * children's spans lie in the helper. If there are several sites, `site` is the one of this call.
    */
-  readonly helper: { readonly name: string; readonly callSites: number } | undefined;
+  readonly helper: { readonly name: string; readonly callSites: number; readonly site?: Span } | undefined;
   /** Undefined for the body of a helper or a callback, which is no statement. */
   readonly position: Position | undefined;
   /** The effects performed anywhere inside, helpers included. The same holds for `reads` and `throws`. */
@@ -311,6 +311,12 @@ export interface InertStatement {
   readonly writes: readonly number[];
 }
 
+/** A write to an object that may be reachable from `member`, by a path that the handler's accesses need not list. */
+export interface UntrackedWrite {
+  readonly member: string;
+  readonly span: Span;
+}
+
 /** The result of lowering a handler. */
 export interface HandlerBody {
   readonly effects: readonly Effect[];
@@ -332,6 +338,8 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
+  /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */
+  readonly untracked?: readonly UntrackedWrite[];
   readonly throws: readonly ThrowSite[];
   readonly root: Region;
   /** Members of the class that the handler uses, through helpers too. */

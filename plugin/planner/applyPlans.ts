@@ -16,6 +16,8 @@ import { compositionRules } from "../rules/rules.ts";
 import { headline } from "../rules/wording.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
+import { nameSharedForwards } from "../rules/composition/sharedForwards.ts";
+import { markLoggedForwards } from "../rules/composition/loggedForwards.ts";
 
 export interface ApplyOptions {
   /**
@@ -104,7 +106,12 @@ function applyPlan(
   }
   const refused = hasError(diagnostics) && !force;
   return {
-    role: refused ? unrewritten(role) : { role: role.name, components: planOrder(plan, components) },
+    role: refused
+      ? unrewritten(role)
+      : {
+          role: role.name,
+          components: planOrder(plan, nameSharedForwards(role, markLoggedForwards(role, components))),
+        },
     diagnostics,
   };
 }

@@ -13,6 +13,8 @@ import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.t
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
 import { handOver } from "./decoupling/handOver.ts";
+import { sharedForwards } from "./composition/sharedForwards.ts";
+import { loggedForwards } from "./composition/loggedForwards.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
@@ -33,4 +35,6 @@ export const compositionRules: readonly CompositionRule[] = [
   startupDurability,
   durableHelpers,
   sequenceChains,
+  sharedForwards,
+  loggedForwards,
 ];

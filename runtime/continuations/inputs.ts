@@ -58,6 +58,11 @@ export class Inputs {
     return (this.#clock ??= this.#source.draw("clock", 0));
   }
 
+  /** Gives the running activation the reading that another instance took for it. */
+  adopt(clock: number): void {
+    this.#clock = clock;
+  }
+
   elapsed(): number {
     return (this.#elapsed ??= this.#source.draw("elapsed", 0));
   }

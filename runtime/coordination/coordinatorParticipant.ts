@@ -2,8 +2,6 @@
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
-import { FieldSlot } from "../state/membraneFields.ts";
-import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference } from "../system/references.ts";
@@ -12,16 +10,19 @@ import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } 
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
+import { WrittenEntries } from "./writtenEntries.ts";
 
 /** A message to a replicated handler, or the firing of a replicated timer, whose payload is `undefined`. */
 interface Input {
   readonly handler: string;
   readonly from: DeployedNode;
   readonly payload: Uint8Array;
+  /** The time of the decision, if the handler reads the clock. */
+  readonly clock?: number | undefined;
 }
 
 /** An input in the form in which the log stores it. */
-export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array];
+export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array, clock?: number];
 
 export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
@@ -34,7 +35,7 @@ export class CoordinatorParticipant implements Participant {
   readonly #partitions: readonly DeployedInstance[];
   /** The name of the coordinated component. */
   readonly #component: string;
-  readonly #written = new WrittenDecisions();
+  readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
   #coordinator: Coordinator<Input>;
   #decisions: Decisions<Input>;
   #repeats: readonly number[] = [];
@@ -83,11 +84,11 @@ export class CoordinatorParticipant implements Participant {
   recover(): void {
     const partitions = this.#partitions.length;
     const earlier = new Map<number, Input>();
-    for (const [round, [handler, role, id, payload]] of this.#written.inputs) {
+    for (const [round, [handler, role, id, payload, clock]] of this.#written.entries) {
       const from = this.#context.find({ role, id });
       // `inspectData` has checked that every partition has applied a decision whose sender or handler is gone.
       if (from === undefined || !this.methods.has(handler)) this.#written.drop(round);
-      else earlier.set(round, { handler, from, payload });
+      else earlier.set(round, { handler, from, payload, clock });
     }
     this.#decisions = new Decisions(partitions, earlier);
     this.#repeats = this.#decisions.rounds;
@@ -166,16 +167,24 @@ export class CoordinatorParticipant implements Participant {
   #vote({ round, partition }: Vote): void {
     const decided = this.#coordinator.vote(round, partition);
     if (decided === undefined) return;
-    const { input } = decided;
+    const { handler, from, payload } = decided.input;
+    const readsClock = this.#context.role.handlers.get(handler)?.replicated?.readsClock === true;
+    const clock = readsClock ? this.#context.readClock() : undefined;
+    const input = { handler, from, payload, clock };
     if (this.own.length > 0) {
       this.#decisions.add(round, input);
-      this.#written.add(round, [input.handler, input.from.role, input.from.id, input.payload]);
+      this.#written.add(
+        round,
+        clock === undefined ? [handler, from.role, from.id, payload] : [handler, from.role, from.id, payload, clock],
+      );
     }
     this.#context.onDecided();
-    this.#commit(decided);
+    this.#commit({ round, input });
   }
 
-  #commit({ round, input: { handler, from, payload } }: Decided<Input>): void {
+  #commit({ round, input: { handler, from, payload, clock } }: Decided<Input>): void {
+    if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
+      this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
     this.#broadcast(handler, payload, round, from);
   }
 
@@ -194,73 +203,6 @@ export class CoordinatorParticipant implements Participant {
 export interface Vote {
   readonly round: number;
   readonly partition: number;
-}
-
-/**
- * The coordinator's entries in the write-ahead log: the inputs by round, and the last round. Removals are written with
- * the next decision, which saves a sync.
- */
-class WrittenDecisions {
-  readonly #inputs = new FieldSlot("#decisions", {});
-  readonly #last = new FieldSlot("#round", 0);
-  readonly #touched: string[] = [];
-  #hasNew = false;
-
-  readonly states: readonly RuntimeState[] = [
-    {
-      slot: this.#inputs,
-      report: (to: ChangeListener) => {
-        if (this.#hasNew) for (const name of this.#touched) to.property(this.#record, name);
-      },
-      written: () => {
-        this.#touched.length = 0;
-      },
-    },
-    {
-      slot: this.#last,
-      report: (to: ChangeListener) => {
-        if (this.#hasNew) to.field(this.#last);
-      },
-      written: () => {
-        this.#hasNew = false;
-      },
-    },
-  ];
-
-  get last(): number {
-    return this.#last.value as number;
-  }
-
-  get inputs(): readonly (readonly [round: number, input: WrittenInput])[] {
-    return Object.entries(this.#record).map(([round, input]) => [Number(round), input as WrittenInput]);
-  }
-
-  add(round: number, input: WrittenInput): void {
-    this.#record[String(round)] = input;
-    this.#last.value = round;
-    this.#touched.push(String(round));
-    this.#hasNew = true;
-  }
-
-  /** Includes the pending removals in the next record, and returns whether there are any. */
-  flush(): boolean {
-    this.#hasNew ||= this.#touched.length > 0;
-    return this.#hasNew;
-  }
-
-  drop(round: number): void {
-    Reflect.deleteProperty(this.#record, String(round));
-    this.#touched.push(String(round));
-  }
-
-  /** Includes the changes that the next record will contain. */
-  describe(): Description {
-    return [this.last, Object.keys(this.#record), this.#touched, this.#hasNew];
-  }
-
-  get #record(): Record<string, unknown> {
-    return this.#inputs.value as Record<string, unknown>;
-  }
 }
 
 function describeInput({ handler, from, payload }: Input): Description {

@@ -12,6 +12,9 @@
  *
  * Prepare, vote and commit are internal forwards of the activation whose message or timer reached the coordinator. Each
  * carries its `round`.
+ *
+ * The ends of a logged channel need the same from their driver. The sender acts as a coordinator whose rounds are its logged
+ * forwards, and the receiver starts frozen like a durable partition.
  */
 export interface HostCoordination {
   /** True while the partition is frozen, and handles only its coordinator's messages. */

@@ -8,6 +8,7 @@ import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/add
 import type { Fragment } from "../wire/fragment.ts";
 import type { HostCoordination } from "./hostCoordination.ts";
 import type { PartitionGate } from "./partitionGate.ts";
+import type { InternalChannel } from "../routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */
 export interface CoordinationContext {
@@ -17,11 +18,15 @@ export interface CoordinationContext {
   readonly incarnation: () => number;
   /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
-  /** Sends a forward from the running activation. */
-  readonly forward: (message: Outgoing) => void;
+  /** Sends a forward from the running activation, by default on an ordered channel. */
+  readonly forward: (message: Outgoing, channel?: InternalChannel) => void;
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
   readonly onDecided: () => void;
+  /** Returns the running activation's reading of `Date.now()`. */
+  readonly readClock: () => number;
+  /** Sets that reading. */
+  readonly setClock: (reading: number) => void;
 }
 
 /** The way one partition treats a message that its handler sends. */

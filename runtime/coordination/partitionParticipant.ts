@@ -36,6 +36,8 @@ export class PartitionParticipant implements Participant {
   readonly #round = new FieldSlot("#round", 0);
   #writtenRound = 0;
   #running: Running | undefined;
+  /** The reading for the next commit. Both arrive on one ordered channel. */
+  #clock: number | undefined;
 
   /** @param coordinator The index of the coordinator's component within the role. */
   constructor(context: CoordinationContext, component: DeployedComponent, coordinator: number) {
@@ -54,6 +56,12 @@ export class PartitionParticipant implements Participant {
         coordinationHandler("prepare", name),
         (payload) => {
           this.#vote(payload as { round: number }, vote, destination);
+        },
+      ],
+      [
+        coordinationHandler("clock", name),
+        (payload) => {
+          this.#clock = (payload as { clock: number }).clock;
         },
       ],
       [
@@ -91,10 +99,17 @@ export class PartitionParticipant implements Participant {
     const handler = this.#replicatedHandler(message);
     const { round } = message;
     if (handler === undefined || round === undefined) return method;
+    const clock = this.#clock;
+    this.#clock = undefined;
     if (round <= this.#last) return nothing;
     this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
-    return method;
+    if (clock === undefined) return method;
+    const { setClock } = this.#context;
+    return function (this: object, ...args) {
+      setClock(clock);
+      return method.apply(this, args);
+    };
   }
 
   end(message: Incoming): void {
@@ -118,7 +133,7 @@ export class PartitionParticipant implements Participant {
   }
 
   describe(): Description {
-    return [this.gate.describe(describeMessage), this.#last, this.#writtenRound];
+    return [this.gate.describe(describeMessage), this.#last, this.#writtenRound, this.#clock];
   }
 
   /** Returns immediately, because the coordinator tracks the pending rounds. */

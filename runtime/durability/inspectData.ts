@@ -21,6 +21,7 @@ import {
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
 import { holdsOneProcess } from "../storage/processFile.ts";
+import { LOGGED, senderName, type WrittenForward } from "../coordination/outbox.ts";
 
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
@@ -52,7 +53,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
       }
     }
   }
-  problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
+  problems.push(...inspectDecisions(deployment, stored, fieldsByLog), ...inspectOutboxes(deployment, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
@@ -68,11 +69,7 @@ export function readRecords(directory: string, stored: Layout, path: string): re
  *
  * @param fieldsByLog The runtime's own fields in each readable log.
  */
-function inspectDecisions(
-  deployment: Deployment,
-  stored: Layout,
-  fieldsByLog: ReadonlyMap<string, ReadonlyMap<string, unknown>>,
-): readonly DataProblem[] {
+function inspectDecisions(deployment: Deployment, stored: Layout, fieldsByLog: FieldsByLog): readonly DataProblem[] {
   return stored.logs.map(addressOfLog).flatMap((instance) => {
     const { coordinator } = stored.components[componentName(instance)] ?? {};
     if (coordinator === undefined) return [];
@@ -87,16 +84,52 @@ function inspectDecisions(
   });
 }
 
+/** Finds the logged forwards that their receiver has not applied, and that this version could not deliver. */
+function inspectOutboxes({ roles }: Deployment, fieldsByLog: FieldsByLog): readonly DataProblem[] {
+  return listPendingForwards(fieldsByLog).flatMap(([instance, [name, senderRole, senderId, , type]]) => {
+    const [role, sender] = [roles.get(instance.role), roles.get(senderRole)];
+    const hasOutbox = role?.components.some(
+      (one) => one.name === instance.component && one.logsForwardsTo !== undefined,
+    );
+    const reason =
+      hasOutbox !== true || role?.handlers.get(name)?.logged !== type
+        ? "this version has no such forward"
+        : sender === undefined || !(sender.isOpen || sender.instances.has(senderId))
+          ? `its sender ${senderRole}/${senderId} is not part of this run`
+          : undefined;
+    const text = `${printInstance(instance)} has yet to deliver the forward ${name}, but ${reason ?? ""}`;
+    return reason === undefined ? [] : [{ kind: "pending", text } as const];
+  });
+}
+
+/** The runtime's own fields in each log, by its path. */
+type FieldsByLog = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
+
+/** Lists the logged forwards that no log of their node records as applied, with their senders. */
+export function listPendingForwards(fieldsByLog: FieldsByLog): readonly (readonly [InstanceAddress, WrittenForward])[] {
+  const logs = [...fieldsByLog].map(([path, fields]) => ({ instance: addressOfLog(path), fields }));
+  return logs.flatMap(({ instance, fields }) => {
+    const applied = logs
+      .filter((other) => other.instance.role === instance.role && other.instance.id === instance.id)
+      .map((other) => ((other.fields.get(LOGGED.applied) ?? {}) as Record<string, number>)[senderName(instance)] ?? 0);
+    return Object.entries((fields.get(LOGGED.forwards) ?? {}) as Record<string, WrittenForward>)
+      .filter(([number]) => Number(number) > Math.max(...applied))
+      .map(([, forward]) => [instance, forward] as const);
+  });
+}
+
 function findDeliveryProblem(
   { roles }: Deployment,
   instance: InstanceAddress,
-  [name, senderRole, senderId, payload]: WrittenInput,
+  [name, senderRole, senderId, payload, clock]: WrittenInput,
 ): string | undefined {
   const role = roles.get(instance.role);
   const handler = role?.handlers.get(name);
   if (role?.components[handler?.replicated?.component ?? -1]?.name !== instance.component) {
     return `${instance.role}.${name} is no longer a replicated handler of ${instance.component}`;
   }
+  if (handler?.replicated?.readsClock === true && clock === undefined)
+    return `${instance.role}.${name} now reads the clock`;
   const sender = roles.get(senderRole);
   if (sender === undefined || !(sender.isOpen || sender.instances.has(senderId)))
     return `its sender ${senderRole}/${senderId} is not part of this run`;

@@ -67,6 +67,8 @@ import { HostedPromise, NATIVE_PROMISE } from "../continuations/hostedPromise.ts
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
 import { requireLoader } from "../continuations/requireLoader.ts";
 import { drawTestsOf, type DrawTest } from "../continuations/drawnKeys.ts";
+import type { InternalChannel } from "../routing/routingTable.ts";
+import { Outbox as LoggedOutbox } from "../coordination/outbox.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -107,7 +109,6 @@ export interface HostDescription {
   /** True once the host has created a promise or a timer. The description omits what those hold. */
   readonly hasContinued: boolean;
 }
-const ORDERED = { channel: "ordered", above: undefined } as const;
 
 export class ComponentHost {
   readonly instance: DeployedInstance;
@@ -634,14 +635,17 @@ export class ComponentHost {
       const reference = this.#references.find(address);
       return reference && NodeReference.targetOf(reference).node;
     };
-    const forward = (message: Outgoing): void => {
-      const stamped = this.channels?.stamp(message, ORDERED, undefined);
+    const forward = (message: Outgoing, channel: InternalChannel = "ordered"): void => {
+      const stamped = this.channels?.stamp(message, { channel, above: undefined }, undefined);
       if (stamped !== undefined) this.#outbox?.push(stamped);
     };
     const run = (name: string, method: Method): unknown =>
       this.#activate({ name, message: name, decode: decodePayload, scope: undefined }, method, undefined, undefined);
     const onDecided = (): unknown => this.counters.rounds++;
-    return createCoordination({ instance, role: this.#role, incarnation, find, forward, run, onDecided }, component);
+    const readClock = (): number => this.#continuations.inputs.now();
+    const setClock = (reading: number): void => this.#continuations.inputs.adopt(reading);
+    const context = { instance, role: this.#role, incarnation, find, forward, run, onDecided, readClock, setClock };
+    return createCoordination(context, component);
   }
 
   #openChannels(): HostChannels {
@@ -653,6 +657,7 @@ export class ComponentHost {
       emit,
       peek: (field) => this.#membrane.peek(field),
       gate: this.coordination?.gate,
+      outbox: this.coordination instanceof LoggedOutbox ? this.coordination : undefined,
       onAcknowledged: (forward) => this.coordination?.acknowledged(forward),
       onDue: noop,
       onDrop: noop,

@@ -14,6 +14,7 @@ import { ChannelSender } from "../channels/channelSender.ts";
 import { Parking } from "../channels/parking.ts";
 import type { Overdue } from "../channels/sendingStream.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
+import type { Outbox } from "../coordination/outbox.ts";
 
 /** Message counts since the host was created. */
 export interface ChannelCounters extends FragmentCounters {
@@ -40,6 +41,8 @@ export interface HostChannelsOptions {
   readonly peek: (field: string) => unknown;
   /** Queues messages during a barrier. Present on partitions that have a coordinator. */
   readonly gate?: PartitionGate<Incoming> | undefined;
+  /** Present on the sender of a logged channel. */
+  readonly outbox?: Outbox | undefined;
   /** Called when a forward has been applied downstream. */
   readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
   /** Called when acknowledgements are due. The caller should schedule `takeAcknowledgements`. */
@@ -203,18 +206,24 @@ export class HostChannels {
   /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
   stamp(
     message: Outgoing,
-    { channel, above }: Pick<DeployedHandler, "channel" | "above">,
+    { channel, above, logged }: Pick<DeployedHandler, "channel" | "above" | "logged">,
     payload: unknown,
   ): Outgoing | undefined {
-    return channel === undefined ? message : this.#sender.stamp(message, { channel, above }, payload);
+    if (channel === undefined) return message;
+    if (logged === undefined) return this.#sender.stamp(message, { channel, above }, payload);
+    const { outbox, instance } = this.#options;
+    if (outbox === undefined) throw new Error(`${printInstance(instance)} has no outbox for ${message.handler}.`);
+    return outbox.log(message, logged, (numbered) => this.#sender.stamp(numbered, { channel, above }, payload));
   }
 
   rollback(): void {
     this.#sender.rollback();
+    this.#options.outbox?.rollback();
   }
 
   commit(activation: number): void {
     this.#sender.commit(activation);
+    this.#options.outbox?.commit();
   }
 
   /** Sends or holds the messages of an activation whose records are on stable storage. */

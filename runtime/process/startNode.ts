@@ -202,7 +202,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   };
 }
 
-/** Lists the processes that host a durable coordinated component of which `own` has a partition or the coordinator. */
+/** Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged channels. */
 function sharersOf(
   { roles }: Deployment,
   placements: readonly Placement[],
@@ -211,6 +211,12 @@ function sharersOf(
   const groupOf = ({ role, id, component }: DeployedInstance): string | undefined => {
     const components = roles.get(role)?.components ?? [];
     const deployed = components.find(({ name }) => name === component);
+    const receiver = components.find(
+      (one, i) =>
+        components.some(({ logsForwardsTo }) => logsForwardsTo === i) &&
+        (one === deployed || deployed?.logsForwardsTo === i),
+    );
+    if (receiver !== undefined) return printInstance({ role, id, component: receiver.name, partition: 0 });
     const partitioned = deployed?.coordinates === undefined ? deployed : components[deployed.coordinates];
     const isShared = partitioned?.coordinator !== undefined && partitioned.durable.length > 0;
     return isShared ? printInstance({ role, id, component: partitioned.name, partition: 0 }) : undefined;

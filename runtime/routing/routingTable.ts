@@ -43,6 +43,11 @@ export interface HandlerRoute {
    * of all forwards applied before it, so the sender may suppress one that does not exceed the last acknowledged bound.
    */
   readonly above?: (payload: never) => Bound;
+  /**
+   * Marks a forward on an acknowledged channel that its sender logs, and repeats after a crash. The value is a digest of the
+   * forward's type, by which another version recognises a stored forward that it cannot deliver.
+   */
+  readonly logged?: string;
   /** Parks the message at the receiver until `field`, a map or a set, has an entry for the key. */
   readonly parks?: { readonly field: string; readonly key: KeyFunction };
   /** Present when every partition handles the message, which then enters at the component's coordinator. */
@@ -75,6 +80,8 @@ export type Bound = number | bigint | string | readonly Bound[];
  */
 export interface ReplicatedRoute {
   readonly sends?: { readonly [message: string]: ReplicatedSend };
+  /** The coordinator reads `Date.now()` when it decides the round, and every partition sees that reading. */
+  readonly readsClock?: boolean;
 }
 
 export type ReplicatedSend =
@@ -113,6 +120,8 @@ export interface ComponentRoute {
    * On a coordinator, the component that it coordinates. The runtime implements coordinators, so they have no class.
    */
   readonly coordinates?: string;
+  /** The component that receives this component's logged forwards. It has one instance. */
+  readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
   /**

@@ -29,6 +29,7 @@ function canonicalRole(routes: RoleRoutes): unknown {
       route.by ?? null,
       route.internal === true,
       ...(route.channel === undefined ? [] : [route.channel]),
+      ...(route.logged === undefined ? [] : ["logged", route.logged]),
       ...canonicalReplication(route.replicated),
       ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
@@ -44,7 +45,7 @@ function canonicalReplication(replicated: ReplicatedRoute | undefined): readonly
   const sends = sorted(replicated.sends ?? {}, (send) =>
     send === "each" ? send : send.sealed.map(({ path, order }) => [path, order !== undefined]),
   );
-  return [["replicated", sends]];
+  return [["replicated", sends], ...(replicated.readsClock === true ? ["clock"] : [])];
 }
 
 function sorted<T>(entries: Readonly<Record<string, T>>, canonical: (value: T) => unknown): unknown {

@@ -44,6 +44,8 @@ export interface ComponentLayout {
   readonly replicates: readonly string[];
   /** The component that orders replicated inputs and logs its decisions, if there is one. */
   readonly coordinator?: string | undefined;
+  /** The component is the sender of a logged channel. */
+  readonly logsForwards?: true | undefined;
 }
 
 /** Returns `Role/id#component`. */
@@ -89,12 +91,14 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
  * Tests whether a component has durable fields, or must remember that it has started because its node has some. The
  * state of a durable component's coordinator counts as that component's.
  */
-function storesState({ components, timers }: DeployedRole, { name, durable, coordinates }: DeployedComponent): boolean {
-  if (durable.length > 0) return true;
+function storesState({ components, timers }: DeployedRole, component: DeployedComponent): boolean {
+  const { name, durable, coordinates, logsForwardsTo } = component;
+  const receives = components.some((other) => components[other.logsForwardsTo ?? -1] === component);
+  if (durable.length > 0 || logsForwardsTo !== undefined || receives) return true;
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
-  if (components.every((component) => component.durable.length === 0)) return false;
+  if (components.every((other) => other.durable.length === 0)) return false;
   return [...timers.values()].some(
-    ({ component, trigger: { kind } }) => component === name && (kind === "start" || kind === "recover"),
+    ({ component: place, trigger: { kind } }) => place === name && (kind === "start" || kind === "recover"),
   );
 }
 
@@ -107,12 +111,13 @@ function componentLayout(
   const keys = Object.values(routes?.handlers ?? {}).flatMap(({ component, by }) =>
     component === name && by !== undefined ? [by] : [],
   );
-  const { replicates = [], coordinator } = routes?.components[name] ?? {};
+  const { replicates = [], coordinator, logsForwardsTo } = routes?.components[name] ?? {};
   return {
     partitions,
     keys: [...new Set(keys)].sort(),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
+    ...(logsForwardsTo !== undefined && { logsForwards: true }),
   };
 }
 

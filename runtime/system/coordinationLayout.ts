@@ -13,6 +13,7 @@ export interface DeployedReplication {
   readonly component: number;
   /** The send mode of each message, by `Role.handler`. The first partition sends unlisted messages. */
   readonly sends: NonNullable<ReplicatedRoute["sends"]>;
+  readonly readsClock: boolean;
 }
 
 /** The placeholder class of every coordinator. The runtime implements its handlers, and it has no fields. */
@@ -24,7 +25,11 @@ export class CoordinatorOfPartitions {
 
 /** Describes the first inconsistency in the coordination of a role, if there is one. */
 export function findCoordinationProblem({ components, handlers, timers }: RoleRoutes): string | undefined {
-  for (const [name, { coordinates, coordinator, partitions, partitioned }] of Object.entries(components)) {
+  for (const [name, { coordinates, coordinator, partitions, partitioned, logsForwardsTo }] of Object.entries(
+    components,
+  )) {
+    if (logsForwardsTo !== undefined && components[logsForwardsTo]?.partitioned !== false)
+      return `logs the forwards of ${name} to ${logsForwardsTo}, which is not an unpartitioned component`;
     if (coordinates !== undefined) {
       if (components[coordinates]?.coordinator !== name) return `has a coordinator ${name} that no component uses`;
       if (partitions !== 1 || partitioned) return `has a coordinator ${name} in several partitions`;
@@ -52,10 +57,11 @@ export function replicationOf(
   if (replicated === undefined) return undefined;
   const names = Object.keys(routes.components);
   const coordinator = names.indexOf(routes.components[component]?.coordinator ?? "");
-  return { component: names.indexOf(component), coordinator, sends: replicated.sends ?? {} };
+  const { sends = {}, readsClock = false } = replicated;
+  return { component: names.indexOf(component), coordinator, sends, readsClock };
 }
 
-/** Lists the implicit handlers: prepare, vote, release, and replicated timers, which are delivered as messages. */
+/** Lists the implicit handlers: the control messages of the barrier, and replicated timers, which are delivered as messages. */
 export function coordinationHandlers(
   routes: RoleRoutes,
   components: readonly DeployedComponent[],
@@ -65,10 +71,20 @@ export function coordinationHandlers(
     return replicated === undefined ? [] : [forward(name, replicated.coordinator, replicated)];
   });
   const own = components.flatMap(({ name, coordinator }, index) => {
+    if (components.some(({ logsForwardsTo }) => logsForwardsTo === index))
+      return [{ ...forward(coordinationHandler("release", name), index, undefined), channel: "acknowledged" as const }];
     if (coordinator === undefined) return [];
     const to = (kind: CoordinationKind, component: number): DeployedHandler =>
       forward(coordinationHandler(kind, name), component, undefined);
-    return [to("prepare", index), to("vote", coordinator), to("release", index)];
+    const readsClock = Object.values({ ...routes.timers, ...routes.handlers }).some(
+      (route) => route.component === name && route.replicated?.readsClock === true,
+    );
+    return [
+      to("prepare", index),
+      to("vote", coordinator),
+      to("release", index),
+      ...(readsClock ? [to("clock", index)] : []),
+    ];
   });
   return [...timers, ...own];
 }

@@ -78,6 +78,8 @@ export interface DeployedHandler {
   readonly above: HandlerRoute["above"];
   readonly parks: HandlerRoute["parks"];
   readonly wakes: HandlerRoute["wakes"];
+  /** See {@link HandlerRoute.logged}. */
+  readonly logged?: string | undefined;
   /** Defined when every partition of a component runs the handler. */
   readonly replicated: DeployedReplication | undefined;
   /** Defined when the handler's messages may arrive as fragments. */
@@ -103,6 +105,8 @@ export interface DeployedComponent {
   readonly coordinator: number | undefined;
   /** For a coordinator, the index of the coordinated component. */
   readonly coordinates: number | undefined;
+  /** The index of the component that receives this one's logged forwards. */
+  readonly logsForwardsTo?: number | undefined;
 }
 
 export interface DeployedRole {
@@ -316,6 +320,7 @@ function deployRole(
     continues: route.continues ?? false,
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
+    logsForwardsTo: indexOf(route.logsForwardsTo),
   }));
   for (const component of components) checkDurableFields(name, component);
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
@@ -380,6 +385,7 @@ function deployHandlers(
       internal,
       channel,
       above,
+      logged: route.logged,
       parks,
       wakes,
       replicated,
@@ -410,12 +416,13 @@ function deployAsk(
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */
 function findChannelProblem(
-  { internal, channel, above, parks, wakes }: HandlerRoute,
+  { internal, channel, above, logged, parks, wakes }: HandlerRoute,
   sealedBy: SealedColumns | undefined,
 ): string | undefined {
   if (internal !== true && channel !== undefined) return "has a channel, and is not internal";
   if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
   if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";
+  if (channel !== "acknowledged" && logged !== undefined) return "is logged, and its channel is not acknowledged";
   if (channel !== undefined && parks !== undefined) return "waits for an entry, and has a channel";
   if (channel !== undefined && sealedBy !== undefined) return "arrives as fragments, and has a channel";
   return undefined;

@@ -8,10 +8,11 @@
  *
  * - `prepare`: the coordinator asks a partition to handle nothing until this round's message arrives.
  * - `vote`: the partition confirms that it is frozen.
+ * - `clock`: the reading of the clock for the commit that follows.
  * - `release`: the coordinator has retransmitted all decisions of earlier incarnations, so a restarted partition may
  *   begin to handle messages.
  */
-export type CoordinationKind = "prepare" | "vote" | "release";
+export type CoordinationKind = "prepare" | "vote" | "clock" | "release";
 
 const PREFIX = "#";
 

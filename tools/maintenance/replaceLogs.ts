@@ -19,6 +19,7 @@ import {
 import { ROUND, roundOf } from "../repartition/readPartitions.ts";
 import { encodePartitionState, readPartitionState } from "../repartition/partitionState.ts";
 import { MaintenanceRefusal } from "../repartition/refusal.ts";
+import { continueNumbering } from "../repartition/loggedForwards.ts";
 
 export interface ReplaceOptions extends ExchangeOptions {
   /** Names of the form `Role/id#component.partition`. */
@@ -51,7 +52,13 @@ export function replaceLogs(options: ReplaceOptions): Promise<ReplaceResult> {
       const layout = instance.partition === 0 ? exchange.stored.components[componentName(instance)] : undefined;
       return layout === undefined ? [] : replacementsInGroup(data, exchange.stored, instance, layout, replaced);
     });
-    const replacements = [...lost.map(emptyLog), ...coordinated];
+    const senders = lost
+      .filter((instance) => exchange.stored.components[componentName(instance)]?.logsForwards === true)
+      .map((instance): Replacement => [
+        instance,
+        encodePartitionState({ fields: continueNumbering(data, exchange.stored, instance), journals: [] }),
+      ]);
+    const replacements = [...lost.map(emptyLog), ...coordinated, ...senders];
     const lastOfEach = new Map(replacements.map((replacement) => [printInstance(replacement[0]), replacement]));
     for (const [instance, records] of lastOfEach.values()) exchange.stage(instance, records);
     return { layout: exchange.stored, result: { replaced } };

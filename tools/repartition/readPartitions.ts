@@ -7,6 +7,7 @@ import {
 } from "../../runtime/index.ts";
 import { type PartitionState, readPartitionState } from "./partitionState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
+import { requireDelivered } from "./loggedForwards.ts";
 
 /**
  * Reads the partitions of a component, and has the exchange remove their logs and that of their coordinator.
@@ -23,6 +24,7 @@ export function takePartitions(
     exchange.remove(instance);
     return readPartitionState(instanceDirectory(data, instance));
   };
+  requireDelivered(data, exchange.stored, component);
   const name = componentName(component);
   const { coordinator } = exchange.stored.components[name] ?? {};
   const partitions = exchange.stored.logs

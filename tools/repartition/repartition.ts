@@ -18,6 +18,7 @@ import {
 import { refuseDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
+import { continueNumbering } from "./loggedForwards.ts";
 
 export interface RepartitionOptions extends ExchangeOptions {
   /** The deployment with the new partition counts. */
@@ -71,7 +72,8 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
           refuseDuplicates(route, partitions);
         }
         const state = mergeComponent(before.replicates, partitions);
-        const entries = stageComponent(exchange, address, route, state);
+        const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
+        const entries = stageComponent(exchange, address, route, state, own);
         const journalRecords = state.journals.length;
         moves.push({ component: name, from: before.partitions, to: after.partitions, entries, journalRecords });
       });

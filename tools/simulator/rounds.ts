@@ -9,6 +9,8 @@ interface CoordinatorRounds {
   decided: number | undefined;
   /** The activation of each decided round. */
   readonly activations: Map<number, Activation>;
+  /** The instance is the sender of a logged channel. Its rounds are its forwards, and are not counted. */
+  readonly isOutbox: boolean;
 }
 
 interface Processes {
@@ -23,8 +25,10 @@ export class Rounds {
   constructor({ instances, table }: Deployment, processes: Processes) {
     this.#processes = processes;
     for (const instance of instances) {
-      if (table.roles[instance.role]?.components[instance.component]?.coordinates === undefined) continue;
-      this.#coordinators.set(instance, { inFlight: 0, decided: undefined, activations: new Map() });
+      const { coordinates, logsForwardsTo } = table.roles[instance.role]?.components[instance.component] ?? {};
+      const isOutbox = logsForwardsTo !== undefined;
+      if (coordinates === undefined && !isOutbox) continue;
+      this.#coordinators.set(instance, { inFlight: 0, decided: undefined, activations: new Map(), isOutbox });
     }
   }
 
@@ -40,15 +44,16 @@ export class Rounds {
     const decided = this.#processes.coordinationOf(instance)?.decided ?? 0;
     rounds.decided = decided;
     if (before === undefined || decided <= before) return;
+    for (let round = before + 1; round <= decided; round++) rounds.activations.set(round, activation);
+    if (rounds.isOutbox) return;
     rounds.inFlight--;
-    rounds.activations.set(decided, activation);
     this.#counts.decided++;
   }
 
   /** Counts a new round if `instance` is a coordinator. */
   noteBegun(instance: DeployedInstance): void {
     const rounds = this.#coordinators.get(instance);
-    if (rounds === undefined) return;
+    if (rounds === undefined || rounds.isOutbox) return;
     this.#counts.begun++;
     if (rounds.inFlight++ > 0) this.#counts.overlapping++;
   }

@@ -2,7 +2,7 @@
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
-import { cellsTouched, writtenGuards, type ComponentView } from "./component.ts";
+import { cellsTouched, writtenGuards, type ComponentView, mayChange } from "./component.ts";
 import { countOf, increasesByOne } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
@@ -11,7 +11,7 @@ import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } 
 import { isSamePlace } from "./terms/normaliseTerms.ts";
 import { isOfKey, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
-import { exactSize, isMonotoneGuard, type MonotoneState } from "./monotoneGuards.ts";
+import { exactSize, isMonotoneGuard, type MonotoneState, cellsTested } from "./monotoneGuards.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
 
 export interface ControlDependence {
@@ -59,8 +59,24 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
   for (const { guard, cell, mark } of skipped) {
     // Skipping a duplicate element is safe if it would only repeat the test that was made when the element first
     // arrived.
-    const isNew = mark.effect.operation === "add";
-    if (!isNew) return done(notMonotone(item, guard));
+    const tested = [...monotone, ...exact].flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning));
+    const wasTested = (write: ClassifiedWrite): boolean =>
+      write === mark || !mayChange(component, write, cell) || tested.some((one) => mayChange(component, write, one));
+    const isOfElement = ({ formula, readsState }: Guard): boolean =>
+      readsState ||
+      termsIn(formula).every((term) => isOfKey(item.handler.handler, term, cell.keys, mark.effect.iterations));
+    const isRepeated =
+      mark.effect.operation === "add" &&
+      component.writes.every(wasTested) &&
+      !component.writes.some(
+        (write) =>
+          write.handler === item.handler &&
+          write.effect.id < item.handler.after(cell) &&
+          write.update.kind === "element" &&
+          mayChange(component, write, cell),
+      ) &&
+      guards.every((one) => impliedBy([one], writtenGuards(mark)) || isOfElement(one));
+    if (!isRepeated) return done(notMonotone(item, guard));
     once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
     const keys = once?.keys;
     if (

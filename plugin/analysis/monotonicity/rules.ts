@@ -219,6 +219,8 @@ export function findConflictingMarks(
       .map((rule) => nameRule(component, rule));
   const agree = (a: ClassifiedWrite, b: ClassifiedWrite): boolean => {
     const [left, right] = [group(a), group(b)];
+    // Marks that guard only their own insertion are plain additions.
+    if (left.length === 1 && right.length === 1 && [a, b].every(({ update }) => update.kind === "element")) return true;
     const covers = (some: readonly RuleName[], others: readonly RuleName[]): boolean =>
       some.every((one) => others.some((other) => isSameRule(one, other)));
     return left.length === right.length && covers(left, right) && covers(right, left);

@@ -10,8 +10,8 @@ import {
   identifyingColumns,
   isWhole,
   shapeOf,
-  type ExactState,
   type PartitionedState,
+  isWallClock,
 } from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 
@@ -29,7 +29,7 @@ export function isAllEntries(term: Term, { role, fields }: PartitionedState): bo
 }
 
 /** Returns the items of a collection, or undefined unless each of its elements derives from a single entry. */
-export function entryItems(term: Term, state: ExactState): readonly EntryItem[] | undefined {
+export function entryItems(term: Term, state: PartitionedState): readonly EntryItem[] | undefined {
   const sort = sortOf(term);
   if (sort !== undefined) {
     const items = isList(sort.list) ? entryItems(sort.list, state) : undefined;
@@ -49,13 +49,17 @@ export function entryItems(term: Term, state: ExactState): readonly EntryItem[] 
  * Returns the source of the loop over entries that encloses an effect. Returns undefined unless there is exactly one,
  * and the guard and `operands` depend on no other entry.
  */
-export function entryLoop(guard: readonly Condition[], operands: readonly Term[], state: ExactState): Term | undefined {
+export function entryLoop(
+  guard: readonly Condition[],
+  operands: readonly Term[],
+  state: PartitionedState,
+): Term | undefined {
   const termsOf = (isLoop: boolean): readonly Term[] =>
     guard.filter(({ ofLoop, negated }) => (ofLoop === true && !negated) === isLoop).map(({ term }) => term);
   return entrySource(termsOf(true), [...termsOf(false), ...operands], state);
 }
 
-function entrySource(sources: readonly Term[], terms: readonly Term[], state: ExactState): Term | undefined {
+function entrySource(sources: readonly Term[], terms: readonly Term[], state: PartitionedState): Term | undefined {
   // A map or set merges equal elements of different partitions, so only a list has one element per iteration.
   const overEntries = sources.filter(
     (one) => isAllEntries(one, state) || (isList(one) && entryItems(one, state) !== undefined),
@@ -86,21 +90,22 @@ function isSame(one: Term, other: Term | undefined): boolean {
 }
 
 /** Tests whether a value depends neither on entries other than the current one, nor on their arrangement. */
-function isOfOneEntry(term: Term, sources: readonly Term[], state: ExactState): boolean {
+function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedState): boolean {
   const inside = (one: Term): readonly Term[] => {
     const loop = loopOf(one);
     if (loop !== undefined) return [loop.of];
     return sources.some((source) => isElementOf(one, source)) ? [] : subterms(one);
   };
   return termsWithin(term, inside).every((one) => {
-    if (one.kind !== "read" || !state.fields.has(one.cell.field)) return one.kind !== "opaque";
+    if (one.kind !== "read" || !state.fields.has(one.cell.field))
+      return one.kind !== "opaque" || isWallClock(one.input);
     const [key] = one.cell.keys;
     return key !== undefined && sources.some((source) => isOwnKey(key, source, state));
   });
 }
 
 /** Tests whether a value is the key of the current entry in a loop over `source`. */
-export function isOwnKey(term: Term, source: Term, state: ExactState): boolean {
+export function isOwnKey(term: Term, source: Term, state: PartitionedState): boolean {
   if (term.kind === "element") return isElementOf(term, source) && isAllEntries(source, state);
   if (term.kind !== "read" || !state.fields.has(term.cell.field)) return false;
   const [key, column, deeper] = term.cell.keys;
@@ -110,7 +115,7 @@ export function isOwnKey(term: Term, source: Term, state: ExactState): boolean {
 }
 
 /** Lists the places in an item's element that hold the key of its entry, with the term at each. */
-export function keysIn({ element, source }: EntryItem, state: ExactState): readonly Place[] {
+export function keysIn({ element, source }: EntryItem, state: PartitionedState): readonly Place[] {
   return placesIn(element, (term) => isOwnKey(term, source, state), state);
 }
 
@@ -120,7 +125,11 @@ interface Place {
 }
 
 /** Lists the places in an element that hold a wanted value. */
-export function placesIn(element: Term, isWanted: (term: Term) => boolean, { role }: ExactState): readonly Place[] {
+export function placesIn(
+  element: Term,
+  isWanted: (term: Term) => boolean,
+  { role }: PartitionedState,
+): readonly Place[] {
   const columnsOf = (term: Term): readonly string[] => {
     if (term.kind === "record") return [...new Set([...Object.keys(term.fields), ...term.spreads.flatMap(columnsOf)])];
     const shape = term.kind === "read" && term.cell.aspect === "value" ? shapeAt(role, term.cell) : undefined;

@@ -1,6 +1,5 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
-import type { Exact } from "../../model/exact.ts";
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import {
   cellsRead,
@@ -10,6 +9,7 @@ import {
   writtenKey,
   type Cell,
   type Term,
+  type Input,
 } from "../../model/term.ts";
 
 export interface PartitionedState {
@@ -18,14 +18,14 @@ export interface PartitionedState {
   readonly fields: ReadonlySet<string>;
 }
 
-/** The partitioned state of a component whose handlers are all exact. */
-export interface ExactState extends PartitionedState {
-  readonly role: Exact<Role>;
-}
-
 /** Tests whether a value depends on a partitioned entry, or on the number of entries. */
 export function dependsOnPartitioned(term: Term, { fields }: PartitionedState): boolean {
   return dependsOnAnything(term) || cellsRead(term).some(({ field }) => fields.has(field));
+}
+
+/** The coordinator reads the time of day for all partitions. The origin of `performance.now()` differs between processes. */
+export function isWallClock(input: Input | undefined): boolean {
+  return input?.source === "clock" && input.name !== "performance.now";
 }
 
 export function isWhole({ keys }: Cell): boolean {
@@ -41,14 +41,14 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
  * Returns the columns of a field's entries that always equal the entry's key: every insertion sets them to the key, and
  * no handler changes them in place.
  */
-export function identifyingColumns(role: Exact<Role>, field: string): readonly string[] {
+export function identifyingColumns(role: Role, field: string): readonly string[] {
   const shape = shapeOf(role, field);
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
   return Object.keys(shape.value.fields).filter((column) => isIdentifying(role, field, column));
 }
 
 /** Tests whether every value that a handler stores in a field has its key in `column`, and no handler changes that. */
-function isIdentifying(role: Exact<Role>, field: string, column: string): boolean {
+function isIdentifying(role: Role, field: string, column: string): boolean {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   return effects.every((effect) => {
     if (effect.kind !== "write" || effect.cell.field !== field) return true;

@@ -7,13 +7,19 @@ import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import { exactly, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
-import type { Handler } from "../../model/protocol.ts";
+import { type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { memoise, subterms, writtenKey, type Cell, type Input, type Term } from "../../model/term.ts";
-import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
+import { memoise, subterms, writtenKey, type Cell, type Input, type Term, termsWithin } from "../../model/term.ts";
+import {
+  inferEffectFootprint,
+  inferFootprint,
+  termsOf,
+  type StateAccess,
+  stateFields,
+} from "../footprints/inferFootprints.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, type ExactState, type PartitionedState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface ReplicationBlocker {
@@ -78,19 +84,38 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     sealed: [],
     blockers: [...blockers, { handler: name, span, reason: { kind: "opaque", why } }],
   });
-  const [exact, role] = [exactly(handler), exactly(state.role)];
+  const exact = exactly(handler);
   if ("why" in exact) return refuse(exact);
-  if ("why" in role) return refuse(role);
-  const check = checkEffects(exact, { ...state, role });
+  const hidden = findHiddenWrite(handler, state);
+  if (hidden !== undefined) return refuse(hidden);
+  const check = checkEffects(exact, state);
   return { ...check, blockers: [...blockers, ...check.blockers] };
 }
 
-function checkEffects(handler: Exact<Handler>, state: ExactState): ReplicationCheck {
+/**
+ * Finds code that may change a field of a replicated handler without naming it. Through such an alias, a keyed handler could
+ * change one partition's replica, or an object that the replicated handler has stored under several keys.
+ */
+function findHiddenWrite(replicated: Handler, { role }: PartitionedState): Inexact | undefined {
+  const members = new Set(stateFields(inferFootprint(role, replicated)).map(memberOfField));
+  return role.handlers.flatMap(({ name, body }): readonly Inexact[] => [
+    ...(body?.opaque ?? []).map((construct) => ({ ...construct, handler: name })),
+    ...(body?.untracked ?? [])
+      .filter(({ member }) => members.has(member))
+      .map(({ member, span }) => ({
+        why: `a write to an object that \`${member}\` may hold too`,
+        span,
+        handler: name,
+      })),
+  ])[0];
+}
+
+function checkEffects(handler: Exact<Handler>, state: PartitionedState): ReplicationCheck {
   const { name, body } = handler;
   const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: name, span, reason });
   const blockers: ReplicationBlocker[] = [];
   if (body === undefined) return { sends: {}, sealed: [], blockers };
-  const [input] = body.inputs ?? [];
+  const input = body.inputs?.find((one) => !isWallClock(one));
   if (input !== undefined) return { sends: {}, sealed: [], blockers: [found(input.span, { kind: "input", input })] };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
@@ -141,7 +166,7 @@ export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean
   return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
 }
 
-function checkChange(effect: Exclude<Effect, SendEffect>, state: ExactState): ReplicationProblem | undefined {
+function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationProblem | undefined {
   switch (effect.kind) {
     case "append":
       return { kind: "journal", effect };
@@ -169,7 +194,7 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: ExactState): Re
 
 function checkSend(
   effect: SendEffect,
-  state: ExactState,
+  state: PartitionedState,
 ): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
   if (loopAround(effect, state) !== undefined) return { as: { kind: "each" }, seals: [] };
@@ -197,7 +222,7 @@ function touches(effect: Effect, state: PartitionedState): boolean {
 }
 
 /** Returns the source of the loop over entries whose current entry is all that an effect depends on. */
-function loopAround(effect: Effect, state: ExactState): Term | undefined {
+function loopAround(effect: Effect, state: PartitionedState): Term | undefined {
   return entryLoop(effect.guard, termsOf({ ...effect, guard: [] }), state);
 }
 
@@ -219,15 +244,24 @@ function sentTwoWays(
  * Finds in-place changes to entries that may alias a received payload. Payloads are frozen, so such a change throws,
  * but only on partitions that have such an entry.
  */
-function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: ExactState): readonly ThrowSite[] {
-  const writes = role.handlers.flatMap(({ body }) => body?.effects ?? []).filter((effect) => effect.kind === "write");
+function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: PartitionedState): readonly ThrowSite[] {
+  const writes = role.handlers.flatMap((handler) => {
+    const isSummary = "why" in exactly(handler);
+    return (handler.body?.effects ?? []).flatMap((effect) =>
+      effect.kind === "write" ? [{ ...effect, isSummary }] : [],
+    );
+  });
   return effects.flatMap((effect): readonly ThrowSite[] => {
     if (effect.kind !== "write" || !fields.has(effect.cell.field)) return [];
     const { field, keys } = effect.cell;
-    const isFrozen = writes.some(({ cell, value }) => {
+    const isFrozen = writes.some(({ cell, value, isSummary }) => {
       const onTheWay = keys.slice(cell.keys.length, -1);
       const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
-      return isAbove && value !== undefined && mayAliasPayload(value, onTheWay);
+      if (!isAbove || value === undefined) return false;
+      // The dependences of a summary's opaque terms are unreliable.
+      return (
+        mayAliasPayload(value, onTheWay) || (isSummary && termsWithin(value).some(({ kind }) => kind === "opaque"))
+      );
     });
     return isFrozen ? [{ why: "the entry may be a received payload, which is frozen", span: effect.span }] : [];
   });

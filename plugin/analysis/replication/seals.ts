@@ -6,7 +6,7 @@ import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
-import { dependsOnPartitioned, isWhole, shapeOf, type ExactState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
@@ -27,7 +27,7 @@ export interface UnsealableColumn {
 /** Classifies the columns of a payload that depend on partitioned state. */
 export function findSeals(
   payload: Term,
-  state: ExactState,
+  state: PartitionedState,
 ): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
   const found = sealsIn(payload, [], state);
   return {
@@ -36,7 +36,7 @@ export function findSeals(
   };
 }
 
-function sealsIn(term: Term, path: readonly string[], state: ExactState): readonly (Seal | UnsealableColumn)[] {
+function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | UnsealableColumn)[] {
   if (!dependsOnPartitioned(term, state)) return [];
   if (path.length > 0) {
     const seal = sealOf(term, path, state);
@@ -51,7 +51,7 @@ function sealsIn(term: Term, path: readonly string[], state: ExactState): readon
 const MAP: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
 const SET: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 0 };
 
-function sealOf(term: Term, path: readonly string[], state: ExactState): Seal | undefined {
+function sealOf(term: Term, path: readonly string[], state: PartitionedState): Seal | undefined {
   const column = { path };
   if (term.kind === "read") {
     const container = wholeField(term.cell, state);
@@ -81,7 +81,7 @@ function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
   return second === undefined && item?.loops.length === 1 ? item : undefined;
 }
 
-function wholeField(cell: Cell, { role }: ExactState): Omit<Seal, "column"> | undefined {
+function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"> | undefined {
   const shape = shapeOf(role, cell.field);
   if (
     !isWhole(cell) ||
@@ -97,7 +97,7 @@ function wholeField(cell: Cell, { role }: ExactState): Omit<Seal, "column"> | un
  * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it must be a
  * total order, which ends with the key of an entry, and the elements must still hold the values that it compares.
  */
-function orderOf(term: Term, item: EntryItem, state: ExactState): string | undefined {
+function orderOf(term: Term, item: EntryItem, state: PartitionedState): string | undefined {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;

@@ -14,6 +14,7 @@ import { contains, type Span } from "../../model/span.ts";
 import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
 import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { visibleNames } from "./freshNames.ts";
+import { areAllCallsKnown, isReplaceable } from "./executions.ts";
 
 export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
 
@@ -61,9 +62,9 @@ type Sequence = readonly Region[];
 
 /** Searches for slices inside a region that cannot move as a whole because of `reason`. */
 function descend(context: SliceContext, region: Region, reason: SliceBlocker | undefined): Slices {
-  const children = sliceableChildren(region).filter((child) => isReplaceable(context.role, child));
+  const children = sliceableChildren(region, context.role).filter((child) => isReplaceable(context.role, child));
   // A statement that several variants run stays, but a branch inside it may belong to one variant alone.
-  const shared = sliceableChildren(region).filter(
+  const shared = sliceableChildren(region, context.role).filter(
     (child) => context.handler.variant !== undefined && child.position?.isPinned === false && !children.includes(child),
   );
   const covered = new Set([...children, ...shared].flatMap(({ effects }) => effects));
@@ -185,41 +186,11 @@ function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): Refu
   return { effect, blocker };
 }
 
-/**
- * Tests whether a forward can replace a statement. The edit affects every execution of its text, so the role must reach it
- * in only one way: a handler that another handler calls, or a closure that runs twice, cannot be sliced.
- */
-function isReplaceable(role: Role, { position, span }: Region): boolean {
-  if (position === undefined) return true;
-  return !position.isPinned && executionsIn(role).get(keyOf(span)) === 1;
-}
-
-const executions = new WeakMap<Role, ReadonlyMap<string, number>>();
-
-/** Counts the regions of each statement in all handlers of a role. */
-function executionsIn(role: Role): ReadonlyMap<string, number> {
-  const known = executions.get(role);
-  if (known !== undefined) return known;
-  const counts = new Map<string, number>();
-  const visit = ({ position, span, children }: Region): void => {
-    if (position !== undefined) counts.set(keyOf(span), (counts.get(keyOf(span)) ?? 0) + 1);
-    children.forEach(visit);
-  };
-  for (const { body } of role.handlers) body?.root.children.forEach(visit);
-  executions.set(role, counts);
-  return counts;
-}
-
-function keyOf({ file, start, end }: Span): string {
-  return `${String(start)}:${String(end)}:${file}`;
-}
-
-/**
- * Lists the children that may be sliced. A body that may run from several places is never sliced: that of a helper with
- * several callers, or of a function that is not defined where it is called.
- */
-function sliceableChildren(region: Region): readonly Region[] {
+/** Lists the children that may be sliced. The body of a function that is not defined where it is called is never sliced. */
+function sliceableChildren(region: Region, role?: Role): readonly Region[] {
   return region.children.filter((child) =>
-    child.kind === "call" ? child.helper?.callSites === 1 : contains(region.span, child.span),
+    child.kind === "call"
+      ? child.helper?.callSites === 1 || (role !== undefined && areAllCallsKnown(role, child))
+      : contains(region.span, child.span),
   );
 }

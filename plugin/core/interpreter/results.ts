@@ -7,6 +7,7 @@ import {
   type HandlerBody,
   type InertStatement,
   type OpaqueConstruct,
+  type UntrackedWrite,
 } from "../../model/effect.ts";
 import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
@@ -14,6 +15,7 @@ import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { findStaleCheck, type StaleCheck } from "./staleChecks.ts";
+import { reachable } from "../domain/heap.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
 export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
@@ -76,11 +78,13 @@ export function resultsOf(run: Activation): Analysed {
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
   );
+  const untracked = untrackedWrites(run);
   const continues = events.find(({ kind }) => kind === "continues")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   return {
     ...(continues && { continues }),
     ...(staleCheck && { staleCheck }),
+    ...(untracked.length > 0 && { untracked }),
     effects,
     ...(inert.length > 0 && { inert }),
     ...(inputs.length > 0 && { inputs }),
@@ -90,6 +94,17 @@ export function resultsOf(run: Activation): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Lists the members of the role from which an object is reachable that the activation changes without a unique path. */
+function untrackedWrites({ events, instance: { root } }: Activation): readonly UntrackedWrite[] {
+  const touches = events.flatMap((event) => (event.kind === "touch" && event.writes ? [event] : []));
+  if (root === undefined || touches.length === 0) return [];
+  return [...root.properties].flatMap(([member, type]) => {
+    const held = reachable(type.objects, (object) => object !== root);
+    const touch = touches.find(({ objects }) => objects.some((object) => held.has(object)));
+    return touch === undefined ? [] : [{ member, span: touch.span }];
+  });
 }
 
 /** Tests whether several variants of a handler were analysed, and all have the same effects and reads. */

@@ -29,9 +29,13 @@ export function findSlices(
     shapesOf(role, target).map(({ shape }) => locate(shape, target.name, sources)),
   );
   return {
-    outgoing: all.filter(({ shape }) => shape.forward.from === name),
-    incoming: all.filter(({ target }) => target === name),
+    outgoing: distinct(all.filter(({ shape }) => shape.forward.from === name)),
+    incoming: distinct(all.filter(({ target }) => target === name)),
   };
+}
+
+function distinct(slices: readonly MovedText[]): readonly MovedText[] {
+  return slices.filter((one) => one === slices.find(({ shape }) => shape.forward.name === one.shape.forward.name));
 }
 
 function locate(shape: ForwardShape, target: string, sources: Sources): MovedText {

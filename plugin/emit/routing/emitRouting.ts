@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
 import type { Component, Draw, Forward, Rewrite } from "../../model/component.ts";
 import {
@@ -14,7 +15,7 @@ import type { Sources } from "../source/sources.ts";
 import { parseType } from "../text/typeSyntax.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
 import { filesOf, outputExtension } from "../outputClasses.ts";
-import { type ForwardShape, shapesOf } from "../forwardShape.ts";
+import { type ForwardShape, shapesOf, printForwardProperties } from "../forwardShape.ts";
 import { printImports } from "../text/imports.ts";
 import {
   FORWARD,
@@ -95,6 +96,9 @@ function printRole(
   const sharesOf = (component: Component): readonly string[] => [
     ...(checksOwnership ? printShares(role, component, components, names, membersIn) : []),
     ...printSinks(role, component, components),
+    ...components
+      .filter(({ forwards }) => forwards.some(({ from, logged }) => from === component.name && logged === true))
+      .map(({ name }) => `logsForwardsTo: ${JSON.stringify(name)}`),
   ];
   return [
     `    ${printTableKey(role.name)}: {`,
@@ -205,6 +209,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     ]);
   });
   const forwarded = shapesOf(role, component).flatMap(({ shape, handler }) => {
+    if (shape.forward !== component.forwards.find(({ name }) => name === shape.forward.name)) return [];
     const reader = readerOfForward(shape, handler, names);
     return printRoute(shape.forward.name, component, reader, printInternal(shape, reader));
   });
@@ -227,12 +232,14 @@ function printVariant({ message, path, value }: Variant): string {
  * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
  */
 function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[] {
-  const { above, wakes } = shape.forward;
+  const { above, wakes, logged } = shape.forward;
+  const type = createHash("sha256").update(printForwardProperties(shape).join()).digest("hex").slice(0, 8);
   const channel = shape.forward.channel === "reliable" ? "ordered" : shape.forward.channel;
   const waiting = wakes?.map((one) => printAwaitedEntry(one, reader)) ?? [];
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
+    ...(logged === true ? [`logged: "${type}"`] : []),
     ...(above === undefined ? [] : [`above: ${printBound(shape, above, reader)}`]),
     ...(waiting.length === 0 ? [] : [`wakes: [${waiting.join(", ")}]`]),
   ];

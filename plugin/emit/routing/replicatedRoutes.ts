@@ -39,7 +39,11 @@ export function printReplicated({ partitioning }: Component, handler: string, na
       }
     }
   });
-  return [sends.length === 0 ? "replicated: {}" : `replicated: ${printObject([`sends: ${printObject(sends)}`])}`];
+  const properties = [
+    ...(sends.length === 0 ? [] : [`sends: ${printObject(sends)}`]),
+    ...(handled.readsClock === true ? ["readsClock: true"] : []),
+  ];
+  return [properties.length === 0 ? "replicated: {}" : `replicated: ${printObject(properties)}`];
 }
 
 function printColumn(message: string, { path, order, isKeyed }: SealedColumn, names: RoutingNames): string {

@@ -134,7 +134,10 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
       const isFree = component.partitioning === undefined && isOpaque(role, handler);
       return [handler.name, [...sinksOf(handler), ...(isFree ? writable() : [])]] as const;
     }),
-    ...component.forwards.map(({ name, handler }) => [name, sinksOf(findHandler(role, handler))] as const),
+    ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {
+      const callers = component.forwards.filter((one) => one.name === name);
+      return [name, callers.flatMap(({ handler }) => sinksOf(findHandler(role, handler)))] as const;
+    }),
   ];
 }
 

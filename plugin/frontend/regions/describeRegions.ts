@@ -85,7 +85,11 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   const helper = helperOf(node, owner, checker);
   if (helper !== undefined) {
     const region = describe("call", body, trace, childrenOf(trace, inside), seen);
-    return [{ node, region: { ...region, helper, names: scopeOf(node, checker).names } }];
+    const caller = trace.callSite && find(trace.callSite);
+    const callee = caller && ts.isCallExpression(caller) ? caller.expression : undefined;
+    const isNamed = callee !== undefined && ts.isPropertyAccessExpression(callee) && callee.name.text === helper.name;
+    const site = isNamed && helper.callSites > 1 && trace.callSite !== undefined ? { site: trace.callSite } : {};
+    return [{ node, region: { ...region, helper: { ...helper, ...site }, names: scopeOf(node, checker).names } }];
   }
   const call = trace.viaLibrary === true && trace.callSite !== undefined ? find(trace.callSite) : undefined;
   if (call === undefined) return describeChildren(trace, inside);

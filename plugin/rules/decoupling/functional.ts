@@ -49,6 +49,7 @@ import {
   type MovedFragment,
 } from "../rule.ts";
 import { requestedAt, cannotSlice, forwardedValues } from "../wording.ts";
+import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
 export const functional: DecouplingRule = {
   name: "functional decoupling",
@@ -60,6 +61,8 @@ export const functional: DecouplingRule = {
     const refusals = decided.flatMap((one) => one.refusals);
     if (refusals.length > 0) return { kind: "refused", refusals };
     const slices = decided.flatMap((one) => one.slices);
+    const uneven = refuseUnevenSlices(step.role, step.component, slices);
+    if (uneven.length > 0) return { kind: "refused", refusals: uneven };
     return { kind: "proved", proof: prove(step, slices), outcome: { slices, parks: {} } };
   },
 };

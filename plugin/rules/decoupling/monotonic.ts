@@ -32,6 +32,9 @@
  * conditions true, then runs the loop again, and an effect that fires once per member is a function of that member. The order
  * of the iterations decides only the order of messages that leave one activation, which the network does not keep.
  *
+ * A handler may return early for an element that is already in a set. The activation that added the element tested the same
+ * conditions, and so did every later write that could make them true, so the skipped code would have had no effect.
+ *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
  * instant at which the message was finally handled.
  * - Conflict order: the cells of C1 are accessed by fragments that run there one at a time. Every write to a moved cell

@@ -14,6 +14,7 @@ import { assertOneDirection, refuseForgottenBetween, refuseTriggers } from "./re
 import { refuseThrows } from "./refusals/separatedExceptions.ts";
 import { statefulFragments, type DecouplingStep, type MovedFragment, type OtherComponent } from "../rule.ts";
 import type { SplitComponent, Split, SplitSlice } from "../split.ts";
+import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
 export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
@@ -110,5 +111,6 @@ function sliceFragments(
       return { name, handler: handler.name, slice, fragment, whole: slice.whole };
     }),
   );
-  return { slices };
+  const uneven = refuseUnevenSlices(role, step.component, slices);
+  return uneven.length > 0 ? { refusals: uneven } : { slices };
 }

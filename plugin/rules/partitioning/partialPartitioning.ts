@@ -4,7 +4,9 @@
  *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
- * - Every handler is exact (model/exact.ts).
+ * - Every replicated handler is exact (model/exact.ts). A keyed handler may be a summary, such as a request or a handler
+ *   with continuations, but no handler writes through an alias to an object that a replicated handler can reach.
+ * - The only input of a replicated handler is the time of day.
  * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
  *   throws on all partitions or on none.
  * - Its writes to R depend only on R, the message and configuration.
@@ -22,7 +24,7 @@
  *
  * Mechanism. A coordinator receives and numbers the messages of replicated handlers, collects a vote from every
  * partition, and then commits them in order. The vote is a barrier: a partition that has voted holds all other input
- * until it has applied the commit.
+ * until it has applied the commit. The coordinator reads the clock when it decides, and every partition uses that reading.
  *
  * For a replicated activation a, τ(a) is the instant at which the first partition applied it. For a keyed one, it is
  * the instant at which its only fragment ran. Partition p is *frozen* for a from its vote for a until it applies a. All
@@ -46,6 +48,15 @@
  *   in co-hashing. A frozen partition preserves the order of ordered forwards to keyed fragments.
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
+ *
+ * Summaries. The argument uses two facts about a keyed handler: it writes no cell of R, and it accesses K under its key. A
+ * summary lists every access, and without a write through an alias each write changes only the cell that it names. A
+ * continuation is a keyed activation of its own (coHashing.ts). A frozen partition holds timers and replies like messages, so
+ * a continuation too runs before the vote or after the commit, and reads the replica as of its τ. An exact handler neither
+ * creates nor resumes a continuation.
+ *
+ * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also when
+ * the round is repeated after a crash, so it acts as a column of the message.
  *
  * Quiescence. A partition is frozen only while it awaits a commit. The coordinator and the partitions crash together,
  * so that commit arrives.
@@ -77,6 +88,7 @@ import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
+import { isWallClock } from "../../analysis/replication/partitionedState.ts";
 
 export const partialPartitioning: PartitioningRule = {
   name: "partial partitioning",
@@ -182,7 +194,12 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
     ...divided.map((blocker) => refuseDivision(step, division, blocker)),
     ...distinctSeals(seals).map((blocker) => refuseSealing(step, blocker)),
   ];
-  const handlers = Object.fromEntries(everywhere.map(({ handler, sends }) => [handler.name, { sends }]));
+  const handlers = Object.fromEntries(
+    everywhere.map(({ handler: { name, body }, sends }) => [
+      name,
+      { sends, ...(body?.inputs?.some(isWallClock) === true && { readsClock: true }) },
+    ]),
+  );
   return {
     refusals,
     isNearMiss: looksIntended(division, everywhere),
@@ -200,6 +217,7 @@ function looksIntended(
   return everywhere.some(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||
+      (handler.trigger.kind === "every" && blockers.some(({ reason }) => reason.kind === "input")) ||
       (handler.trigger.kind === "message" &&
         // Every request is inexact, which says nothing about the author's intent.
         (replicas.size > 0 ||

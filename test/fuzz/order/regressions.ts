@@ -9,7 +9,33 @@ export interface Regression extends GeneratedComponent {
   readonly expected: readonly string[];
 }
 
+const FIRST_OF_EACH = "if (this.seen.has(from.id)) return; this.seen.add(from.id);";
+
 export const REGRESSIONS: readonly Regression[] = [
+  {
+    bodies: [`${FIRST_OF_EACH} if (!this.seen.has(from.id) && this.seen.size >= 2 && !this.flag) this.flag = true;`],
+    forwarded: [true],
+    expected: ["not-monotone in h0: !this.seen.has(from.id) && this.seen.size >= 2 && !this.flag / this.flag = true"],
+  },
+  {
+    bodies: [
+      "this.seen.add(from.id);",
+      `${FIRST_OF_EACH} if (!this.flag) { this.flag = true; this.only.take({ id: 'x' }); }`,
+    ],
+    forwarded: [true, true],
+    expected: [
+      "not-monotone in h1: this.seen.has(from.id) / this.flag = true",
+      "not-monotone in h1: this.seen.has(from.id) / this.only.take({ id: 'x' })",
+    ],
+  },
+  {
+    bodies: [`${FIRST_OF_EACH} if (m.ok && !this.flag) { this.flag = true; this.only.take({ id: 'x' }); }`],
+    forwarded: [true],
+    expected: [
+      "not-monotone in h0: this.seen.has(from.id) / this.flag = true",
+      "not-monotone in h0: this.seen.has(from.id) / this.only.take({ id: 'x' })",
+    ],
+  },
   {
     bodies: [
       "{ const e = this.entries.get(m.id) ?? { votes: new Set<string>(), open: true, n: 0, st: 'a' as const }; this.entries.set(m.id, e); e.votes.add(from.id); } if (this.count === 2 && this.entries.get(m.id)?.open) { { const z = this.entries.get(m.id); if (z) z.open = false; } this.only.take({ id: m.id }); }",

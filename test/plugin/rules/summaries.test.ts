@@ -54,7 +54,7 @@ describe.each<[string, string, string, { readonly [handler: string]: readonly st
     { put: ["RVN212"] },
   ],
   ["recovery on each partition", PUT + RECOVER, PARTITION, { put: [], again: ["RVN315"] }],
-  ["sealing", PUT + LIST, PARTITION, { put: [NO_KEY], list: [NO_KEY], load: ["RVN315"], ask: ["RVN315"] }],
+  ["sealing", PUT + LIST, PARTITION, { put: [], list: [NO_KEY], load: ["RVN315"], ask: ["RVN315"] }],
 ])("%s", (_, members, components, expected) => {
   const diagnostics = diagnose(members, components);
 

@@ -23,6 +23,7 @@ const CORRECT = new Set([
   "configuration-narrowed",
   "element-narrowed",
   "first-of-an-empty-list",
+  "first-segment-in-a-function",
   "forward-routed-by-a-replaced-message",
   "handler-with-a-decorator-of-its-own",
   "has-after-a-get",
@@ -52,6 +53,7 @@ const ON_DISK = new Set([
   "address-that-does-not-parse",
   "bytes-written-by-an-encoder",
   "first-of-an-empty-list",
+  "first-segment-in-a-function",
   "key-salted-when-the-module-loads",
 ]);
 

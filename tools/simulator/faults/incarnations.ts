@@ -65,7 +65,8 @@ export class Incarnations {
 
   /**
    * Tests whether an instance's log holds all effects of its fragments, so that losing a record undoes its fragment.
-   * The fields of a coordinated component are either all durable or all volatile.
+   * The fields of a coordinated component are either all durable or all volatile, and those at the ends of a
+   * logged channel are all durable.
    */
   isFullyLogged(instance: DeployedInstance): boolean {
     return this.#fullyLogged.has(instance);
@@ -120,5 +121,8 @@ function logsEverything(deployment: Deployment, instance: DeployedInstance): boo
   const setsTimers = timers.some(
     ({ component, trigger }) => component === instance.component && trigger.kind === "after",
   );
-  return isCoordinated(deployment)(instance) && durable.length > 0 && !setsTimers;
+  const isLogged = Object.entries(table.roles[instance.role]?.components ?? {}).some(
+    ([name, { logsForwardsTo }]) => logsForwardsTo !== undefined && [name, logsForwardsTo].includes(instance.component),
+  );
+  return isLogged || (isCoordinated(deployment)(instance) && durable.length > 0 && !setsTimers);
 }

@@ -1,9 +1,9 @@
 /** Keeps a durable write with the messages of its activation, and with the node's other durable state. */
-import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, type StateAccess, stateFields } from "../../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Effect } from "../../../model/effect.ts";
-import { findHandler, findStateField, type Handler, type Role } from "../../../model/protocol.ts";
+import { findHandler, findStateField, type Handler, type Role, findTimer } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
@@ -11,7 +11,8 @@ import { addHold, requestedAt, cannotMove, verbOf } from "../../wording.ts";
 
 /**
  * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream component
- * has durable state too. Two logs can become stable in an order that the node's single log could not.
+ * has durable state too. Two logs can become stable in an order that the node's single log could not, unless the forward
+ * is logged. `composition/loggedForwards.ts` decides that once all components are known.
  */
 export function refuseSeparatedDurability(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
@@ -21,12 +22,17 @@ export function refuseSeparatedDurability(step: DecouplingStep, split: Split): r
     const send = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
     const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
     const twoLogs =
-      sender === undefined || durableField(sender) === undefined
+      sender === undefined || durableField(sender) === undefined || mayLogForwards(step, split)
         ? []
-        : [refuseTwoLogs(split, slice, durable, sender, [])];
+        : [refuseTwoLogs(step, split, slice, durable, sender, [])];
     // A component that returns a fragment holds its messages, so its second log is the better reason.
     const isReturned = split.receiver.component !== step.component;
-    if (send === undefined || step.hold !== undefined || (isReturned && twoLogs.length > 0)) return twoLogs;
+    if (
+      send === undefined ||
+      step.hold !== undefined ||
+      (isReturned && sender !== undefined && durableField(sender) !== undefined)
+    )
+      return twoLogs;
     return [refuseEarlySend(split, slice, durable, send)];
   });
 }
@@ -54,11 +60,32 @@ export function refuseDurableBehindState(step: DecouplingStep, split: Split): re
     const access = handler === undefined ? undefined : findUpstreamAccess(step.role, handler, step.owned, true);
     if (durable === undefined || access === undefined) return [];
     const elsewhere = split.senders.find((sender) => durableField(sender) !== undefined);
-    if (elsewhere !== undefined) return [refuseTwoLogs(split, slice, durable, elsewhere, [describeAccess(access)])];
+    if (elsewhere !== undefined && !mayLogForwards(step, split))
+      return [refuseTwoLogs(step, split, slice, durable, elsewhere, [describeAccess(access)])];
     return step.hold === undefined && isRevealed(step, split)
       ? [refuseRevealedWrite(split, slice, durable, access)]
       : [];
   });
+}
+
+function mayLogForwards(step: DecouplingStep, { receiver }: Split): boolean {
+  return (step.hold !== undefined || receiver.component !== step.component) && findVolatile(step.role) === undefined;
+}
+
+/** Returns a clause that names something which a restart discards or runs, if the role has any. */
+export function findVolatile(role: Role): string | undefined {
+  return role.handlers.flatMap((handler) => {
+    const { name, trigger, body } = handler;
+    const footprint = inferFootprint(role, handler);
+    const field = stateFields(footprint).find(
+      (one) => findTimer(role, one) !== undefined || findStateField(role, one)?.durable !== true,
+    );
+    if (field !== undefined) return [`\`${field}\` is not durable`];
+    if (trigger.kind === "start" || trigger.kind === "recover") return [`\`${name}\` runs when the node starts`];
+    return footprint.opaque.length > 0 || body?.continues !== undefined
+      ? [`\`${name}\` may leave a continuation behind`]
+      : [];
+  })[0];
 }
 
 /** Finds the first durable write or append in a slice. */
@@ -138,6 +165,7 @@ function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: E
 }
 
 function refuseTwoLogs(
+  { role, component }: DecouplingStep,
   split: Split,
   slice: SplitSlice,
   write: Effect,
@@ -145,10 +173,11 @@ function refuseTwoLogs(
   related: readonly Related[],
 ): Diagnostic {
   const field = durableField(other) ?? "";
+  const volatile = findVolatile(role);
   return refuse(split, slice, write, {
     summary: "the node would have two logs",
     related,
-    note: `\`${other.component}\` logs \`${field}\` separately, so a crash could lose this write and keep a later write to \`${field}\`.`,
+    note: `\`${other.component}\` logs \`${field}\` separately, so a crash could lose this write and keep a later write to \`${field}\`. A logged forward would prevent that, but ${volatile ?? `\`${component}\` lacks \`hold\``}.`,
     help: `keep all durable state in one component: also move the code that uses \`${field}\`, or do not move this write.`,
   });
 }

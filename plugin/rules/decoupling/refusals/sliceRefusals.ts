@@ -55,7 +55,7 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
           summary: `\`${shared}\` has several callers`,
           span: blocker.effect.span,
           label: `this ${blocker.effect.kind} must stay, but other code in \`${shared}\` would move`,
-          notes: ["a helper with several callers moves as a whole or not at all."],
+          notes: ["a helper can be sliced only if handlers make all calls to it, and each handler makes at most one."],
           help: `split \`${shared}\` into one helper that stays and one that moves, and call both.`,
         };
       return {

@@ -150,7 +150,10 @@ function explainReplication(
         summary: `each partition would call \`${reason.input.name}()\` in \`${handler}\``,
         label: "this differs between partitions",
         scenario: [everywhere, "each partition would act on another value, whereas the original node has only one."],
-        help: `let the sender put the value in the message, or handle each entry in an activation of its own, such as a timer per key.`,
+        help:
+          reason.input.source === "clock"
+            ? "use `Date.now()`, which the coordinator reads once for all partitions."
+            : "let the sender put the value in the message, or handle each entry in an activation of its own, such as a timer per key.",
       };
     case "fifo":
       return {

@@ -317,6 +317,16 @@ describe("functional decoupling", () => {
     expect(movedSlices(body)).toMatchObject([{ region: "this.fan(m.id, this.n);", hoisted: ["n = this.n"] }]);
   });
 
+  it.each([
+    ["another handler", "@On() again(m: { id: string }): void { this.fan(m.id); }"],
+    ["a request", "@Ask() again(m: { id: string }): void { this.fan(m.id); }"],
+    ["the constructor", 'constructor() { if (this.n > 0) this.fan(""); }'],
+  ])("does not slice a helper for one handler if %s calls it too", (_, caller) => {
+    const body = `@On() go(m: { id: string }): void { this.fan(m.id); } ${caller}
+  private fan(id: string): void { this.n += 1; for (const p of this.members) p.vote({ id, n: 0 }); }`;
+    expect(applySource(withGo(body), OUT).diagnostics).toMatchObject([{ code: "RVN209" }]);
+  });
+
   it("hoists a getter as one expression", () => {
     const body = `private get total(): number { return this.n + 1; }
   @On() go(m: { id: string }): void { for (const p of this.members) p.vote({ id: m.id, n: this.total }); }`;

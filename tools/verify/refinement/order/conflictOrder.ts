@@ -73,14 +73,16 @@ type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 
 /**
  * Groups the accesses by incarnation and cell. If partitions apply a replicated activation after a restart, it belongs
- * to the incarnation in which it was decided.
+ * to the incarnation in which it was decided. So does a logged forward.
  */
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
-    const isReplicated = replicationOf(deployment, activation) !== undefined;
+    const components = Object.values(deployment.table.roles[activation.node.role]?.components ?? {});
+    const isRepeated =
+      replicationOf(deployment, activation) !== undefined || components.some((one) => one.logsForwardsTo !== undefined);
     for (const { accesses, ...fragment } of activation.fragments) {
-      const { incarnation } = isReplicated ? activation : fragment;
+      const { incarnation } = isRepeated ? activation : fragment;
       const byCell = incarnations.get(incarnation) ?? new Map<Cell, ActivationAccess[]>();
       incarnations.set(incarnation, byCell);
       for (const access of accesses) {

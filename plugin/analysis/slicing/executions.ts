@@ -1,0 +1,62 @@
+/**
+ * Finds the ways in which a role reaches a statement. A forward replaces the statement's text, and so affects every execution
+ * of it. A statement of a helper that several handlers call can therefore move only if it moves for all of them alike.
+ */
+import type { Region } from "../../model/effect.ts";
+import type { Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { memoise } from "../../model/term.ts";
+import { exactly } from "../../model/exact.ts";
+
+interface Execution {
+  readonly handler: string;
+  readonly region: Region;
+  /** A helper with several call sites lies on the way to the region. */
+  readonly isInSharedHelper: boolean;
+}
+
+const executionsIn = memoise((role: Role): ReadonlyMap<string, readonly Execution[]> => {
+  const found = new Map<string, Execution[]>();
+  const visit = (handler: string, region: Region, isInside: boolean): void => {
+    const isInSharedHelper = isInside || (region.helper?.callSites ?? 0) > 1;
+    if (region.position !== undefined || region.kind === "call") {
+      const key = keyOf(region.span);
+      found.set(key, [...(found.get(key) ?? []), { handler, region, isInSharedHelper }]);
+    }
+    for (const child of region.children) visit(handler, child, isInSharedHelper);
+  };
+  for (const { name, body } of role.handlers) for (const child of body?.root.children ?? []) visit(name, child, false);
+  return found;
+});
+
+/** Tests whether a statement runs in one way only, or else in a shared helper and once per handler. */
+export function isReplaceable(role: Role, { position, span }: Region): boolean {
+  if (position === undefined) return true;
+  const all = executionsIn(role).get(keyOf(span)) ?? [];
+  const isShared = all.every((one) => one.isInSharedHelper) && handlersRunning(role, span).length === all.length;
+  return !position.isPinned && all.length > 0 && (all.length === 1 || isShared);
+}
+
+/** Tests whether exact handlers account for every mention of a helper. Another mention may be a call in the constructor. */
+export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
+  const summaries = role.handlers.filter((handler) => "why" in exactly(handler)).map(({ name }) => name);
+  const sites = (executionsIn(role).get(keyOf(span)) ?? []).flatMap(({ handler, region }) =>
+    summaries.includes(handler) ? [] : (region.helper?.site ?? []),
+  );
+  return new Set(sites.map(keyOf)).size === helper?.callSites;
+}
+
+/** Lists the handlers that run the statement at a span. */
+export function handlersRunning(role: Role, statement: Span): readonly string[] {
+  return [
+    ...new Set(
+      executionsIn(role)
+        .get(keyOf(statement))
+        ?.map(({ handler }) => handler),
+    ),
+  ];
+}
+
+export function keyOf({ file, start, end }: Span): string {
+  return `${String(start)}:${String(end)}:${file}`;
+}

@@ -1,0 +1,93 @@
+/**
+ * The rules treat a slice of a shared helper as one forward per calling handler. The generated helper makes a single call, so
+ * these forwards become one route. That changes no run if they agree on all that the runtime computes from the forwarded values.
+ */
+import { keyOf } from "../../analysis/slicing/executions.ts";
+import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
+import { forwardName } from "../../analysis/slicing/freshNames.ts";
+import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
+import { lookUp } from "../../model/lookUp.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
+import { refuseSharedStatement } from "../decoupling/refusals/sharedHelpers.ts";
+import type { CompositionRule } from "../rule.ts";
+
+export const sharedForwards: CompositionRule = {
+  name: "shared forwards",
+  precondition:
+    "The forwards that replace one statement of a shared helper have the same channel and the same routing key.",
+  needsValidPlan: true,
+  check: ({ role, components }) =>
+    components.flatMap((component) =>
+      component.forwards.flatMap((forward) => {
+        const [first = forward] = twinsOf(component, forward);
+        return routeOf(role, component, first) === routeOf(role, component, forward)
+          ? []
+          : [refuseSharedStatement(role, component.name, first.handler, forward.handler, forward.region)];
+      }),
+    ),
+};
+
+function twinsOf({ forwards }: Component, { region }: Forward): readonly Forward[] {
+  return forwards.filter((one) => keyOf(one.region) === keyOf(region));
+}
+
+/** Describes a route by the variables of the helper, since the callers may pass different columns of their messages. */
+function routeOf(role: Role, { partitioning }: Component, forward: Forward): string {
+  const { name, channel, wakes = [], live } = forward;
+  const handler = findHandler(role, forward.handler);
+  const carriers = [
+    ...(handler === undefined ? [] : forwardedColumns(handler, forward)).map(
+      ({ column, carrier }) => [carrier, column.path] as const,
+    ),
+    ...live.flatMap((use) => (use.term?.kind === "payload" ? [[use.name, use.term.path] as const] : [])),
+  ];
+  const describe = (segment: KeySegment): unknown => {
+    if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
+    if (segment.kind !== "column") return segment;
+    const [carrier, prefix] = carriers.find(([, path]) => path.every((step, i) => step === segment.path[i])) ?? [];
+    return prefix === undefined ? name : { carrier, path: segment.path.slice(prefix.length) };
+  };
+  const key = lookUp(partitioning?.keys, name) ?? [];
+  return JSON.stringify([channel, key.map(describe), wakes.map((one) => [one.field, one.key.map(describe)])]);
+}
+
+/**
+ * Gives the forwards of each shared statement one name, and the key of the first. None is suppressed, because the callers may
+ * raise different maxima.
+ */
+export function nameSharedForwards(role: Role, components: readonly Component[]): readonly Component[] {
+  const taken = new Set(
+    [role.handlers, role.members, role.fields, ...components.map(({ forwards }) => forwards)]
+      .flat()
+      .map(({ name }) => name),
+  );
+  return components.map((component) => {
+    const names = new Map<string, string>();
+    for (const forward of component.forwards) {
+      const twins = twinsOf(component, forward);
+      if (twins.length === 1 || names.has(forward.name)) continue;
+      const handlers = role.handlers.filter(({ name }) =>
+        twins.every((one) => one === forward || one.handler !== name),
+      );
+      const name = forwardName({ ...role, handlers }, forward.handler, forward.effects, taken);
+      taken.add(name);
+      for (const twin of twins) names.set(twin.name, name);
+    }
+    if (names.size === 0) return component;
+    const { forwards, partitioning } = component;
+    const keys = Object.entries(partitioning?.keys ?? {}).flatMap(([name, key]) => {
+      const shared = names.get(name);
+      const isFirst = [...names].find(([, other]) => other === shared)?.[0] === name;
+      return shared === undefined || isFirst ? [[shared ?? name, key] as const] : [];
+    });
+    return {
+      ...component,
+      forwards: forwards.map((forward) => {
+        const { above: _, ...rest } = forward;
+        const name = names.get(forward.name);
+        return name === undefined ? forward : { ...rest, name };
+      }),
+      partitioning: partitioning && { ...partitioning, keys: Object.fromEntries(keys) },
+    };
+  });
+}

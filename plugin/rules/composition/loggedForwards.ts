@@ -12,7 +12,8 @@
  * of its first fragment survives, together with all that this fragment depends on. Let the original lose the messages of all other
  * activations: they released nothing, because outputs and forwards wait for the log, and they left nothing, because no state is
  * volatile. A kept activation a of S is *interrupted* if R has no record of its forward. τ(a) is then the instant at which R
- * applies the repeated forward, and the original crashes after the last such instant.
+ * applies the repeated forward. The original need not crash, because without volatile state and recovery handlers a crash
+ * shows only as lost messages.
  * - Conflict order. Each log keeps a prefix, so a kept activation observed only kept ones. An instance of S repeats its
  *   forwards in its own order, after all kept activations of R and before any new one. R applies each forward to exactly the
  *   state that those with smaller τ left. A later activation of S that follows a takes effect no earlier, as it does without a crash.

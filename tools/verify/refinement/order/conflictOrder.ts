@@ -10,7 +10,7 @@
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
-import { isPartitionedState, replicationOf } from "../../replication.ts";
+import { isPartitionedState, replicationOf, logsForwards } from "../../replication.ts";
 
 /**
  * Adds the conflict edges, and returns the number of activations that have one.
@@ -73,16 +73,15 @@ type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 
 /**
  * Groups the accesses by incarnation and cell. If partitions apply a replicated activation after a restart, it belongs
- * to the incarnation in which it was decided. So does a logged forward.
+ * to the incarnation in which it was decided.
  */
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
-    const components = Object.values(deployment.table.roles[activation.node.role]?.components ?? {});
-    const isRepeated =
-      replicationOf(deployment, activation) !== undefined || components.some((one) => one.logsForwardsTo !== undefined);
+    const isReplicated = replicationOf(deployment, activation) !== undefined;
+    const spansRestarts = logsForwards(deployment, activation.node.role);
     for (const { accesses, ...fragment } of activation.fragments) {
-      const { incarnation } = isRepeated ? activation : fragment;
+      const incarnation = spansRestarts ? 0 : (isReplicated ? activation : fragment).incarnation;
       const byCell = incarnations.get(incarnation) ?? new Map<Cell, ActivationAccess[]>();
       incarnations.set(incarnation, byCell);
       for (const access of accesses) {

@@ -12,6 +12,10 @@ const campaigns = {
     about: "random components, to test the order-sensitivity analysis",
     command: tsx("test/fuzz/order/fuzzOrder.ts"),
   },
+  "fuzz-rules": {
+    about: "near mistakes in the code that each extension of a rule accepts",
+    command: tsx("test/fuzz/rules/fuzzRules.ts"),
+  },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
   grammar: {
     about: "random role classes, to test the compiler's core against V8",

@@ -37,13 +37,17 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
   return !position.isPinned && all.length > 0 && (all.length === 1 || isShared);
 }
 
-/** Tests whether exact handlers account for every mention of a helper. Another mention may be a call in the constructor. */
+/**
+ * Tests whether exact handlers, each with one call, account for every mention of a helper. Another mention may be a call in the
+ * constructor.
+ */
 export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
   const summaries = role.handlers.filter((handler) => "why" in exactly(handler)).map(({ name }) => name);
-  const sites = (executionsIn(role).get(keyOf(span)) ?? []).flatMap(({ handler, region }) =>
+  const calls = executionsIn(role).get(keyOf(span)) ?? [];
+  const sites = calls.flatMap(({ handler, region }) =>
     summaries.includes(handler) ? [] : (region.helper?.site ?? []),
   );
-  return new Set(sites.map(keyOf)).size === helper?.callSites;
+  return new Set(sites.map(keyOf)).size === helper?.callSites && handlersRunning(role, span).length === calls.length;
 }
 
 /** Lists the handlers that run the statement at a span. */

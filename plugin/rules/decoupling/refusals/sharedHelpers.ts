@@ -53,6 +53,6 @@ export function refuseSharedStatement(
     scenario: [
       "one forward would replace the statement for both handlers, with the same values and the same routing key.",
     ],
-    help: `give \`${other}\` its own copy of the helper.`,
+    help: `move the same statement for \`${other}\` too, or give that handler its own copy of the helper.`,
   });
 }

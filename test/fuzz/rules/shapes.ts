@@ -1,0 +1,156 @@
+/**
+ * The code that each extension of a rule accepts, with its near mistakes. `«a¦b¦c»` is a choice, and the first alternatives
+ * together form an accepted program. `«1:a¦b»` makes the same choice at every place that has this digit.
+ */
+export interface Shape {
+  /** The rule that proves the program of the first alternatives. */
+  readonly rule: string;
+  /** The members of the role `Node`. `Client` has the handlers `told({ id, value })` and `listed({ rows })`. */
+  readonly members: string;
+  readonly plan: string;
+}
+
+/** The client's messages name small numbers and a few keys, so they meet the entries that the node creates. */
+export const SHAPES: { readonly [name: string]: Shape } = {
+  "a pending request under a counter": {
+    rule: "hand-over decoupling",
+    members: `
+      private next = 0;
+      private readonly pending = new Map<number, { client: string; acks: number }>();
+      @On() begin(m: { id: string }, from: Ref<Client>): void {
+        const n = «this.next++¦++this.next¦this.next++ % 2¦m.id === "a" ? this.next : this.next++¦this.next--»;
+        this.pending.set(«n¦n¦0», { client: from.id, acks: «0¦this.pending.size¦this.pending.get(n - 1)?.acks ?? 0» });
+        «¦if (m.id === "b") this.next = 0;¦this.pending.delete(n - 1);»
+        from.told({ id: m.id, value: «n¦this.next» });
+      }
+      @On() ack(m: { n: number }, from: Ref<Client>): void {
+        const request = this.pending.get(m.n);
+        if (request === undefined) «return¦return from.told({ id: "", value: 0 })¦return void this.pending.delete(m.n + 1)»;
+        if (++request.acks < 2) return;
+        «this.pending.delete(m.n);¦¦this.pending.clear();¦this.pending.set(m.n + 1, { client: from.id, acks: 5 });»
+        this.clients.at(request.client).told({ id: from.id, value: «request.acks¦this.pending.size» });
+      }`,
+    plan: `{ acks: { moves: ["ack", "pending"]«, by: "n", into: 2¦» } }`,
+  },
+  "an entry behind a mark": {
+    rule: "monotonic decoupling",
+    members: `
+      private readonly seen = new Set<string>();
+      private readonly owners = new Map<string, string>();
+      @On() claim(m: { id: string; other: string }, from: Ref<Client>): void {
+        if (this.seen.has(«m.id¦m.other¦m.id + from.id¦m.id.slice(0, 1)»)) return;
+        «this.seen.add(m.id);¦if (m.other === "a") this.seen.add(m.id);¦this.seen.add(m.other);¦this.seen.add(m.id + from.id);»
+        «¦this.seen.delete(m.other);¦if (this.seen.size > 1) this.seen.clear();»
+        this.owners.set(«m.id¦m.other», from.id);
+        from.told({ id: m.id, value: this.seen.size });
+      }
+      @On() survey(m: { id: string }, from: Ref<Client>): void {
+        const owner = this.owners.get(m.id);
+        if (owner === undefined) «return¦return from.told({ id: m.id, value: -1 })»;
+        from.told({ id: owner, value: «0¦this.owners.size» });
+      }`,
+    plan: `{ registry: { moves: ["survey", "owners"]«¦, by: "id", into: 2» } }`,
+  },
+  "a threshold under a compound key": {
+    rule: "monotonic decoupling",
+    members: `
+      private count = 0;
+      private readonly votes = new Map<string, Set<string>>();
+      private readonly done = new Set<string>();
+      «1:¦@Determines(["id", "n"], "text", { sharedWith: ["second"] })¦@Determines(["id", "n"], "text")»
+      @On() move(m: { id: string; n: number; text: string }, from: Ref<Client>): void {
+        from.told({ id: m.id, value: ++this.count });
+        this.vote(m, «from.id¦"self"¦m.text»);
+      }
+      «1:¦¦@Determines(["id", "n"], "text")»
+      @On() second(m: { id: string; n: number; text: string }, from: Ref<Client>): void {
+        this.vote(«m¦{ ...m, id: from.id }¦{ ...m, text: m.id }», from.id);
+      }
+      private vote({ id, n, text }: { id: string; n: number; text: string }, voter: string): void {
+        const key = «\`\${n}:\${id}\`¦JSON.stringify([id, n])¦\`\${id}\${n}\`¦id¦\`\${id}:\${text}\`»;
+        const voters = this.votes.get(key) ?? new Set<string>();
+        «if (voters.has(voter)) return;¦¦if (voters.has(text)) return;¦if (voters.size > 0 && n === 1) return;»
+        this.votes.set(key, voters.add(voter));
+        if (voters.size «< 2¦!== 2¦< n» || «this.done.has(key)¦false») return;
+        this.done.add(key);
+        for (const client of this.clients) client.told({ id: «1:id¦text¦text», value: «n¦text.length¦voters.size» });
+      }`,
+    plan: `{ tally: { moves: ["second", "votes", "done"] } }`,
+  },
+  "a sorted list of all entries": {
+    rule: "partial partitioning",
+    members: `
+      private readonly rows = new Map<string, { id: string; value: number }>();
+      @On() put(m: { id: string; value: number; other: string }, from: Ref<Client>): void {
+        this.rows.set(m.id, { id: «m.id¦m.other¦m.id.slice(0, 0)», value: «m.value¦m.value % 2¦0 / m.value» });
+        from.told({ id: m.id, value: 0 });
+      }
+      @On() list(_: object, from: Ref<Client>): void {
+        const rows = [...this.rows.values()]«¦.filter(({ value }) => value > 0)¦.slice(0, 2)¦.filter((_, i) => i > 0)»;
+        rows.sort((a, b) => «a.id < b.id ? -1 : 1¦b.value - a.value || (a.id < b.id ? 1 : -1)¦a.value - b.value¦a.id.length - b.id.length¦a.id < b.id ? -1 : 0¦a.value < b.value || a.id < b.id ? -1 : 1»);
+        from.listed({ rows: «rows¦rows.map(({ value }) => ({ id: "", value }))¦rows.slice(1)¦rows.reverse()» });
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
+  "requests beside a replicated handler": {
+    rule: "partial partitioning",
+    members: `
+      «1:¦@Durable()» private limit = { value: 1 };
+      «1:¦@Durable()» private readonly entries = new Map<string, { value: number }>();
+      @Ask() async use(m: { id: string }): Promise<number> {
+        const «entry = this.entries.get(m.id) ?? { value: 0 }¦entry = this.entries.get(m.id) ?? this.limit¦entry = [this.limit, { value: 0 }][m.id.length % 2] ?? this.limit»;
+        this.entries.set(m.id, entry);
+        «¦await new Promise((resolve) => setTimeout(resolve, 1));¦setTimeout(() => this.entries.delete(m.id), 1);¦setTimeout(() => this.limit.value++, 1);»
+        «entry.value += this.limit.value;¦¦this.entries.set(m.id, { value: Date.now() });»
+        return entry.value;
+      }
+      @On() sweep(m: { value: number }): void {
+        const fresh = { value: «m.value¦Date.now()¦Math.random()» };
+        «this.limit = { value: fresh.value };¦this.limit.value = fresh.value;¦this.limit = fresh;»
+        for (const [id, entry] of this.entries) {
+          if (entry.value > «fresh.value¦Date.now()¦this.entries.size») continue;
+          for (const client of this.clients) client.told({ id, value: entry.value });
+          «this.entries.delete(id);¦entry.value = 0;¦this.entries.set(id, fresh);»
+        }
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
+  "durable state on both sides": {
+    rule: "logged forwards",
+    members: `
+      «@Durable()¦» private readonly seen = new Map<string, number>();
+      «@Durable()¦» private total = 0;
+      «¦private recent = 0; @On() peek(_: object, from: Ref<Client>): void { from.told({ id: "", value: this.total + this.recent++ }); }¦@OnRecover() again(): void { this.total *= 2; }»
+      @On() scan(m: { id: string; value: number }, from: Ref<Client>): void {
+        const times = (this.seen.get(m.id) ?? 0) + 1;
+        «this.seen.set(m.id, times);¦if (m.value > 0) this.seen.set(m.id, times);»
+        «this.total = this.total * 2 + times;¦if (times === 1) this.total += 1;¦if (m.value > this.total) this.total = m.value;»
+        from.told({ id: m.id, value: times });
+      }
+      @On() ask(_: object, from: Ref<Client>): void {
+        from.told({ id: "", value: «this.total¦this.total++» });
+      }`,
+    plan: `«{ scanner: { moves: ["scan", "seen"], by: "id", into: 2 } }¦{ scanner: { moves: ["scan", "seen"] } }¦{ office: { moves: ["ask", "total"], hold: true } }¦{ office: { moves: ["ask", "total"] } }¦{ main: { by: "id", into: 2 }, office: { moves: ["ask", "total"], hold: true } }»`,
+  },
+  "a helper with two callers": {
+    rule: "state machine decoupling",
+    members: `
+      private level = 0;
+      private readonly moves = new Map<string, number>();
+      @On() up(m: { id: string; other: string }, from: Ref<Client>): void {
+        this.level += 1;
+        this.note(m.id, 1, from);
+      }
+      @On() down(m: { id: string; other: string }, from: Ref<Client>): void {
+        this.level -= 1;
+        «this.note(m.id, -1, from);¦this.note(m.other, 2, from);¦this.note(m.id, this.level, this.clients.at(m.other));¦for (const id of [m.id, m.other]) this.note(id, 1, from);¦this.note("a", 0, from); this.note(m.id, 1, from);¦this.up(m, from);»
+      }
+      private note(id: string, by: number, client: Ref<Client>): void {
+        client.told({ id, value: this.level });
+        «¦if (by < 0) return;¦if (by > 1) this.level = 0;»
+        this.moves.set(id, (this.moves.get(id) ?? 0) * 2 + «by¦this.level»);
+        client.told({ id, value: this.moves.get(id) ?? 0 });
+      }`,
+    plan: `{ book: { moves: ["moves"]«¦, into: 2¦, by: "id", into: 2» } }`,
+  },
+};

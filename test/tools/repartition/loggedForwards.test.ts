@@ -19,7 +19,7 @@ it("counts every ticket once, whatever the number of partitions", async () => {
   const { system, rewritten } = await loadBoth(fixture, checkFixture(fixture));
   const data = mkdtempSync(join(tmpdir(), "riven-outbox-"));
   const turnstile = system.roles[0]?.role;
-  const steward = Object.getPrototypeOf(system.clients?.driver) as new () => object;
+  const steward = Object.getPrototypeOf([system.clients].flat()[0]?.driver) as new () => object;
   let tickets = 0;
   for (const partitions of [2, 2, 3, 1]) {
     if (tickets > 0) await repartition({ deployment: deploy(system, { rewritten, partitions }), data });

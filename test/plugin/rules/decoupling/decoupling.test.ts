@@ -319,7 +319,7 @@ describe("functional decoupling", () => {
 
   it.each([
     ["another handler", "@On() again(m: { id: string }): void { this.fan(m.id); }"],
-    ["a request", "@Ask() again(m: { id: string }): void { this.fan(m.id); }"],
+    ["an inexact handler", "@On() again(m: { id: string }): void { try { this.fan(m.id); } catch {} }"],
     ["the constructor", 'constructor() { if (this.n > 0) this.fan(""); }'],
   ])("does not slice a helper for one handler if %s calls it too", (_, caller) => {
     const body = `@On() go(m: { id: string }): void { this.fan(m.id); } ${caller}
@@ -437,7 +437,7 @@ describe("functional decoupling", () => {
     [
       "RVN208",
       "this.n",
-      `@On() go(m: { id: string }): void { this.fan(m.id); } @On() again(m: { id: string }): void { this.fan(m.id); }
+      `@On() go(m: { id: string }): void { this.fan(m.id); } @On() again(m: { id: string }): void { this.fan(m.id); this.fan(""); }
   private fan(id: string): void { for (const p of this.members) p.vote({ id, n: this.n }); }`,
     ],
     [

@@ -57,8 +57,8 @@ const MARKED = {
         ["Node.isSmall", true],
       ],
       dependencies: [
-        { from: "text", to: "from.id" },
-        { from: "text", to: "at" },
+        { from: ["text"], to: "from.id", handlers: ["ordered"] },
+        { from: ["text"], to: "at", handlers: ["ordered"] },
       ],
     },
     {

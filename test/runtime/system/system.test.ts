@@ -34,8 +34,10 @@ describe("the constructor arguments of a role", () => {
       }
     }
     const limited = system({ name: "limited", roles: [instances(Limiter, 1, 7)], clients: { driver: Driver } });
-    const asWritten = await runInMemory(limited, { seconds: 0.05, warmUpSeconds: 0 });
-    expect(asWritten.commands).toBeGreaterThan(0);
+    // A run on a busy machine may end before the first answer.
+    while (seen.size === 0) await runInMemory(limited, { seconds: 0.05, warmUpSeconds: 0 });
+    expect([...seen]).toEqual([7]);
+    seen.clear();
     const rewritten = {
       components: { Limiter: { main: Limiter } },
       routing: {
@@ -48,7 +50,7 @@ describe("the constructor arguments of a role", () => {
         },
       },
     };
-    await runInMemory(limited, { rewritten, seconds: 0.05, warmUpSeconds: 0 });
+    while (seen.size === 0) await runInMemory(limited, { rewritten, seconds: 0.05, warmUpSeconds: 0 });
     expect([...seen]).toEqual([7]);
   });
 });

@@ -142,7 +142,7 @@ describe("a migration", () => {
     ],
     ["keeps a field that is gone", next, (stored) => stored, /Store has no durable field counts/],
     ["omits a field", {}, () => ({}), /omits counts/],
-    ["cannot be stored", {}, () => ({ counts: new Date(0) }), /an instance of Date/],
+    ["cannot be stored", {}, () => ({ counts: new URL("a:b") }), /an instance of URL/],
     ["is not an object", {}, () => undefined, /must return an object/],
   ])("changes nothing when its result %s", async (_, version, convert, reason) => {
     const data = await writtenBy({});

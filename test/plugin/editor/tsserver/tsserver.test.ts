@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../../../plugin/editor/messageOf.ts";
+import { withPlanMarks } from "../../../../plugin/editor/engine/planMarks.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { installRiven } from "./installRiven.ts";
 import { TypeScriptServer, type ServerDiagnostic, type FileChanges, type Place } from "./typescriptServer.ts";
@@ -95,7 +96,8 @@ describe.each(["typescript", ...longOnly("typescript-5.9")] as const)("the plugi
   };
 
   test.each(FIXTURES)("reports the same diagnostics as riven check for %s", async (name) => {
-    const { diagnostics } = compile(join(project, name));
+    const compiled = compile(join(project, name));
+    const diagnostics = withPlanMarks(compiled.diagnostics, compiled.plans);
     for (const part of ["protocol.ts", "riven.plan.ts"]) {
       const file = join(project, name, part);
       server.send("open", { file });

@@ -24,7 +24,11 @@ function handlerOf(name: string, replies: boolean): Handler {
 function refusalsOf(links: readonly Link[], replying: string): readonly string[] {
   const handlers = COMPONENTS.map((name) => handlerOf(name, name === replying));
   const node = role([], handlers);
-  const client = { ...role([], [{ ...handler("done", {}), body: undefined }]), name: "Client", external: true };
+  const client = {
+    ...role([], [{ ...handler("done", {}), role: "Client", body: undefined }]),
+    name: "Client",
+    external: true,
+  };
   const components = COMPONENTS.map((name): Component => {
     const forwards = links
       .filter(([, , to]) => to === name)

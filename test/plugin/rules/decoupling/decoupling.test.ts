@@ -463,7 +463,7 @@ describe("functional decoupling", () => {
 
   it("refuses if another, opaque handler could change the configuration", () => {
     const body = `@On() go(m: { id: string }): void { this.members.at(m.id).vote({ id: m.id, n: 1 }); } @On() odd(m: { id: string }): void { Reflect.set(this, m.id, 1); }`;
-    expect(only(applySource(withGo(body), OUT))).toMatchObject({ code: "RVN212", at: "Reflect.set" });
+    expect(only(applySource(withGo(body), OUT))).toMatchObject({ code: "RVN212", at: "Reflect.set(this, m.id, 1)" });
   });
 
   it("moves a send that uses no field, even if another handler is opaque", () => {

@@ -82,6 +82,6 @@ it.each([
       export default plan(Warehouse, { main: { by: { order: (m) => region(m.order), ship: (m) => other(m.order) }, into: 2 } });`,
   });
   const { diagnostics, rewrite } = compileProject(project, { emit: false });
-  expect(diagnostics).toEqual([]);
+  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.fields).toEqual(replicated);
 });

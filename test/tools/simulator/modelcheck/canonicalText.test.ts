@@ -49,7 +49,7 @@ describe("canonicalText", () => {
 
   it("rejects values that are not plain data", () => {
     expect(() => canonicalText({ call: () => 1 })).toThrow("A function is not plain data.");
-    expect(() => canonicalText([new Date(0)])).toThrow("An instance of Date is not plain data.");
+    expect(() => canonicalText([new URL("a:b")])).toThrow("An instance of URL is not plain data.");
     expect(() => canonicalText(Symbol("s"))).toThrow("A symbol is not plain data.");
   });
 });

@@ -47,6 +47,7 @@ export interface Declarations {
   readonly definitions: () => Definitions;
   /** Returns the declared payload of a message, or undefined if its handler has no parameter. */
   readonly payloadOf: (role: string, message: string) => Schema | undefined;
+  readonly hasMember: (role: string, name: string) => boolean;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
@@ -234,9 +235,16 @@ function queriesOf(world: World, declarations: Declarations): Pick<Analysis, "mo
   };
 }
 
-function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name: string, span: Span): Type {
+function typeOf(
+  heap: Heap,
+  { definitions }: Declarations,
+  schema: Schema,
+  name: string,
+  span: Span,
+  open = false,
+): Type {
   const key = `${name} ${String(heap.idOf(span))}`;
-  return declaredType(schema, { heap, definitions: definitions(), key, origin: "restored", open: false, span });
+  return declaredType(schema, { heap, definitions: definitions(), key, origin: "restored", open, span });
 }
 
 /** Returns a world in which the modules have been evaluated. */
@@ -253,6 +261,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
       const declaration = { heap, key: `reply ${role} ${message}`, origin: "message", open: true, span: site } as const;
       return reply && declaredType(reply, { ...declaration, definitions: declarations.definitions() });
     },
+    hasMember: declarations.hasMember,
     roles: declarations.roles.map(({ slot }) => slot),
     decorators: [],
     clock: 0,
@@ -266,7 +275,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
         ? value.objects[0]?.properties.get("prototype")
         : undefined;
     },
-    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
+    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site, true),
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(

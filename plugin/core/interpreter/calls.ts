@@ -6,22 +6,22 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { ALWAYS } from "../domain/guard.ts";
-import { isWritten, type Callee, type HeapObject } from "../domain/heap.ts";
-import { NULLISH, type Type } from "../domain/types.ts";
+import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
+import { NULLISH, primitive, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
-import { closuresOf, summarise } from "../memory/publish.ts";
+import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { closuresOf, share, summarise } from "../memory/publish.ts";
 import { inspect, isState, primitiveOf, useEscaped } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
-import { unanalysed } from "../operations/operators.ts";
+import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
@@ -120,13 +120,16 @@ const models = new Map<string, Closure>();
 
 function callRow(run: Activation, inline: Inline, name: string, row: Row, receiver: Value, args: Given): Value {
   if (row.class === "memory" && row.primitive === "call") {
-    return call(
-      run,
-      inline,
-      receiver,
-      argumentAt(run, args, 0),
-      "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1),
+    const rest = "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1);
+    const result = call(run, inline, receiver, argumentAt(run, args, 0), rest);
+    // The term of a method names only the member, so it denotes the receiver's own method.
+    const isBorrowed = objectsOf(run, receiver).some(
+      ({ callee }) => callee?.kind === "library" && callee.row.class === "pure" && callee.name.includes(".prototype."),
     );
+    if (!isBorrowed || !run.reachable) return result;
+    return isPrimitive(result)
+      ? run.data(run.terms.opaque("a borrowed method", [peek(run, result)]), primitive(bitsOf(result)))
+      : run.giveUp("a borrowed method that returns an object");
   }
   const hasCallback = allArguments(args).some((arg) => arg.kind !== "choice" && kindOf(arg) === "function");
   if (row.class === "pure" && row.withCallback !== undefined && hasCallback)
@@ -154,7 +157,7 @@ function callModel(
     result.object.whole = {
       term: run.terms.pure(
         term,
-        operands.map((operand) => peek(run, operand)),
+        operands.map((operand) => operandTerm(run, operand, false)),
       ),
       length: result.object.log.length,
     };
@@ -182,7 +185,8 @@ function isQuiet(events: readonly Event[], { born }: Mark): boolean {
     if (event.kind === "mutate") return event.object.born > born;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
-    return !["effect", "read", "opaque", "input", "continues"].includes(event.kind);
+    // A term gives the content of an argument, and not its identity.
+    return !["effect", "read", "opaque", "input", "continues", "comparison"].includes(event.kind);
   });
 }
 
@@ -244,7 +248,7 @@ function callNamed(run: Activation, inline: Inline, closure: Closure, name: stri
     result.kind === "data" &&
     result.objects.every(({ origin, kind }) => origin === run.phase && kind === "bytes");
   if (!isPrimitive(result) && !isNew) return result;
-  const terms = args.map((arg) => peek(run, arg));
+  const terms = args.map((arg) => operandTerm(run, arg, false));
   // A type guard, or another function that only looks at the discriminant, is a constant for each variant.
   const isDecided =
     peek(run, result).kind === "literal" &&
@@ -288,7 +292,7 @@ function callTrusted(
   const [mark, { speculates, traces }] = [run.mark(), run];
   const termsOf = (): readonly Term[] =>
     allArguments(args).map((arg) =>
-      "spread" in args ? run.terms.pure("...", [observe(run, arg)]) : observe(run, arg),
+      "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
     );
   if (closuresOf(run, inner).some(({ code }) => code().isAsync === true))
     return call(run, inline, inner, run.undefined, args);
@@ -318,9 +322,26 @@ function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  const fresh = finished(run, type);
+  const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
   return run.data(run.terms.pure(name, terms, { injective, ...(gives && { gives }) }), fresh);
+}
+
+/** An unanalysed function may return parts of its arguments, as one that finds an element does. */
+function withAliases(run: Activation, result: Type, args: readonly Value[]): Type {
+  const own = [...reachable(result.objects)].filter(({ origin }) => origin === "restored");
+  const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
+  const parts = [...reachable(given.flatMap(({ objects }) => objects))];
+  const aliasesOf = ({ objects }: Type): Type => ({
+    bits: 0,
+    objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
+  });
+  for (const object of own) {
+    for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
+      if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
+  }
+  share(run, aliasesOf({ bits: 0, objects: own }));
+  return union(result, aliasesOf(result));
 }
 
 /** One execution of a function that stands for many calls. */

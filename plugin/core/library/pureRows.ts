@@ -144,6 +144,7 @@ const NUMBERS: Entries = [
 const CONTAINERS = ["array", "object", "bytes", "Buffer", "Date"];
 const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS, "stack"];
 const CLONED_TYPES = [...PRIMITIVE_TYPES, ...CONTAINERS];
+const DESCRIBED_TYPES: ReadonlySet<string> = new Set([...CLONED_TYPES, "cycle", "stack", "Date", "Buffer", "bytes"]);
 const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
 const DATA: Entries = [
@@ -169,8 +170,10 @@ const DATA: Entries = [
         args?.length === 1 &&
         takes(anything, holding(CLONED_TYPES, [...CLONED_TYPES, "cycle", "stack"]))(receiver, args),
       {
-        // The second argument transfers buffers.
-        applies: takes(anything, anything, absent),
+        // The second argument transfers buffers. The result describes only plain data.
+        applies: (receiver, args) =>
+          takes(anything, anything, absent)(receiver, args) &&
+          [...(args?.[0]?.types ?? []), ...(args?.[0]?.contents ?? [])].every((type) => DESCRIBED_TYPES.has(type)),
         narrow: (_, args) => ["data", ...PRIMITIVES.filter((type) => args?.[0]?.types.has(type as string) !== false)],
       },
     ),

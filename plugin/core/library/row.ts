@@ -179,6 +179,7 @@ export type Primitive =
   | "error"
   /** `Object.setPrototypeOf`, if the object already has that prototype. Error classes call it for the sake of ES5. */
   | "keepPrototype"
+  | "captureStack"
   /** Riven's own functions and methods; `riven.ts` lists them. */
   | RivenPrimitive;
 

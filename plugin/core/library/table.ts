@@ -42,7 +42,7 @@ const MEMORY: Entries = [
   ...rows("", ERRORS, { class: "memory", primitive: "error" }),
   ...rows("Object.", "setPrototypeOf", { class: "memory", primitive: "keepPrototype" }),
   // It defines only `stack`, which is an unknown value anyway.
-  ...rows("Error.", "captureStackTrace", { class: "memory", primitive: "inert" }),
+  ...rows("Error.", "captureStackTrace", { class: "memory", primitive: "captureStack" }),
   ...rows("new ", ERRORS, { class: "memory", primitive: "error" }),
 ];
 

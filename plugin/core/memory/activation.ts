@@ -55,6 +55,8 @@ export interface World {
   readonly trustedResult: (call: Span) => Type;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
+  /** Tests whether a role declares a member of this name. */
+  readonly hasMember: (role: string, name: string) => boolean;
   /** Returns the prototype of one of the author's classes, if a module has defined it. */
   readonly prototypeOf: (name: string) => Type | undefined;
   /** Tests whether the receivers of a message declare a type that its payload certainly has. */

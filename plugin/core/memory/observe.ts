@@ -22,8 +22,21 @@ export function peek(run: Activation, value: Value): Term {
   return describe({ run, enclosing: new Set(), known: new Map() }, value, undefined);
 }
 
+/**
+ * Returns the term of an operand. A function can tell more than the codec does: classes, hidden properties and the order of keys.
+ * Operands that differ in those must not have equal terms, or one call would seem to decide the result of the other.
+ */
+export function operandTerm(run: Activation, value: Value, reads: boolean): Term {
+  return describe(
+    { run, enclosing: new Set(), known: new Map(), isOperand: true },
+    value,
+    reads ? run.span : undefined,
+  );
+}
+
 interface Walk {
   readonly run: Activation;
+  readonly isOperand?: true;
   readonly enclosing: Set<Local>;
   readonly known: Map<Local, Term>;
 }
@@ -108,6 +121,7 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
     case "set":
       return entries.every(({ kind }) => kind === "put") ? list(object.kind, entries) : inexpressible();
     case "record":
+      if (walk.isOperand === true && !isPlainRecord(object, entries)) return inexpressible();
       return (
         describeRecord(walk, object, entries, termOf) ??
         (entries.every(({ kind }) => kind === "put") ? list("record", entries) : inexpressible())
@@ -115,6 +129,15 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
     default:
       return inexpressible();
   }
+}
+
+function isPlainRecord({ prototype }: Local, entries: readonly Entry[]): boolean {
+  const spreadsFirst = entries.every(
+    ({ kind }, i) => kind !== "spread" || i === 0 || entries[i - 1]?.kind === "spread",
+  );
+  return (
+    prototype === "Object" && spreadsFirst && entries.every((entry) => entry.kind !== "put" || entry.hidden !== true)
+  );
 }
 
 /** A record converts its keys anyway, and distinct numbers remain distinct. */

@@ -213,6 +213,8 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
           ? run.data(operand(run, first).term, NOTHING)
           : operand(run, run.world.call(run, one, run.undefined, [first, second])),
       );
+      if (!isPrimitive(compare) && bitsOf(result) & BIGINT)
+        run.mayThrow("sorting throws if the comparison returns a bigint");
       by = isPrimitive(compare) ? undefined : peek(run, result);
       inputs = [...inputs, peek(run, result)];
     });

@@ -40,7 +40,7 @@ import { peek } from "../memory/observe.ts";
 import { isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
-import { define, kindOf, load, variantsOf } from "./properties.ts";
+import { define, isError, kindOf, load, variantsOf } from "./properties.ts";
 
 /** What a loop needs to know about a collection. */
 export interface Source {
@@ -237,6 +237,8 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const hasElements =
     isText || kind === "array" || kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(run, useEscaped(run, first.escape));
+  if (view?.mode === "own" && isError(one))
+    return unknownSource(run, unanalysed(run, "the properties of an error", [one]));
   if (view?.mode === "own" && kind !== "record" && !hasElements) {
     return kind === undefined || kind === "map" || kind === "set"
       ? undefined
@@ -479,7 +481,8 @@ export function spread(run: Activation, target: Value, source: Value, except: re
   const isDirect = target.kind === "local" && names.length === except.length;
   dispatch(run, source, (one) => {
     if (isPrimitive(one) && (bitsOf(one) & STRING) === 0) return run.undefined;
-    if (isDirect && kindOf(one) === "record" && copyDirectly(run, target.object, one, names)) return run.undefined;
+    if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
+      return run.undefined;
     forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {
       const [key, value] = [load(run, entry, run.constant(0)), load(run, entry, run.constant(1))];
       if (except.length > 0)

@@ -25,7 +25,7 @@ import {
   toText,
   unanalysed,
 } from "./operators.ts";
-import { define, has, kindOf, load, moveElements } from "./properties.ts";
+import { define, has, isError, kindOf, load, moveElements } from "./properties.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
@@ -184,6 +184,8 @@ function callPrimitive(
         all.length === 1 && all[0]?.origin === "module" && bitsOf(object) === OBJECT && bitsOf(arg(1)) === OBJECT;
       return isSame ? object : unanalysed(run, "a change of a prototype", [object, arg(1)]);
     }
+    case "captureStack":
+      return dispatch(run, arg(0), (one) => (isError(one) ? run.undefined : unanalysed(run, "a stack trace", [one])));
     case "freeze":
       return freeze(run, arg(0));
     case "hasOwn":

@@ -148,6 +148,11 @@ export function handleMember(
     case "member":
     case "sender":
     case "only":
+      if (
+        name !== "id" &&
+        !(handle.kind === "sender" ? handle.roles : [handle.role]).every((role) => run.world.hasMember(role, name))
+      )
+        return run.giveUp(`\`${name}\` on a \`Ref\` whose role may lack it`);
       if (name !== "id") return functionObject(run, `send ${name}`, { kind: "send", message: name });
       return text(
         handle.kind === "only"

@@ -19,7 +19,7 @@ import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts"
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
-import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -80,7 +80,8 @@ export function operand(run: Activation, given: Value): Data {
   const contents = contentsOf(run, value);
   // A timer converts to its number, by which any code could clear it.
   const code = [...contents.objects].some(({ kind }) => kind === "timeout") ? "a timer" : codeWithin(contents);
-  const term = code === undefined ? observe(run, value) : unanalysed(run, `a conversion of ${code}`, [value]).term;
+  const term =
+    code === undefined ? operandTerm(run, value, true) : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.
   if ([...contents.locals, ...contents.objects].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
     run.mayThrow("converting an object to a primitive may throw");
@@ -100,6 +101,12 @@ export function unary(run: Activation, operator: UnaryOperator, value: Value): D
   if (operator === "string") return toText(run, value);
   if (operator === "typeof") {
     checkKnown(run, value);
+    // The heap represents every value of the library as a function.
+    const objects = objectsOf(run, value);
+    if (objects.some(isNamespaceObject)) {
+      const isOnly = bitsOf(value) === types.FUNCTION && objects.every(isNamespaceObject);
+      return isOnly ? run.constant("object") : run.giveUp("`typeof` on a value that may be a namespace of the library");
+    }
     const names = [...TYPEOF].filter(([, bits]) => (bitsOf(value) & bits) !== 0).map(([name]) => name);
     if (names.length === 1) return run.constant(names[0]);
     return { ...run.data(terms.pure("typeof", [peek(run, value)]), primitive(STRING & TRUTHY)), typeOf: value };
@@ -130,6 +137,11 @@ export function unary(run: Activation, operator: UnaryOperator, value: Value): D
     case "~":
       return run.data(terms.pure("~", [term]), primitive(bits));
   }
+}
+
+function isNamespaceObject({ callee }: HeapObject): boolean {
+  const isNamespace = callee?.kind === "library" && callee.row.class === "namespace";
+  return isNamespace && typeof Reflect.get(globalThis, callee.name) !== "function";
 }
 
 export function binary(run: Activation, operator: BinaryOperator, left: Value, right: Value): Data {

@@ -1,6 +1,7 @@
 /** Loads, stores, tests and deletes properties. */
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
+import { prototypesOf } from "../domain/classes.ts";
 import { INDEX, isWritten, type HeapObject, type Name } from "../domain/heap.ts";
 import {
   ABSENT,
@@ -31,6 +32,14 @@ import { helperOf, pathTo } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
   return one.kind === "local" ? one.object.kind : one.objects[0]?.kind;
+}
+
+/** The interpreter does not track which properties of an error are its own, or are enumerable. */
+export function isError(one: Case): boolean {
+  const objects = one.kind === "local" ? [one.object] : one.objects;
+  return objects.some(
+    (object) => object.kind === "record" && object.prototype !== undefined && prototypesOf(object) === undefined,
+  );
 }
 
 function isIndexed(one: Case): boolean {
@@ -384,7 +393,10 @@ function put(
   }
   if (one.kind === "local") {
     checkWritable(run, one.object);
-    run.mutate(one.object, { kind: "put", key, value, ...(hidden && { hidden }) });
+    const staysHidden = one.object.log.some(
+      (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === name,
+    );
+    run.mutate(one.object, { kind: "put", key, value, ...((hidden ?? staysHidden) && { hidden: true }) });
     return run.undefined;
   }
   const path = one.place && pathTo(run, { objects: one.objects, place: one.place }, key.term);
@@ -516,6 +528,7 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
     const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+    if (isError(one)) return unanalysed(run, "a test for a property of an error", [one]);
     if (!own && typeof prototype === "object") return unanalysed(run, "`in` on an instance of a class", [one]);
     if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, prototype, name) !== undefined))
       return run.constant(true);
@@ -524,7 +537,10 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
         run,
         one.object,
         name,
-        () => run.constant(false),
+        () =>
+          own || nameOf(name) !== undefined || (name.bits & STRING) === 0
+            ? run.constant(false)
+            : boolean(run, run.terms.opaque("an inherited property", [name.term])),
         () => run.constant(true),
       ).value;
     const pure = (term: Term): Term =>

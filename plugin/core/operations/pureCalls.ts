@@ -24,7 +24,7 @@ import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries } from "../memory/locals.ts";
-import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { iterator } from "./iteration.ts";
@@ -76,7 +76,7 @@ export function callPure(
       contents.map((one) => [...one.objects, ...[...one.locals].map(({ site }) => site)]),
     );
   const observed = operands.map((value, i) => {
-    const term = observe(run, value);
+    const term = operandTerm(run, value, true);
     return "spread" in args && i === operands.length - 1 ? terms.pure("...", [term]) : term;
   });
   const [only] = observed;

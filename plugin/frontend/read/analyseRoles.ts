@@ -208,6 +208,10 @@ export function analyseClasses(
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner && payloadOf(owner, message);
       },
+      hasMember: (role, member) => {
+        const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
+        return owner === undefined || memberType(owner, member) !== undefined;
+      },
       replyOf: (role, message) => {
         const owner = roles.find(({ name }) => name === role)?.node;
         const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
@@ -251,7 +255,8 @@ export function analyseClasses(
       payload,
     };
     // The trace of a wrapped handler begins in the wrapper.
-    const isOwn = trace !== undefined && (desugared.nodeOf(trace.span) === method.compilerNode || rest.inexact.length > 0);
+    const isOwn =
+      trace !== undefined && (desugared.nodeOf(trace.span) === method.compilerNode || rest.inexact.length > 0);
     return {
       ...rest,
       root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),

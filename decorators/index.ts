@@ -37,7 +37,6 @@ export {
 } from "./references.ts";
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
 export { plan, type Plan, type ComponentStep, type Key } from "./plan.ts";
-export { quorum } from "./quorum.ts";
 export { inert, injective, pure } from "./pure.ts";
 export { sink, type Sink } from "./sink.ts";
 export { GrowSet } from "./growSet.ts";

@@ -61,7 +61,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
     if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
     try {
       const result = use(target as object);
-      // Nobody can await the result, so its rejection would be unhandled.
+      // No caller can await the result, so its rejection would be unhandled.
       if (result instanceof Promise) result.catch(() => undefined);
       return result;
     } catch {

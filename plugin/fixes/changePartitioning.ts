@@ -1,4 +1,4 @@
-/** Proposes edits to a refused partitioning: a legal key, a separate component for the obstacle, or no partitioning. */
+/** Proposes edits to a refused partitioning: a legal key, a separate component for the blocker, or no partitioning. */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
@@ -18,12 +18,10 @@ export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly
     const edit = { span: component.span, newText: printOptions(context, component, true) };
     return [{ title: "Remove `by`, so that the compiler chooses the keys", edits: [edit] }];
   }
-  return keys
-    .slice(0, 2)
-    .map((key) => ({
-      title: `Partition with ${quoteByOption(key)}`,
-      edits: [{ span: by.span, newText: printByOption(key) }],
-    }));
+  return keys.slice(0, 2).map((key) => ({
+    title: `Partition with ${quoteByOption(key)}`,
+    edits: [{ span: by.span, newText: printByOption(key) }],
+  }));
 }
 
 /** Proposes to move the field that stands in the way, with its handlers, out of the main component. */

@@ -100,7 +100,7 @@ export class HeldState {
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
       const earlier = known?.view === view ? known.holders.filter(isAlive) : [];
-      // A holder that is not alive cannot resume, so nobody needs its list.
+      // A holder that is not alive cannot resume, so its list is not needed.
       const added = alive.filter((holder) => !earlier.includes(holder));
       this.#pins.set(container, { view, holders: view === container ? [...earlier, ...added] : [] });
       tracker.held = this;

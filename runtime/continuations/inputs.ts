@@ -26,7 +26,7 @@ export interface InputSource {
 
 /** Creates the source of one host in a real process. */
 export function machineInputs(): InputSource {
-  // A client has no incarnation number, and must still not mistake a reply to its predecessor for its own.
+  // A client has no incarnation number, and must still not take a reply to its predecessor for its own.
   let prefix: string | undefined;
   let names = 0;
   const sources: { readonly [Kind in InputKind]: (size: number) => InputValues[Kind] } = {

@@ -19,7 +19,7 @@ const usages = new WeakMap<RoleClass, Usage>();
 
 /**
  * Checks a class before it is constructed. Only its own text is visible here. A native promise from elsewhere fails the
- * activation that uses it, with the same advice.
+ * activation that uses it, with the same help.
  *
  * @param continues What the routing table says, if the compiler has analysed the role.
  * @returns whether the class may create continuations.

@@ -24,7 +24,7 @@ const SHOWN = 3;
 const EXAMINED = 8;
 /** The number of keys for which a quick fix is sought. */
 const FIXES_TRIED = 3;
-/** Nobody would redesign a role to remove more blockers than this at once. */
+/** No author would redesign a role to remove more blockers than this at once. */
 const MOST_BLOCKERS = 6;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;

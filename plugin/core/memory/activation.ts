@@ -121,7 +121,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, or a request sent. */
   | { readonly kind: "continues" }
-  /** An `await` of a promise. If nobody awaits the enclosing call, the effects from `until` on do not follow it. */
+  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. */
   | { readonly kind: "wait"; readonly guard: Guard; until?: number }
   | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
   | {

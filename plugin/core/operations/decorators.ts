@@ -177,7 +177,7 @@ function findProblem(
   return undefined;
 }
 
-/** Judges the decorators once the modules have loaded, and makes what the opaque ones may have changed unusable. */
+/** Classifies the decorators once the modules have loaded, and makes what the opaque ones may have changed unusable. */
 export function finishDecorators(run: Activation): World["decorators"] {
   const { heap, world } = run;
   const roles = world.roles.map((slot) => world.globals.get(slot)?.value);

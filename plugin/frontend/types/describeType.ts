@@ -153,7 +153,7 @@ export function createTypeDescriber(
     return instances.length === 0 ? opaque(type) : unionOf(instances);
   }
 
-  /** Tests for a class without behaviour, whose instances travel as records. */
+  /** Tests for a class without behaviour, whose instances are sent as records. */
   function isData(type: ts.Type): boolean {
     return isDeclared(type) && !type.getProperties().some((one) => isBehaviour(one) || isArrowMember(one));
   }

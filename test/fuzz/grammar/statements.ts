@@ -44,7 +44,7 @@ const EXITS = [
   "continue @=label;",
 ];
 
-/** Wraps statements in an async function that nobody awaits, and that the handler's later statements race with. */
+/** Wraps statements in an async function that is not awaited, and that the handler's later statements race with. */
 const spawn = (body: string): string => `(async () => { ${body} })().catch(() => {}); @S`;
 const SLEEP = "await new Promise((done) => setTimeout(() => done(0), @i));";
 const LATER = `handled((async ($a: Entry) => { ${SLEEP} @S<void,a:e> return $a; })(@e))`;

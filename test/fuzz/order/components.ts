@@ -112,7 +112,7 @@ const LOOPS = [
   "for (const e of this.ids)",
 ];
 
-/** Generates a send per member of a collection, with the mistakes that make it depend on the order. */
+/** Generates a send per member of a collection, with the bugs that make it depend on the order. */
 function sendToMembers(fields: readonly string[], condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
   const mostly = (usual: string, ...others: readonly string[]): fc.Arbitrary<string> =>
     fc.oneof({ weight: 3, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });

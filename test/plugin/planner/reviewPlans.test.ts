@@ -34,7 +34,7 @@ it("names a legal key, offers it, and marks both the call site and the plan", ()
   expect(withPlanMarks(diagnostics, plans).map(({ span }) => span.file)).toEqual(["protocol.ts", "riven.plan.ts"]);
 });
 
-it("names no key if none is legal, and offers to move the obstacle", () => {
+it("names no key if none is legal, and offers to move the blocker", () => {
   const counter = `private drawn = 0;
   private readonly draws = journal<number>();
   @On() draw(m: { key: string }, from: Ref<Client>): void {

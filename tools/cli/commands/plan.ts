@@ -105,7 +105,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   };
   requireReplaceable();
 
-  // An error in the existing plan does not prevent finding a new one.
+  // An error in the existing plan does not prevent the search for a new one.
   const planned = compileProject(open, { emit: false });
   const existing = planPath === undefined || hasError(planned) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;

@@ -42,7 +42,7 @@ export class Stalled extends Error {}
 const WINDOW_MILLISECONDS = 1000;
 /** The number of times that the commands in flight are replaced during a run, at least. */
 const GENERATIONS = 48;
-/** The load rises over this many rounds. Otherwise all commands would travel together. */
+/** The load rises over this many rounds. Otherwise all commands would move in one batch. */
 const RAMP_ROUNDS = 12;
 /** The time without load at the start, in which a protocol can elect a leader. */
 const SETTLE_MILLISECONDS = 1000;
@@ -95,7 +95,7 @@ class SteadyRun {
     const target = Math.max(1, Math.min(this.#load.inFlight, Math.floor(commands / GENERATIONS)));
     const first = this.#round;
     let progress = { round: this.#round, time: this.#now };
-    for (let window = 0, before = 0; window < WINDOWS; ) {
+    for (let window = 0, before = 0; window < WINDOWS;) {
       this.#issue(Math.ceil(target * Math.min(1, (this.#round - first + 1) / RAMP_ROUNDS)));
       const completed = this.#completed;
       this.#runRound();
@@ -196,7 +196,8 @@ class SteadyRun {
   }
 
   #stalled(): Stalled {
-    const what = this.#completed === 0 ? "No command completed" : `Commands stopped completing after ${String(this.#completed)}`;
+    const what =
+      this.#completed === 0 ? "No command completed" : `Commands stopped completing after ${String(this.#completed)}`;
     return new Stalled(this.#problem === undefined ? `${what}.` : `${what}. The first problem: ${this.#problem}`);
   }
 }

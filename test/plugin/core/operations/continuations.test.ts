@@ -45,7 +45,7 @@ const CONTINUATIONS: readonly (readonly [name: string, statements: string, membe
   ["a microtask", "queueMicrotask(() => this.bump(KEY));"],
   ["code after a sleep", "await new Promise((done) => setTimeout(() => done(0), 5)); this.bump(KEY);"],
   ["the result of an awaited call", "this.bump(await this.same(KEY));", "private async same(k: string) { return k; }"],
-  ["a call that nobody awaits", "void this.later(KEY);"],
+  ["a call that is not awaited", "void this.later(KEY);"],
   ["code after a reply", "const { n } = await this.store.get(m); if (n > 0) this.bump(KEY);"],
   ["a `catch` of a request", "try { await this.store.get(m); } catch { this.bump(KEY); }"],
   ["a `finally`", "try { await this.store.get(m); } finally { this.bump(KEY); }"],

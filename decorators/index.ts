@@ -26,6 +26,7 @@ export { Invariant } from "./invariant.ts";
 export type { ExternalEvent, NodeSnapshot, Snapshot } from "./snapshot.ts";
 export {
   peers,
+  quorum,
   peer,
   self,
   component,

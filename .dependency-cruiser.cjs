@@ -35,8 +35,8 @@ const layers = {
     "frontend",
     "rules",
     "emit",
-    "fixes",
     "planner",
+    "fixes",
     "describe",
     "editor",
   ],
@@ -176,7 +176,9 @@ module.exports = {
       "samples-use-the-package",
       "A sample is user code: it imports the package's entry points and its own files.",
       { path: "^samples/([^/]+)/" },
-      { pathNot: ["^samples/$1/", ...exactly(publicEntries), "^[a-z_]+(/promises)?$"] },
+      {
+        pathNot: ["^samples/$1/", ...exactly(publicEntries), "^[a-z_]+(/promises)?$", "^node_modules/@nestjs/common/"],
+      },
     ),
     forbid(
       "samples-use-the-package-by-name",

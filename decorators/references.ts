@@ -19,6 +19,7 @@ export type Messages<R> = {
 };
 
 /** The result of calling a handler through a reference. Types cannot see decorators, so the return type decides. */
+// oxlint-disable-next-line typescript/no-invalid-void-type -- describes a return type
 export type Reply<Result> = [Result] extends [void] ? void : Promise<Awaited<Result>>;
 
 /**

@@ -64,8 +64,8 @@ export {
 export { type PlanText, isUneditedPlan } from "./describe/printPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
-export { type Guide, enumeratePlans, named } from "./planner/enumeratePlans.ts";
+export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Blocker, findBlockers } from "./planner/findBlockers.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
-export { type ComponentRequest, type Trial, isLegal, tryPlan } from "./planner/trial.ts";
+export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
 export { type PlanFile, compileWithFix, compileWithPlan, planFile } from "./withPlan.ts";

@@ -8,7 +8,7 @@ import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
-import { Heap, reachable } from "./domain/heap.ts";
+import { Heap } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, STRING, UNDEFINED, type Type } from "./domain/types.ts";
 import { isPrimitive, type Data, type Value } from "./domain/values.ts";

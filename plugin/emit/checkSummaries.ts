@@ -13,7 +13,7 @@ import type { Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { spanOf } from "../frontend/syntax/source/spanOf.ts";
 import type { OutputClass } from "./outputClasses.ts";
-import { fieldsOf, workOf, type Work } from "./work.ts";
+import { fieldsOf, workOf, type Work } from "../analysis/slicing/work.ts";
 
 export interface GeneratedClass {
   readonly output: OutputClass;

@@ -1,7 +1,7 @@
 /** Tells the author where a rewrite changes the values in a log. */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { workOf } from "../emit/work.ts";
+import { workOf } from "../analysis/slicing/work.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import type { Access, HandlerBody } from "../model/effect.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";

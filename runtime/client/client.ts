@@ -241,7 +241,9 @@ export class ApplicationClient<C> implements Client<C> {
         `${kind} is not among the asks of ${this.#self.role}: @Role({ external: true, asks: ["${kind}"] }).`,
       );
     this.#repliers.set(kind, reply);
-    return () => void (this.#repliers.get(kind) === reply && this.#repliers.delete(kind));
+    return () => {
+      if (this.#repliers.get(kind) === reply) this.#repliers.delete(kind);
+    };
   }
 
   call<A extends HandlerOf<C>>(
@@ -309,7 +311,7 @@ export class ApplicationClient<C> implements Client<C> {
         settle: (outcome) => {
           if ("error" in outcome) span.setStatus({ code: SpanStatusCode.ERROR });
           settle();
-          if ("error" in outcome) reject(outcome.error as Error);
+          if ("error" in outcome) reject(outcome.error);
           else resolve(outcome.value);
         },
         fail: (reason, cause) => {

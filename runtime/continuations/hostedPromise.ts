@@ -92,7 +92,6 @@ export class HostedPromise {
     return { state: promise.#state, value: promise.#value, isHandled: promise.#isHandled, origin: promise.#origin };
   }
 
-  // oxlint-disable-next-line unicorn/no-thenable
   then(onFulfilled?: Handler, onRejected?: Handler): HostedPromise {
     const host = this.#host;
     if (!host.isRunning) throw new TypeError(`A promise of a node was awaited outside its handlers. ${NATIVE_PROMISE}`);

@@ -44,8 +44,8 @@ const standIns = new Map<string, object>();
 export const ANY_CLASS: StoredClasses = {
   nameOf: classNameOf,
   prototypeOf(name) {
-    const prototype =
-      standIns.get(name) ?? (Object.defineProperty(class {}, "name", { value: name }).prototype as object);
+    // oxlint-disable-next-line typescript/no-extraneous-class -- only its name matters
+    const prototype = standIns.get(name) ?? Object.defineProperty(class {}, "name", { value: name }).prototype;
     standIns.set(name, prototype);
     return prototype;
   },

@@ -109,7 +109,7 @@ export function loadsOf(
       tasks,
       coordinator: replication && {
         name: replication.coordinator,
-        isAlways: component.partitioning?.partitions === 1,
+        isAlways: component.partitioning.partitions === 1,
         rounds: total(own.filter(isReplicated), ({ activations }) => activations),
       },
       sends: new Map(own.flatMap(({ sends }) => sends)),

@@ -10,7 +10,7 @@
 import type { Exact } from "../../model/exact.ts";
 import type { Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import { contains, type Span } from "../../model/span.ts";
+import { contains } from "../../model/span.ts";
 import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
 import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { visibleNames } from "./freshNames.ts";

@@ -121,7 +121,7 @@ function offsetOf(term: Term): Omit<Drawn, "form"> | undefined {
   if (term.kind !== "pure" || inner === undefined) return undefined;
   if (term.name === "Number" && second === undefined) return inner;
   if ((term.name !== "+" && term.name !== "-") || !isSmallInteger(second)) return undefined;
-  return { ...inner, offset: inner.offset + (term.name === "+" ? second.value : -second.value) };
+  return { ...inner, offset: inner.offset + (term.name === "+" ? 1 : -1) * second.value };
 }
 
 /** Returns the constant that a write adds to its field, or 0 if it does something else. */

@@ -5,7 +5,6 @@ import type { DigestRow, Operand, PureRow, Test } from "./row.ts";
 
 const bytes = is("bytes", "Buffer");
 const buffer = is("Buffer");
-const string = is("string");
 const data = is("string", "bytes", "Buffer");
 const encoding = either(absent, oneOf("utf8", "utf-8", "hex", "base64", "base64url", "latin1", "ascii"));
 const BUFFER = "Buffer.prototype.";

@@ -25,7 +25,8 @@ export function createSink(run: Activation, name: string, args: Given): Value {
 export function callSink(run: Activation, name: string, args: Given): Value {
   run.record({ kind: "sink" });
   // A value from outside the program, such as the stack of an error, holds no state.
-  const isOutside = (value: Value): boolean => value.kind === "data" && value.objects.every(({ kind }) => kind === "foreign");
+  const isOutside = (value: Value): boolean =>
+    value.kind === "data" && value.objects.every(({ kind }) => kind === "foreign");
   for (const value of allArguments(args).filter((one) => !isPrimitive(one) && !isOutside(one))) {
     const contents = contentsOf(run, value);
     // The wrapper copies data properties, and runs no code of the objects that it copies.
@@ -47,7 +48,7 @@ function mayFailToFormat(run: Activation, name: string, args: Given): boolean {
     return !rest.every(isPrimitive) || rest.length > (name === "console.assert" ? 1 : 0);
   const text = format && peek(run, format);
   if (format !== undefined && (bitsOf(format) & STRING) === 0) return false;
-  if (text?.kind === "literal" && !String(text.value as string).includes("%")) return false;
+  if (text?.kind === "literal" && (typeof text.value !== "string" || !text.value.includes("%"))) return false;
   return rest.some((value) => {
     const { bits, locals, objects } = contentsOf(run, value);
     return ((bits | bitsOf(value)) & BIGINT) !== 0 || [...locals, ...objects].some(mayLackConversion);

@@ -12,7 +12,7 @@ import { EmissionError } from "../emissionError.ts";
 import { exposes, isStatic, mayAct } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
-import { workOf } from "../work.ts";
+import { workOf } from "../../analysis/slicing/work.ts";
 import { findSlices, incomingRanges, remainingRanges, type MovedText } from "./slices.ts";
 import { methodsOf } from "../../model/variants.ts";
 

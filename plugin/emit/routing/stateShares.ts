@@ -13,7 +13,7 @@ import {
 } from "../../model/protocol.ts";
 import { printTableKey } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
-import { workOf } from "../work.ts";
+import { workOf } from "../../analysis/slicing/work.ts";
 import { printOwner } from "./owners.ts";
 import type { RoutingNames } from "./routingNames.ts";
 

@@ -26,7 +26,7 @@ import { createTypeDescriber, named } from "../types/describeType.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
-import { classesOf } from "../types/ownClasses.ts";
+import { classesOf } from "./classesOf.ts";
 
 /** A class to analyse. */
 export interface Subject {

@@ -1,12 +1,12 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
 import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
-import { Node } from "ts-morph";
+import type { Node } from "ts-morph";
 import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
 import { askNamesAnew } from "../syntax/ask.ts";
 import { lineageOf } from "../syntax/lineage.ts";
-import { decoratorOf, rivenDecorators } from "../syntax/riven/decoratorOf.ts";
+import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
@@ -14,7 +14,7 @@ import { analyseProject, rolesOf } from "./analyseRoles.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { columnsOf } from "./readColumns.ts";
-import { durableFields, everyFieldDeclaration, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
+import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";

@@ -2,7 +2,6 @@
 import { ts } from "ts-morph";
 
 /** A type without a name in scope is printed as an import, or else by its structure. */
-// oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- a set of flags
 export const FORMAT: ts.TypeFormatFlags = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType;
 
 const SCALAR =

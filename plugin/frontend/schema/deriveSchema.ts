@@ -11,7 +11,7 @@ import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
-import { classesOf } from "../types/ownClasses.ts";
+import { classesOf } from "../read/classesOf.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {

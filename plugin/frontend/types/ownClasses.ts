@@ -1,15 +1,5 @@
-/** Finds the author's classes, and those of them that a type admits. */
+/** Facts about the author's classes. */
 import { ts } from "ts-morph";
-import type { OpenProject } from "../project/project.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
-import { evaluationOrder } from "../desugar/modules.ts";
-
-/** Maps names to the top-level classes of some files. A name that two classes have is omitted. */
-function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.ClassDeclaration> {
-  const all = files.flatMap(({ statements }) => statements.filter(ts.isClassDeclaration));
-  const named = all.flatMap((node) => (node.name === undefined ? [] : [[node.name.text, node] as const]));
-  return new Map(named.filter(([name, node]) => named.every(([other, one]) => other !== name || one === node)));
-}
 
 /** Lists a class and the classes and interfaces that it extends or implements, at any distance. */
 export function ancestry(symbol: ts.Symbol, checker: ts.TypeChecker): ReadonlySet<ts.Symbol> {
@@ -38,12 +28,4 @@ export function isArrowMember({ valueDeclaration: node }: ts.Symbol): boolean {
 
 export function isAbstract(node: ts.ClassDeclaration): boolean {
   return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Abstract) !== 0;
-}
-
-/** Lists the classes that the protocol's modules define, except roles. */
-export function classesOf(open: OpenProject): ReadonlyMap<string, ts.ClassDeclaration> {
-  const entries = open.sources.map(({ compilerNode }) => compilerNode);
-  const roles = new Set(roleDeclarations(open.sources).map(({ node }) => node.compilerNode));
-  const all = classesByName(evaluationOrder(open.project.getProgram().compilerObject, entries).files);
-  return new Map([...all].filter(([, node]) => !roles.has(node)));
 }

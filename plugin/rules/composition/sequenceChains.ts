@@ -3,7 +3,7 @@ import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component, Forward } from "../../model/component.ts";
-import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
+import type { Protocol, Role } from "../../model/protocol.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
 

@@ -27,7 +27,9 @@ type Method = (...args: unknown[]) => unknown;
 const REARRANGING = new Set(["pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin"]);
 
 function isInstance(value: object): boolean {
-  return ["Shelf", "Clerk", "Item", ""].includes((value as Partial<object>).constructor?.name ?? "Object");
+  return ["Shelf", "Clerk", "Item", ""].includes(
+    (Reflect.get(value, "constructor") as { name: string } | undefined)?.name ?? "Object",
+  );
 }
 
 function isWatchable(value: unknown): value is object {

@@ -1,3 +1,4 @@
+// oxlint-disable typescript/await-thenable, typescript/use-unknown-in-catch-callback-variable, typescript/no-unnecessary-condition -- the tests misuse promises on purpose
 import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";

@@ -36,7 +36,7 @@ function run(membrane: StateMembrane, outcome: "commit" | "rollback", handler: (
   membrane[outcome]();
 }
 
-function watch<T extends object>(instance: T): { readonly membrane: StateMembrane; readonly writes: string[] } {
+function watch(instance: object): { readonly membrane: StateMembrane; readonly writes: string[] } {
   const writes: string[] = [];
   const onWrite = ({ field, keys }: CellPath): void => void writes.push([field, ...keys].join("."));
   return { membrane: createMembrane(instance, { observer: { onRead: () => undefined, onWrite } }), writes };

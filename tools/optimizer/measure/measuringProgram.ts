@@ -31,12 +31,18 @@ export interface MeasuringProgram {
 }
 
 /** @throws UsageError when the protocol cannot be loaded or run, or its workload completes no command. */
-export async function withMeasuringProgram<T>(options: ProgramOptions, use: (program: MeasuringProgram) => Promise<T>): Promise<T> {
+export async function withMeasuringProgram<T>(
+  options: ProgramOptions,
+  use: (program: MeasuringProgram) => Promise<T>,
+): Promise<T> {
   const { workload, tsconfig, rewritten, signal } = options;
-  const { path: directory, release } = temporaryDirectory("riven-plan-");
+  const temporary = temporaryDirectory("riven-plan-");
+  const directory = temporary.path;
   try {
     const outfile = join(directory, "measure.mjs");
-    const modules = [...workload.roleModules, workload.systemModule, rewritten?.module].filter((path) => path !== undefined);
+    const modules = [...workload.roleModules, workload.systemModule, rewritten?.module].filter(
+      (path) => path !== undefined,
+    );
     const imports = modules.map((path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`);
     const entry = `import { runMeasurement } from ${JSON.stringify(MAIN)};
       const modules = { ${imports.join(", ")} };
@@ -44,11 +50,15 @@ export async function withMeasuringProgram<T>(options: ProgramOptions, use: (pro
     await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay: rewritten?.overlay ?? {} }));
     return await use({ directory, run: (job) => runJob(outfile, job, signal) });
   } finally {
-    release();
+    temporary.release();
   }
 }
 
-async function runJob<J extends Job>(program: string, job: J, signal: AbortSignal | undefined): Promise<Results[J["kind"]]> {
+async function runJob<J extends Job>(
+  program: string,
+  job: J,
+  signal: AbortSignal | undefined,
+): Promise<Results[J["kind"]]> {
   signal?.throwIfAborted();
   // Work on other threads would not be charged to the handlers that cause it, and would lag on a busy machine.
   const child = spawn(process.execPath, ["--single-threaded", "--no-memory-reducer", program], {
@@ -58,12 +68,18 @@ async function runJob<J extends Job>(program: string, job: J, signal: AbortSigna
     ...(signal && { signal }),
   });
   child.stdin?.on("error", () => undefined).end(JSON.stringify(job));
-  const [output, errors] = await Promise.all([text(child.stdio[3] as Readable), text(child.stderr as Readable), once(child, "close")]);
+  const [output, errors] = await Promise.all([
+    text(child.stdio[3] as Readable),
+    text(child.stderr as Readable),
+    once(child, "close"),
+  ]);
   signal?.throwIfAborted();
   if (output === "") {
     const cause = /^(?:FATAL ERROR|# Fatal|\w*Error\b).*$/m.exec(errors)?.[0].trim();
     const end = child.signalCode ?? `exit code ${String(child.exitCode)}`;
-    throw new UsageError(`The process that measures the protocol ended with ${end}${cause === undefined ? "." : `: ${cause}`}`);
+    throw new UsageError(
+      `The process that measures the protocol ended with ${end}${cause === undefined ? "." : `: ${cause}`}`,
+    );
   }
   const answer = JSON.parse(output) as Answer;
   if ("result" in answer) return answer.result as Results[J["kind"]];

@@ -58,7 +58,9 @@ export function record(deployment: Deployment, load: Load, components: readonly 
       inputs = [];
       stopwatch.lap();
     },
-    applied: (_, input) => void (window && inputs.push(input)),
+    applied: (_, input) => {
+      if (window) inputs.push(input);
+    },
     sent: (_, messages) => {
       if (window === undefined) return;
       window.sent += messages.length;
@@ -113,7 +115,10 @@ function unpack({ inputs, payloads }: PackedTurn, { nodes, handlers, roles }: De
     const [handler, from, length] = input;
     const payload = new Uint8Array(payloads.buffer, offset, length);
     offset += length;
-    return { kind: "message", message: { handler: names.get(handler) ?? handler, from: nodes[from] as LogicalAddress, payload } };
+    return {
+      kind: "message",
+      message: { handler: names.get(handler) ?? handler, from: nodes[from] as LogicalAddress, payload },
+    };
   });
 }
 
@@ -130,8 +135,8 @@ export function replay(deployment: Deployment, file: string): Replay {
     let microseconds = 0;
     for (const turn of turns) {
       const packed = deserialize(turn) as PackedTurn;
- const inputs = unpack(packed, deployment);
- now = packed.now;
+      const inputs = unpack(packed, deployment);
+      now = packed.now;
       stopwatch.lap();
       for (const input of inputs) station.apply(input);
       station.endTurn();
@@ -148,7 +153,7 @@ export function replay(deployment: Deployment, file: string): Replay {
   return {
     windows: isFaithful ? times.slice(FIRST_MEASURED) : measured.map((one) => one.microseconds / one.commands),
     isFaithful,
- records: station.counts.records / sum(windows.map(({ commands }) => commands)),
+    records: station.counts.records / sum(windows.map(({ commands }) => commands)),
     messages: perCommand((window) => window.sent + window.received),
     bytes: perCommand((window) => window.bytes),
   };

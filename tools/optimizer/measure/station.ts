@@ -59,10 +59,12 @@ export class Station {
       onFailure: ({ handler, error }) => onProblem(`${instance.role}.${handler} threw: ${String(error)}`),
       onDeadLetter: ({ handler, reason }) => onProblem(`a message to ${handler} was dropped, because ${reason}`),
       onRejected: onProblem,
- inputs: seededInputs(instance.number, surroundings.now),
+      inputs: seededInputs(instance.number, surroundings.now),
       storage: () => ({
         recover: () => [],
-        append: () => void this.counts.records++,
+        append: () => {
+          this.counts.records++;
+        },
         snapshot: () => undefined,
         sync: (done) => void this.#syncs.push(done),
       }),
@@ -74,7 +76,11 @@ export class Station {
         },
       },
     });
-    this.#ticks = this.host.timers.map(({ handler, milliseconds }) => ({ handler, period: milliseconds, due: milliseconds }));
+    this.#ticks = this.host.timers.map(({ handler, milliseconds }) => ({
+      handler,
+      period: milliseconds,
+      due: milliseconds,
+    }));
   }
 
   get now(): number {

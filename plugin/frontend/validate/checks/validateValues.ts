@@ -6,7 +6,6 @@ import {
   type ParameterDeclaration,
   type PropertyAccessExpression,
   type PropertyDeclaration,
-  type Type,
 } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";

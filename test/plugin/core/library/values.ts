@@ -69,9 +69,9 @@ export const VALUES = [
 const compiled = new Map<string, () => unknown>();
 
 export function evaluate(text: string): unknown {
-  // oxlint-disable-next-line typescript/no-implied-eval
   const make =
     compiled.get(text) ??
+    // oxlint-disable-next-line typescript/no-implied-eval
     (new Function("crypto", `"use strict"; return (${text});`).bind(undefined, crypto) as () => unknown);
   compiled.set(text, make);
   return make();

@@ -14,7 +14,7 @@ class Server {
   @On() go(m: { id: string; first: string }, from: Ref<Client>): void {
     from.receive({ word: "left" });
     from.receive({ word: "right" });
-    from.done({ id: m.id });
+    void from.done({ id: m.id });
   }
 }
 

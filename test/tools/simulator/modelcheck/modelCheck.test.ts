@@ -35,7 +35,7 @@ class Counter {
   @On() increment(m: { id: string }, from: Ref<Client>): void {
     this.count++;
     this.volatile++;
-    from.counted({ id: m.id, count: this.count });
+    void from.counted({ id: m.id, count: this.count });
   }
 
   @On() @Fifo() append(m: { word: string }): void {
@@ -44,7 +44,7 @@ class Counter {
 
   @Every(10) forgetHalf(): void {
     this.volatile >>= 1;
-    if (this.received === "never") for (const client of this.clients) client.counted({ id: "", count: 0 });
+    if (this.received === "never") for (const client of this.clients) void client.counted({ id: "", count: 0 });
   }
 
   static readonly losesNothing: SnapshotInvariant = {
@@ -306,7 +306,7 @@ class Leaking {
   }
 
   @On() increment(m: { id: string }, from: Ref<Client>): void {
-    from.counted({ id: m.id, count: this.count });
+    void from.counted({ id: m.id, count: this.count });
   }
 
   @Every(10) beat(): void {
@@ -317,7 +317,7 @@ class Leaking {
 @Role()
 class ClockReader {
   @On() increment(m: { id: string }, from: Ref<Client>): void {
-    from.counted({ id: m.id, count: Date.now() });
+    void from.counted({ id: m.id, count: Date.now() });
   }
 }
 

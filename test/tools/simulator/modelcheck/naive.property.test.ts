@@ -65,7 +65,7 @@ class Machine {
     if (rule.fanOut > 0) this.hops++;
     const [client] = id.split("/");
     if (rule.answers && id.includes("/") && client !== undefined)
-      this.clients.at(client).answered({ id, state: this.state });
+      void this.clients.at(client).answered({ id, state: this.state });
   }
 }
 

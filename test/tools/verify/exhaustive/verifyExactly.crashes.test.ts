@@ -17,7 +17,7 @@ abstract class Client {
 @Role()
 class Desk {
   @On() ask(m: Question, from: Ref<Client>): void {
-    from.answer(m);
+    void from.answer(m);
   }
 }
 
@@ -67,7 +67,7 @@ class Front {
 
 class Back {
   forwarded(m: Question, from?: Ref<Client>): void {
-    from?.answer(m);
+    void from?.answer(m);
   }
 }
 

@@ -1,9 +1,9 @@
 /** Derives from a rewrite what each handler and forward of a component may do, according to its proof. */
-import { without } from "../analysis/slicing/sliceStatements.ts";
-import type { Component, Forward, RewrittenRole } from "../model/component.ts";
-import { regionsIn, timerCell, type Access, type Effect, type HandlerBody } from "../model/effect.ts";
-import { findHandler, type Role } from "../model/protocol.ts";
-import { contains } from "../model/span.ts";
+import { without } from "./sliceStatements.ts";
+import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
+import { regionsIn, timerCell, type Access, type Effect, type HandlerBody } from "../../model/effect.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
+import { contains } from "../../model/span.ts";
 
 /** The part of one handler of the original role that runs in a method of a component. */
 export interface Work {

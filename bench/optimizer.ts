@@ -16,7 +16,18 @@ import { allocate, type Allocation } from "../tools/optimizer/allocate.ts";
 import { plannedRoles } from "../tools/optimizer/describeAllocation.ts";
 import { searchRole } from "../tools/optimizer/search.ts";
 import { busiestOf } from "../tools/optimizer/suggest.ts";
-import { copyOf, IN_FLIGHT, measure, plan, planOf, predictor, removeCopies, repository, riven, withPartitions } from "./optimizer/subject.ts";
+import {
+  copyOf,
+  IN_FLIGHT,
+  measure,
+  plan,
+  planOf,
+  predictor,
+  removeCopies,
+  repository,
+  riven,
+  withPartitions,
+} from "./optimizer/subject.ts";
 import { storeWorkload } from "./optimizer/workloads.ts";
 import { SUITE } from "./scaleOut/suite.ts";
 
@@ -39,11 +50,17 @@ interface Outcome {
 
 type Row = { readonly isMet: boolean; readonly cells: readonly (string | number)[] };
 
-async function table<T>(head: readonly string[], items: readonly T[], row: (item: T) => Row | Promise<Row>): Promise<Outcome> {
+async function table<T>(
+  head: readonly string[],
+  items: readonly T[],
+  row: (item: T) => Row | Promise<Row>,
+): Promise<Outcome> {
   const rows: Row[] = [];
   for (const item of items) {
     rows.push(await row(item));
-    process.stderr.write(`${String(rows.length)} of ${String(items.length)}: ${rows.at(-1)?.cells.map(print).join("  ") ?? ""}\n`);
+    process.stderr.write(
+      `${String(rows.length)} of ${String(items.length)}: ${rows.at(-1)?.cells.map(print).join("  ") ?? ""}\n`,
+    );
   }
   return { isMet: rows.every(({ isMet }) => isMet), rows: [head, ...rows.map(({ cells }) => cells.map(print))] };
 }
@@ -79,7 +96,10 @@ function everySampleGetsAPlan(): Promise<Outcome> {
       result.plan !== null && riven("build", copy).ok && riven("verify", copy, "--faults", "--seeds", "100").ok,
       again.plan === result.plan,
     ];
-    return { isMet: checks.every(Boolean), cells: [sample, result.best.machines, result.best.speedup, ...checks.map(String)] };
+    return {
+      isMet: checks.every(Boolean),
+      cells: [sample, result.best.machines, result.best.speedup, ...checks.map(String)],
+    };
   });
 }
 
@@ -93,7 +113,16 @@ function matchesHandWrittenPlans(): Promise<Outcome> {
     const original = await measure(folder, {});
     const found = original / (await measure(folder, { "riven.plan.ts": result.plan ?? "" }));
     const byHand = original / (await measure(folder, { "riven.plan.ts": planOf(folder, stored?.partitions) }));
-    const cells = [name, result.best.machines, result.best.speedup, found, stored?.processes ?? 0, byHand, stored?.costSpeedup?.median ?? 0, found / byHand];
+    const cells = [
+      name,
+      result.best.machines,
+      result.best.speedup,
+      found,
+      stored?.processes ?? 0,
+      byHand,
+      stored?.costSpeedup?.median ?? 0,
+      found / byHand,
+    ];
     return { isMet: found >= 0.9 * byHand, cells };
   });
 }
@@ -102,7 +131,10 @@ function partitionsWholeRoles(): Promise<Outcome> {
   return table(["sample", "plan for 32 machines"], ["voting", "twopc"].filter(isSelected), (name) => {
     const { components } = plan(copyOf(`samples/${name}`), "--machines", "32", ...QUICK).result.best;
     const printed = components.map(({ role, name: own, partitions }) => `${role}.${own} × ${String(partitions)}`);
-    return { isMet: components.every((one) => one.name === "main" && one.partitions > 1), cells: [name, printed.join(", ")] };
+    return {
+      isMet: components.every((one) => one.name === "main" && one.partitions > 1),
+      cells: [name, printed.join(", ")],
+    };
   });
 }
 
@@ -114,42 +146,87 @@ function choosesWell(): Promise<Outcome> {
     const { open, roles, conditions, original, of } = await predictor(copy, false);
     const protocol = roles[0]?.protocol ?? { roles: [], modules: [] };
     const [leader = [], participant = []] = roles.map((role) => searchRole({ ...role, oneAddress }).options);
-    const textOf = (one: Allocation): string => planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, one) }).text;
+    const textOf = (one: Allocation): string =>
+      planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, one) }).text;
     const all = leader
-      .flatMap((a) => participant.flatMap((b) => allocate([[a], [b]], 13, conditions, false).filter(({ choices }) => choices.every(({ option, partitions }) => option.loads.length === partitions.length)).slice(0, 1)))
+      .flatMap((a) =>
+        participant.flatMap((b) =>
+          allocate([[a], [b]], 13, conditions, false)
+            .filter(({ choices }) =>
+              choices.every(({ option, partitions }) => option.loads.length === partitions.length),
+            )
+            .slice(0, 1),
+        ),
+      )
       .filter(({ machines }) => machines > 4);
     const speedups: number[] = [];
-    for (const text of [chosen, ...all.map(textOf)]) speedups.push(original.replayed.peak / (await of(text)).replayed.peak);
+    for (const text of [chosen, ...all.map(textOf)])
+      speedups.push(original.replayed.peak / (await of(text)).replayed.peak);
     const behind = 1 - (speedups[0] ?? 0) / Math.max(...speedups);
-    return { isMet: behind <= 0.1, cells: [oneAddress ? "one address" : "routing", all.length, speedups[0] ?? 0, Math.max(...speedups), percent(behind)] };
+    return {
+      isMet: behind <= 0.1,
+      cells: [
+        oneAddress ? "one address" : "routing",
+        all.length,
+        speedups[0] ?? 0,
+        Math.max(...speedups),
+        percent(behind),
+      ],
+    };
   });
 }
 
 async function predictsStoredResults(): Promise<Outcome> {
-  const rows: (readonly string[])[] = [["result", "partitions", "measured", "priced", "replayed", "error", "bottleneck"]];
+  const rows: (readonly string[])[] = [
+    ["result", "partitions", "measured", "priced", "replayed", "error", "bottleneck"],
+  ];
   const errors = { priced: [] as number[], replayed: [] as number[] };
   let wrong = 0;
   // Results on a disk, and with other nodes than the sample's, are outside the model.
-  for (const entry of SUITE.filter(({ name, data, modules }) => data === "/dev/shm" && modules === undefined && isSelected(name))) {
+  for (const entry of SUITE.filter(
+    ({ name, data, modules }) => data === "/dev/shm" && modules === undefined && isSelected(name),
+  )) {
     const comparison = readResult(join(RESULTS, entry.name));
     const { original, of } = await predictor(copyOf(entry.folder), quick);
     for (const { contender, partitions, costSpeedup } of summarise(comparison).slice(1)) {
       const count = entry.partitions.length === 0 ? undefined : partitions;
-      const { priced, replayed } = await of(entry.plan === undefined ? planOf(entry.folder, count) : withPartitions(entry.plan, count));
-      const [measured, byPrice, byReplay] = [costSpeedup?.median ?? 0, original.priced.peak / priced.peak, original.replayed.peak / replayed.peak];
+      const { priced, replayed } = await of(
+        entry.plan === undefined ? planOf(entry.folder, count) : withPartitions(entry.plan, count),
+      );
+      const [measured, byPrice, byReplay] = [
+        costSpeedup?.median ?? 0,
+        original.priced.peak / priced.peak,
+        original.replayed.peak / replayed.peak,
+      ];
       const { load, name } = busiestOf(replayed);
-      const { processes = [], busiest } = medianWindow(comparison.trials.filter((trial) => trial.contender === contender), "cost") ?? {};
+      const { processes = [], busiest } =
+        medianWindow(
+          comparison.trials.filter((trial) => trial.contender === contender),
+          "cost",
+        ) ?? {};
       const own = processes.filter((one) => one.name.startsWith(`${load.role}/`) && one.name.includes(`#${name}.`));
-      const isRight = Math.max(...own.map((one) => one.microsecondsPerCommand)) >= 0.9 * (busiest?.microsecondsPerCommand ?? 0);
+      const isRight =
+        Math.max(...own.map((one) => one.microsecondsPerCommand)) >= 0.9 * (busiest?.microsecondsPerCommand ?? 0);
       wrong += Number(!isRight);
       errors.priced.push(errorOf(byPrice, measured));
       errors.replayed.push(errorOf(byReplay, measured));
       const bottleneck = `${load.role}.${name}${isRight ? "" : " (wrong)"}`;
-      rows.push([entry.name, count ?? "as planned", measured, byPrice, byReplay, percent(errorOf(byReplay, measured)), bottleneck].map(print));
+      rows.push(
+        [
+          entry.name,
+          count ?? "as planned",
+          measured,
+          byPrice,
+          byReplay,
+          percent(errorOf(byReplay, measured)),
+          bottleneck,
+        ].map(print),
+      );
       process.stderr.write(`${rows.at(-1)?.join("  ") ?? ""}\n`);
     }
   }
-  const describe = (all: readonly number[]): string => `median ${percent(median(all))}, worst ${percent(Math.max(...all))}`;
+  const describe = (all: readonly number[]): string =>
+    `median ${percent(median(all))}, worst ${percent(Math.max(...all))}`;
   return {
     isMet: median(errors.replayed) <= 0.1 && Math.max(...errors.replayed) <= 0.25 && wrong === 0,
     summary: `Priced: ${describe(errors.priced)}.${quick ? "" : ` Replayed: ${describe(errors.replayed)}.`} Wrong bottlenecks: ${String(wrong)} of ${String(rows.length - 1)}.`,
@@ -163,16 +240,33 @@ function storeSource(name: string): { readonly blocked: string; readonly free: s
 }
 
 function predictsSkewAndLowLoad(): Promise<Outcome> {
-  const store = 'import { plan } from "riven";\nimport { Store } from "./protocol.ts";\nexport default plan(Store, { main: { by: "key", into: 8 } });\n';
+  const store =
+    'import { plan } from "riven";\nimport { Store } from "./protocol.ts";\nexport default plan(Store, { main: { by: "key", into: 8 } });\n';
   const cases = [
-    { name: "Zipf 0.99, 8 partitions", folder: `${STORES}/size-limit`, files: { "protocol.ts": storeSource("size-limit").free, "run.ts": storeWorkload(0.99) }, text: store, inFlight: IN_FLIGHT },
-    { name: "voting, 128 in flight", folder: "samples/voting", files: {}, text: planOf("samples/voting"), inFlight: 128 },
+    {
+      name: "Zipf 0.99, 8 partitions",
+      folder: `${STORES}/size-limit`,
+      files: { "protocol.ts": storeSource("size-limit").free, "run.ts": storeWorkload(0.99) },
+      text: store,
+      inFlight: IN_FLIGHT,
+    },
+    {
+      name: "voting, 128 in flight",
+      folder: "samples/voting",
+      files: {},
+      text: planOf("samples/voting"),
+      inFlight: 128,
+    },
   ];
   return table(["case", "predicted", "measured", "error"], cases, async ({ name, folder, files, text, inFlight }) => {
     const { original, of } = await predictor(copyOf(folder, files), quick, inFlight);
     const predicted = original.replayed.peak / (await of(text)).replayed.peak;
-    const measured = (await measure(folder, files, inFlight)) / (await measure(folder, { ...files, "riven.plan.ts": text }, inFlight));
-    return { isMet: errorOf(predicted, measured) <= 0.25, cells: [name, predicted, measured, percent(errorOf(predicted, measured))] };
+    const measured =
+      (await measure(folder, files, inFlight)) / (await measure(folder, { ...files, "riven.plan.ts": text }, inFlight));
+    return {
+      isMet: errorOf(predicted, measured) <= 0.25,
+      cells: [name, predicted, measured, percent(errorOf(predicted, measured))],
+    };
   });
 }
 
@@ -184,7 +278,11 @@ async function isFast(): Promise<Outcome> {
     return { isMet: short <= 10 && (long ?? 0) <= 90, cells: [sample, short, long ?? "not measured"] };
   });
   const { seconds } = riven("explain", "samples/paxos");
-  return { ...planning, isMet: planning.isMet && seconds <= 4, summary: `riven explain samples/paxos: ${seconds.toFixed(1)} s.` };
+  return {
+    ...planning,
+    isMet: planning.isMet && seconds <= 4,
+    summary: `riven explain samples/paxos: ${seconds.toFixed(1)} s.`,
+  };
 }
 
 function findsPlantedBlockers(): Promise<Outcome> {
@@ -197,7 +295,10 @@ function findsPlantedBlockers(): Promise<Outcome> {
     const text = plan(copyOf(folder, freed), "--machines", "4", "--quick").result.plan ?? "";
     const measured = (await measure(folder, run)) / (await measure(folder, { ...freed, "riven.plan.ts": text }));
     const error = errorOf(first?.speedup ?? 0, measured);
-    return { isMet: isPlanted && error <= 0.25, cells: [name, isPlanted ? "the blocker" : "other", first?.speedup ?? 0, measured, percent(error)] };
+    return {
+      isMet: isPlanted && error <= 0.25,
+      cells: [name, isPlanted ? "the blocker" : "other", first?.speedup ?? 0, measured, percent(error)],
+    };
   });
 }
 
@@ -221,9 +322,17 @@ try {
     const outcome = await run();
     const load = Number(loadavg()[0]?.toFixed(1));
     const verdict = `${outcome.isMet ? "Met" : "Missed"}${quick ? " without replay" : ""}, at a load of ${String(load)}.`;
-    console.log(`\n${target}. ${title}\n${renderTable(outcome.rows, "  ")}\n${[outcome.summary ?? [], verdict].flat().join(" ")}`);
+    console.log(
+      `\n${target}. ${title}\n${renderTable(outcome.rows, "  ")}\n${[outcome.summary ?? [], verdict].flat().join(" ")}`,
+    );
     if (values.only !== "") continue;
-    stored[target] = { title, ...outcome, quick, load, machine: describeMachine(`npm run bench -- optimizer ${[target, ...QUICK].join(" ")}`) };
+    stored[target] = {
+      title,
+      ...outcome,
+      quick,
+      load,
+      machine: describeMachine(`npm run bench -- optimizer ${[target, ...QUICK].join(" ")}`),
+    };
     writeFileSync(file, `${JSON.stringify(stored, undefined, 2)}\n`);
   }
 } finally {

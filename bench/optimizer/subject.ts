@@ -3,7 +3,13 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { compileProject, compileWithPlan, openProject, type CompileResult, type Prediction } from "../../plugin/internal.ts";
+import {
+  compileProject,
+  compileWithPlan,
+  openProject,
+  type CompileResult,
+  type Prediction,
+} from "../../plugin/internal.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { launch } from "../../tools/cluster/supervisor/launch.ts";
 import { evaluate, type Allocation, type Conditions } from "../../tools/optimizer/allocate.ts";
@@ -76,7 +82,10 @@ function childSeconds(): number {
   return (Number(fields[13]) + Number(fields[14])) / 100;
 }
 
-export function plan(folder: string, ...argv: readonly string[]): Command<Prediction & { readonly plan: string | null }> {
+export function plan(
+  folder: string,
+  ...argv: readonly string[]
+): Command<Prediction & { readonly plan: string | null }> {
   return riven("plan", folder, ...argv);
 }
 
@@ -91,7 +100,10 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
   const conditions: Conditions = { calibration: taken.calibration, inFlight, hops: taken.hops };
   const roles = profiledRoles(unplanned.protocol, taken, false);
   const replay = confirming({ ...program, profile: taken, inFlight, progress: () => undefined });
-  const predict = async (priced: Allocation, compiled?: CompileResult): Promise<{ priced: Measured; replayed: Measured }> => ({
+  const predict = async (
+    priced: Allocation,
+    compiled?: CompileResult,
+  ): Promise<{ priced: Measured; replayed: Measured }> => ({
     priced: unconfirmed(priced, taken),
     replayed: quick ? unconfirmed(priced, taken) : await replay(priced, () => compiled),
   });
@@ -105,18 +117,28 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
     conditions,
     original: await predict(evaluate(whole, conditions)),
     of: (text: string) => {
-      const compiled = compileWithPlan(open, unplanned.protocol, { path: join(folder, "riven.plan.ts"), text }, { typeCheckOutput: false });
+      const compiled = compileWithPlan(
+        open,
+        unplanned.protocol,
+        { path: join(folder, "riven.plan.ts"), text },
+        { typeCheckOutput: false },
+      );
       return predict(priceExisting(roles, compiled, conditions), compiled);
     },
   };
 }
 
 /** Runs a protocol as real processes, and returns the busiest one's CPU time per command in microseconds. */
-export async function measure(folder: string, files: { readonly [name: string]: string }, inFlight = IN_FLIGHT): Promise<number> {
+export async function measure(
+  folder: string,
+  files: { readonly [name: string]: string },
+  inFlight = IN_FLIGHT,
+): Promise<number> {
   const copy = copyOf(folder, files);
   const isPlanned = "riven.plan.ts" in files;
   if (isPlanned && !riven("build", copy, "--no-verify").ok) throw new Error(`${copy} cannot be built.`);
-  const load = async <T>(path: string): Promise<T> => ((await import(pathToFileURL(path).href)) as { default: T }).default;
+  const load = async <T>(path: string): Promise<T> =>
+    ((await import(pathToFileURL(path).href)) as { default: T }).default;
   const modulePath = join(copy, existsSync(join(copy, "bench.ts")) ? "bench.ts" : "run.ts");
   const rewrittenPath = isPlanned ? join(copy, "rewritten", "index.ts") : undefined;
   const data = join("/dev/shm", `riven-optimizer-${String(process.pid)}`);

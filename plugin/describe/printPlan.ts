@@ -59,5 +59,8 @@ export function isUneditedPlan(text: string): boolean {
 }
 
 function checksum(body: string): string {
-  return createHash("sha256").update(body.replace(/[\s,;"']/g, "")).digest("hex").slice(0, 8);
+  return createHash("sha256")
+    .update(body.replace(/[\s,;"']/g, ""))
+    .digest("hex")
+    .slice(0, 8);
 }

@@ -65,18 +65,23 @@ export function describeFragments(role: Role, components: readonly Component[]):
 function summarize(role: Role, { body }: Handler, effects: readonly Effect[]) {
   const sent = (some: readonly Effect[]): readonly string[] =>
     some.flatMap((effect) => (effect.kind === "send" ? effect.roles.map((to) => `${to}.${effect.message}`) : []));
-  const occurrences = (message: string, some: readonly Effect[]): number => sent(some).filter((one) => one === message).length;
+  const occurrences = (message: string, some: readonly Effect[]): number =>
+    sent(some).filter((one) => one === message).length;
   const written = effects.flatMap((effect) => (effect.kind === "write" ? [effect.cell] : []));
   const writes = [...new Set(written.map(({ field }) => field))];
   return {
-    sends: Object.fromEntries(sent(effects).map((one) => [one, occurrences(one, effects) / occurrences(one, body?.effects ?? [])])),
+    sends: Object.fromEntries(
+      sent(effects).map((one) => [one, occurrences(one, effects) / occurrences(one, body?.effects ?? [])]),
+    ),
     writes,
     keyless: writes.filter((name) =>
       role.fields.some(({ name: own, is }) => own === name && is.kind === "state" && is.shape.kind === "scalar"),
     ),
     reads: [...new Set(effects.flatMap((effect) => inferEffectFootprint(effect).reads.map(({ cell }) => cell.field)))],
     setsTimers: effects.some(({ kind }) => kind === "timer"),
-    logs: effects.some(({ kind }) => kind === "append") || role.fields.some(({ name, durable }) => durable && writes.includes(name)),
+    logs:
+      effects.some(({ kind }) => kind === "append") ||
+      role.fields.some(({ name, durable }) => durable && writes.includes(name)),
   };
 }
 

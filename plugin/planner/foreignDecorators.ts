@@ -10,10 +10,15 @@ import { contains } from "../model/span.ts";
 
 export function refuseForeignDecorators(role: Role, plan: RequestedPlan): readonly Diagnostic[] {
   if (plan.components.every(({ moves, into }) => moves === undefined && into === undefined)) return [];
-  return role.opaque.filter(({ span }) => role.foreignDecorators.some((one) => contains(one, span))).map(({ why, span }) =>
-    createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
-      related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
-      scenario: [`the compiler cannot analyse ${why}.`, "a decorator can hold state, such as a call counter, that each component would then have separately."],
-    }),
-  );
+  return role.opaque
+    .filter(({ span }) => role.foreignDecorators.some((one) => contains(one, span)))
+    .map(({ why, span }) =>
+      createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
+        related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
+        scenario: [
+          `the compiler cannot analyse ${why}.`,
+          "a decorator can hold state, such as a call counter, that each component would then have separately.",
+        ],
+      }),
+    );
 }

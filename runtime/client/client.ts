@@ -311,6 +311,7 @@ export class ApplicationClient<C> implements Client<C> {
         settle: (outcome) => {
           if ("error" in outcome) span.setStatus({ code: SpanStatusCode.ERROR });
           settle();
+          // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- passes on what the handler threw
           if ("error" in outcome) reject(outcome.error);
           else resolve(outcome.value);
         },

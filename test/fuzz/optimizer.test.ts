@@ -14,30 +14,30 @@ const PROTOCOLS = Number(process.env["RIVEN_PROTOCOLS"] ?? 30);
 const FIRST_SEED = 20;
 const outcomes = { planned: 0, unchanged: 0, stalled: 0, invalid: 0 };
 
-function count(outcome: keyof typeof outcomes): void {
-  outcomes[outcome] += 1;
-}
-
-it.each(Array.from({ length: PROTOCOLS }, (_, i) => FIRST_SEED + i))("plans the protocol of seed %i", async (seed) => {
+async function planAndVerify(seed: number): Promise<keyof typeof outcomes> {
   const tree = generateProtocol(seed);
-  if (new Workbench(tree).errors.length > 0) return count("invalid");
+  if (new Workbench(tree).errors.length > 0) return "invalid";
   const files = printProtocol(tree);
   const system = new ModulesInMemory(Object.entries(files)).loadDefault("run.ts") as SystemDefinition;
   let plan: Planner;
   try {
     plan = plannerFor(openInMemory({ "protocol.ts": files["protocol.ts"] }), system);
   } catch (error) {
-    if (error instanceof Stalled) return count("stalled");
+    if (error instanceof Stalled) return "stalled";
     throw error;
   }
   const { file, prediction } = await plan({ machines: 3 * system.roles.flatMap(({ ids }) => ids).length });
   expect(prediction.caveats.filter((caveat) => caveat.startsWith("A plan was skipped"))).toEqual([]);
-  if (file === undefined) return count("unchanged");
+  if (file === undefined) return "unchanged";
   const built = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"], "riven.plan.ts": file.text }));
   expect(built.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const compiled = { errors: [], files: built.files, rules: [] };
   expect(violationOf(verifyTree({ tree, compiled, seeds: 8, faults: true }), "violation")).toBeUndefined();
-  return count("planned");
+  return "planned";
+}
+
+it.each(Array.from({ length: PROTOCOLS }, (_, i) => FIRST_SEED + i))("plans the protocol of seed %i", async (seed) => {
+  outcomes[await planAndVerify(seed)] += 1;
 });
 
 it("finds a plan for some of the protocols", () => {

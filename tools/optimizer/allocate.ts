@@ -62,7 +62,9 @@ export interface Allocation {
 /** Prices a complete plan. */
 export function evaluate(choices: readonly Choice[], conditions: Conditions): Allocation {
   const { calibration, inFlight, hops: original } = conditions;
-  const placed = choices.flatMap(({ option, partitions }) => option.loads.map((load, i) => ({ load, partitions: partitions[i] ?? 1 })));
+  const placed = choices.flatMap(({ option, partitions }) =>
+    option.loads.map((load, i) => ({ load, partitions: partitions[i] ?? 1 })),
+  );
   const hops = original + total(placed, ({ load }) => load.upstream.length);
   const flush = (links: number, messages: number): number => flushCost(links, messages, inFlight / hops, calibration);
   const processes = placed.flatMap(({ load, partitions }): readonly Process[] => {
@@ -71,13 +73,28 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
     );
     const links = Number(toClients) + total(placed, (other) => linksBetween(load, other.load) * other.partitions);
     const writes = flush(links, busiestPartition(load, partitions, calibration).messages);
-    const own = { load, name: load.name, partitions, microseconds: workOf(load, partitions, conditions) + writes, flush: writes };
+    const own = {
+      load,
+      name: load.name,
+      partitions,
+      microseconds: workOf(load, partitions, conditions) + writes,
+      flush: writes,
+    };
     if (load.coordinator === undefined || !hasCoordinator(load, partitions)) return [own];
     const barrier = barrierCost(load.coordinator.rounds, partitions, calibration);
     const rounds = flush(partitions, barrier.messages);
-    return [own, { load, name: load.coordinator.name, partitions: 1, microseconds: barrier.microseconds + rounds, flush: rounds }];
+    return [
+      own,
+      { load, name: load.coordinator.name, partitions: 1, microseconds: barrier.microseconds + rounds, flush: rounds },
+    ];
   });
-  return { choices, hops, processes, machines: total(choices, machinesOf), peak: Math.max(...processes.map((one) => one.microseconds)) };
+  return {
+    choices,
+    hops,
+    processes,
+    machines: total(choices, machinesOf),
+    peak: Math.max(...processes.map((one) => one.microseconds)),
+  };
 }
 
 function workOf(load: ComponentLoad, partitions: number, { calibration, correction }: Conditions): number {
@@ -103,7 +120,10 @@ function machinesOf({ option, partitions }: Choice): number {
 
 /** Returns the original protocol. */
 export function unchanged(options: Options, conditions: Conditions): Allocation {
-  return evaluate(options.flatMap(([option]) => (option === undefined ? [] : [{ option, partitions: [1] }])), conditions);
+  return evaluate(
+    options.flatMap(([option]) => (option === undefined ? [] : [{ option, partitions: [1] }])),
+    conditions,
+  );
 }
 
 /**
@@ -111,32 +131,53 @@ export function unchanged(options: Options, conditions: Conditions): Allocation 
  *
  * @param isThorough Also starts the search from every option of every role, not only from the cheapest.
  */
-export function allocate(options: Options, budget: number, conditions: Conditions, isThorough = true): readonly Allocation[] {
+export function allocate(
+  options: Options,
+  budget: number,
+  conditions: Conditions,
+  isThorough = true,
+): readonly Allocation[] {
   const restricted = isThorough ? options.flatMap((own, i) => own.map((option) => options.with(i, [option]))) : [];
   // With the flush term, fewer machines can be faster, and they favour plans with fewer components.
-  const smaller = isThorough ? [0.8, 0.6, 0.4, 0.2].map((share) => bisect(options, Math.floor(budget * share), conditions)) : [];
+  const smaller = isThorough
+    ? [0.8, 0.6, 0.4, 0.2].map((share) => bisect(options, Math.floor(budget * share), conditions))
+    : [];
   const starts = [...[options, ...restricted].map((some) => bisect(some, budget, conditions)), ...smaller];
-  const distinct = new Map(starts.flatMap((choices) => (choices === undefined ? [] : [[identify(options, choices, true), choices] as const])));
+  const distinct = new Map(
+    starts.flatMap((choices) => (choices === undefined ? [] : [[identify(options, choices, true), choices] as const])),
+  );
   const improved = [...distinct.values()].map((choices) => improve(evaluate(choices, conditions), budget, conditions));
   const fastest = Math.min(...improved.map(({ peak }) => peak));
-  const trimmed = improved.map((one) => trim(one, one.peak <= fastest * TOLERANCE ? fastest * TOLERANCE : one.peak, conditions));
+  const trimmed = improved.map((one) =>
+    trim(one, one.peak <= fastest * TOLERANCE ? fastest * TOLERANCE : one.peak, conditions),
+  );
   const ranked = rank([...trimmed, unchanged(options, conditions)], ({ peak }) => peak, fastest);
   const ids = ranked.map(({ choices }) => identify(options, choices, false));
   return ranked.filter((_, i) => ids.indexOf(ids[i] ?? "") === i);
 }
 
 /** Sorts by speed. Among the fastest, it prefers the fewest machines, then the fewest hops, then no coordinator. */
-export function rank<T extends Allocation>(all: readonly T[], peakOf: (one: T) => number, fastest = Math.min(...all.map(peakOf))): readonly T[] {
+export function rank<T extends Allocation>(
+  all: readonly T[],
+  peakOf: (one: T) => number,
+  fastest = Math.min(...all.map(peakOf)),
+): readonly T[] {
   const speed = (one: T): number => Math.max(peakOf(one), fastest * TOLERANCE);
   const coordinators = ({ processes }: T): number => processes.filter(({ name, load }) => name !== load.name).length;
   return all.toSorted(
     (a, b) =>
-      speed(a) - speed(b) || a.machines - b.machines || a.hops - b.hops || coordinators(a) - coordinators(b) || peakOf(a) - peakOf(b),
+      speed(a) - speed(b) ||
+      a.machines - b.machines ||
+      a.hops - b.hops ||
+      coordinators(a) - coordinators(b) ||
+      peakOf(a) - peakOf(b),
   );
 }
 
 function identify(options: Options, choices: readonly Choice[], withPartitions: boolean): string {
-  return JSON.stringify(choices.map(({ option, partitions }, i) => [options[i]?.indexOf(option), withPartitions && partitions]));
+  return JSON.stringify(
+    choices.map(({ option, partitions }, i) => [options[i]?.indexOf(option), withPartitions && partitions]),
+  );
 }
 
 /** Finds the lowest bound that the budget can meet, without the flush term. Returns undefined if the plans do not fit. */
@@ -154,7 +195,10 @@ function bisect(options: Options, budget: number, conditions: Conditions): reado
     );
     return choices.length === options.length && total(choices, machinesOf) <= budget ? choices : undefined;
   };
-  let [low, high] = [0, Math.max(...options.flat().flatMap(({ loads }) => loads.map((load) => workOf(load, 1, conditions))))];
+  let [low, high] = [
+    0,
+    Math.max(...options.flat().flatMap(({ loads }) => loads.map((load) => workOf(load, 1, conditions)))),
+  ];
   let best = meet(high);
   for (let step = 0; step < BISECTIONS && best !== undefined; step++) {
     const middle = (low + high) / 2;
@@ -177,8 +221,9 @@ function fewestPartitions(load: ComponentLoad, bound: number, most: number, cond
 /** Adds, removes or moves one partition at a time, while that lowers the highest loads. */
 function improve(start: Allocation, budget: number, conditions: Conditions): Allocation {
   // Unlike the maximum, this norm also falls when one of two equally busy components is relieved.
-  const norm = ({ processes }: Allocation): number => total(processes, ({ microseconds }) => (microseconds / start.peak) ** 32);
-  for (let current = start; ; ) {
+  const norm = ({ processes }: Allocation): number =>
+    total(processes, ({ microseconds }) => (microseconds / start.peak) ** 32);
+  for (let current = start; ;) {
     const fewer = neighbours(current.choices, -1);
     const [best] = [...fewer, ...[current.choices, ...fewer].flatMap((choices) => neighbours(choices, 1))]
       .filter((choices) => total(choices, machinesOf) <= budget)
@@ -211,7 +256,7 @@ function neighbours(choices: readonly Choice[], change: 1 | -1): readonly (reado
 /** Returns the preferred allocation for increasing budgets, wherever it is faster than all smaller ones. */
 export function curveOf(options: Options, mostMachines: number, conditions: Conditions): readonly Allocation[] {
   const curve = [unchanged(options, conditions)];
-  for (let budget = curve[0]?.machines ?? 0; budget < mostMachines; ) {
+  for (let budget = curve[0]?.machines ?? 0; budget < mostMachines;) {
     budget = Math.min(mostMachines, Math.max(budget + 1, Math.floor(budget * 1.05)));
     const [best] = allocate(options, budget, conditions, false);
     if (best === undefined || best.peak * TOLERANCE >= (curve.at(-1)?.peak ?? 0)) continue;

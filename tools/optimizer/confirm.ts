@@ -35,7 +35,9 @@ type Windows = readonly number[];
  * Returns a function that replays an allocation. Components that two plans have in common are replayed once, so that
  * noise does not decide between the plans.
  */
-export function confirming(options: Confirmation): (allocation: Allocation, build: () => CompileResult | undefined) => Promise<Measured> {
+export function confirming(
+  options: Confirmation,
+): (allocation: Allocation, build: () => CompileResult | undefined) => Promise<Measured> {
   const known = new Map<ComponentLoad, Map<string, Windows>>();
   const idOf = ({ name, partitions }: Process): string => `${name} ${String(partitions)}`;
   const windowsOf = (process: Process): Windows | undefined => known.get(process.load)?.get(idOf(process));
@@ -45,13 +47,20 @@ export function confirming(options: Confirmation): (allocation: Allocation, buil
     );
     const replayed = missing.length === 0 ? [] : await replayAll(missing, build(), options);
     for (const [i, process] of missing.entries()) {
-      known.set(process.load, (known.get(process.load) ?? new Map<string, Windows>()).set(idOf(process), replayed[i] ?? []));
+      known.set(
+        process.load,
+        (known.get(process.load) ?? new Map<string, Windows>()).set(idOf(process), replayed[i] ?? []),
+      );
     }
     return withWindows(allocation, windowsOf);
   };
 }
 
-function replayAll(processes: readonly Process[], compiled: CompileResult | undefined, options: Confirmation): Promise<readonly Windows[]> {
+function replayAll(
+  processes: readonly Process[],
+  compiled: CompileResult | undefined,
+  options: Confirmation,
+): Promise<readonly Windows[]> {
   const { workload, profile, inFlight, progress } = options;
   const overlay = Object.fromEntries(compiled?.files.map(({ path, text }) => [join(compiled.root, path), text]) ?? []);
   const rewrittenModule = compiled && outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
@@ -90,7 +99,8 @@ export function withWindows(allocation: Allocation, windowsOf: (process: Process
     process,
     windows: (windowsOf(process) ?? [workOf(process) * scale]).map((work) => work + process.flush),
   }));
-  const peakBy = (select: (windows: Windows) => number): number => Math.max(...timed.map(({ windows }) => select(windows)));
+  const peakBy = (select: (windows: Windows) => number): number =>
+    Math.max(...timed.map(({ windows }) => select(windows)));
   return {
     ...allocation,
     processes: timed.map(({ process, windows }) => ({ ...process, microseconds: median(windows) })),
@@ -115,7 +125,8 @@ export function corrected(conditions: Conditions, plans: readonly Measured[]): C
     const { role, tasks } = load;
     const factor =
       known.get(load) ??
-      total(tasks, (task) => task.microseconds * (errors.get(`${role}.${task.handler}`) ?? 1)) / total(tasks, (task) => task.microseconds);
+      total(tasks, (task) => task.microseconds * (errors.get(`${role}.${task.handler}`) ?? 1)) /
+        total(tasks, (task) => task.microseconds);
     known.set(load, factor);
     return Number.isFinite(factor) ? factor : 1;
   };
@@ -129,4 +140,3 @@ export function unconfirmed(allocation: Allocation, { roles }: Profile): Measure
     return [low, 1, high].map((factor) => factor * (microseconds - flush));
   });
 }
-

@@ -15,7 +15,8 @@ import { hotKeyOf } from "./price.ts";
 export function describeAllocation(measured: Measured, original: Measured): PredictedPlan {
   const { machines, peak, range, processes, choices } = measured;
   const components = processes.map(({ load, name, partitions, microseconds }): PredictedComponent => {
-    const { requests = [], components: built = [] } = choices.find(({ option }) => option.role === load.role)?.option.trial ?? {};
+    const { requests = [], components: built = [] } =
+      choices.find(({ option }) => option.role === load.role)?.option.trial ?? {};
     const isCoordinator = name !== load.name;
     const [busiest] = isCoordinator ? [] : load.tasks.toSorted((a, b) => b.microseconds - a.microseconds);
     const hot = hotKeyOf(load, partitions);
@@ -24,7 +25,14 @@ export function describeAllocation(measured: Measured, original: Measured): Pred
       role: load.role,
       name,
       moves: request?.moves ?? [],
-      by: partitions === 1 ? null : (request?.by ?? keyText(built.find((one) => one.name === name), busiest?.handler)),
+      by:
+        partitions === 1
+          ? null
+          : (request?.by ??
+            keyText(
+              built.find((one) => one.name === name),
+              busiest?.handler,
+            )),
       partitions,
       microseconds,
       load: microseconds / peak,
@@ -61,7 +69,11 @@ function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[]
  *
  * @param predicted Supplies a comment for each component.
  */
-export function plannedRoles(protocol: Protocol, { choices }: Allocation, predicted?: PredictedPlan): PlanText["roles"] {
+export function plannedRoles(
+  protocol: Protocol,
+  { choices }: Allocation,
+  predicted?: PredictedPlan,
+): PlanText["roles"] {
   return choices.flatMap((choice) => {
     const role = protocol.roles.find(({ name }) => name === choice.option.role);
     const components = requestsOf(choice)
@@ -69,13 +81,19 @@ export function plannedRoles(protocol: Protocol, { choices }: Allocation, predic
       .map((request) => {
         const own = predicted?.components.find((one) => one.role === role?.name && one.name === request.name);
         const built = choice.option.trial.components.find(({ name }) => name === request.name);
-        return own === undefined || built === undefined ? request : { ...request, comment: commentOn(request, own, built) };
+        return own === undefined || built === undefined
+          ? request
+          : { ...request, comment: commentOn(request, own, built) };
       });
     return role === undefined || components.length === 0 ? [] : [{ role, components }];
   });
 }
 
-function commentOn(request: ComponentRequest, { load, by, partitions }: PredictedComponent, { proofs, partitioning }: Component): string {
+function commentOn(
+  request: ComponentRequest,
+  { load, by, partitions }: PredictedComponent,
+  { proofs, partitioning }: Component,
+): string {
   // The last proof is that of the partitioning, which a plan with one partition does not request.
   const used = partitioning !== undefined && partitions === 1 ? proofs.slice(0, -1) : proofs;
   const rules = [...new Set(used.map(({ rule }) => rule))];

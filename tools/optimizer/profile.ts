@@ -41,7 +41,10 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
     clients,
     variants: protocol.roles.flatMap(({ name: role, handlers }) =>
       handlers.flatMap((handler) =>
- [...(handler.variant ? [handler.variant] : []), ...resumptionsOf(handler).map((message) => ({ message }))].map((one) => ({ role, name: handler.name, ...one }))),
+        [...(handler.variant ? [handler.variant] : []), ...resumptionsOf(handler).map((message) => ({ message }))].map(
+          (one) => ({ role, name: handler.name, ...one }),
+        ),
+      ),
     ),
   };
   return { workload, tsconfig: nearestConfig(folder) };
@@ -51,7 +54,10 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
 function resumptionsOf({ name, variant, body }: Role["handlers"][number]): readonly string[] {
   if (body?.continues === undefined) return [];
   const asked = body.effects.flatMap((effect) => (effect.kind === "send" ? [effect.message] : []));
-  return [timerHandler(variant?.message ?? name), ...asked.flatMap((message) => [replyHandler(message), deadlineHandler(message)])];
+  return [
+    timerHandler(variant?.message ?? name),
+    ...asked.flatMap((message) => [replyHandler(message), deadlineHandler(message)]),
+  ];
 }
 
 /** @throws UsageError when the workload cannot be run, or completes no command. */

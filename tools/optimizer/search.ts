@@ -45,5 +45,10 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
 
 /** @param divisible Names a component to be priced as if it could be partitioned evenly. */
 export function optionOf({ role, profile, calibration }: ProfiledRole, trial: Trial, divisible?: string): RoleOption {
-  return { role: role.name, nodes: profile.nodes, trial, loads: loadsOf(role, profile, calibration, trial.components, divisible) };
+  return {
+    role: role.name,
+    nodes: profile.nodes,
+    trial,
+    loads: loadsOf(role, profile, calibration, trial.components, divisible),
+  };
 }

@@ -55,7 +55,12 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   if (outer !== undefined && outer.global === undefined) b.initialize(node, outer, constructs);
   let result = constructs;
   for (const part of node.members.filter((member) => hasModifier(member, ts.SyntaxKind.AccessorKeyword))) {
-    result = b.opaque(part, "an `accessor` field", [result], [...b.unit.mentions.free(part), ...(outer ? [outer] : [])]);
+    result = b.opaque(
+      part,
+      "an `accessor` field",
+      [result],
+      [...b.unit.mentions.free(part), ...(outer ? [outer] : [])],
+    );
   }
   return result;
 }

@@ -13,7 +13,9 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
       const name = member?.name && literalKey(member.name);
       // Without its name, a method cannot be replaced.
       const kind = member?.name !== undefined && name === undefined ? "unnamed" : kindOf(part);
-      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy].map((fact) => b.constant(decorator, fact));
+      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy].map((fact) =>
+        b.constant(decorator, fact),
+      );
       const callee = b.compute(decorator, { op: "library", name: "$decorate" });
       b.compute(decorator, { op: "call", callee, args: [b.closure(decorator), constructs, prototype, ...facts] });
     }

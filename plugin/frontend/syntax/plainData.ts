@@ -128,7 +128,8 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
 
 /** Tests for the result of `sink`, or for the logger of NestJS, which the runtime wraps itself. */
 function isSink(type: Type): boolean {
-  if (type.isIntersection()) return type.getProperties().some((property) => property.getName().startsWith("__@IS_SINK@"));
+  if (type.isIntersection())
+    return type.getProperties().some((property) => property.getName().startsWith("__@IS_SINK@"));
   const isOfNest = (node: Node): boolean => node.getSourceFile().getFilePath().includes("/@nestjs/common/");
   const symbol = type.getSymbol();
   return symbol?.getName() === "Logger" && symbol.getDeclarations().some(isOfNest);

@@ -94,7 +94,9 @@ it.each([
   const before = `const kept: unknown[] = []; let applied = 0; const later = new Set<number>();
     export function Odd(_: unknown, context: ClassMethodDecoratorContext): any { ${body} }`;
   const after = "} later.add(1); {";
-  expect(diagnosticsOf(compile({ before, onHandler: "@Odd", members: after }, PARTITIONED))).toEqual(['RVN160 at "@Odd"']);
+  expect(diagnosticsOf(compile({ before, onHandler: "@Odd", members: after }, PARTITIONED))).toEqual([
+    'RVN160 at "@Odd"',
+  ]);
 });
 
 it("lets a decorator fill a registry that no handler reads", () => {
@@ -112,7 +114,10 @@ describe("a wrapper", () => {
     `@wrapping((method) => function (m, from) { ${code} method.call(this, m, from); })`;
 
   it("is part of its handler, whose component keeps the members that it uses", () => {
-    const sketch = { onHandler: wrapped("if (this.isBanned(m.id)) return;"), members: "isBanned(id: string) { return this.seen.has(id); }" };
+    const sketch = {
+      onHandler: wrapped("if (this.isBanned(m.id)) return;"),
+      members: "isBanned(id: string) { return this.seen.has(id); }",
+    };
     const built = compile(sketch, PARTITIONED);
     expect(diagnosticsOf(built)).toEqual([]);
     expect(emittedText(built)).toContain(sketch.members);

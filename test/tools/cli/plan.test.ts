@@ -25,18 +25,31 @@ it("writes a plan for generated clients, replaces only its own plan, and checks 
   const file = join(cwd, "riven.plan.ts");
   const plan = (...argv: readonly string[]) => riven(["plan", "--quick", "--in-flight", "1000000", ...argv], { cwd });
   const first = await plan("--machines", "3", "--write");
-  expect(first).toMatchObject({ exitCode: 0, out: expect.stringContaining("The workload is generated clients") as string });
+  expect(first).toMatchObject({
+    exitCode: 0,
+    out: expect.stringContaining("The workload is generated clients") as string,
+  });
   expect(readFileSync(file, "utf8")).toContain('main: { by: "key", into: 3 }');
   expect((await plan("--check")).out).toContain("The existing plan is this plan.");
-  expect(await plan("--check", "--machines", "8")).toMatchObject({ exitCode: 1, out: expect.stringContaining("% behind the best") as string });
+  expect(await plan("--check", "--machines", "8")).toMatchObject({
+    exitCode: 1,
+    out: expect.stringContaining("% behind the best") as string,
+  });
 
   expect((await plan("--machines", "2", "--write")).exitCode).toBe(0);
   const edited = readFileSync(file, "utf8").replace("into: 2", "into: 5");
   writeFileSync(file, edited);
-  expect(await plan("--machines", "2", "--write")).toMatchObject({ exitCode: 2, err: expect.stringContaining("edited by hand") as string });
+  expect(await plan("--machines", "2", "--write")).toMatchObject({
+    exitCode: 2,
+    err: expect.stringContaining("edited by hand") as string,
+  });
   expect(readFileSync(file, "utf8")).toBe(edited);
   const forced = JSON.parse((await plan("--machines", "2", "--write", "--force", "--json")).out) as { result: object };
-  expect(forced.result).toMatchObject({ written: "riven.plan.ts", plan: readFileSync(file, "utf8"), existing: { machines: 5 } });
+  expect(forced.result).toMatchObject({
+    written: "riven.plan.ts",
+    plan: readFileSync(file, "utf8"),
+    existing: { machines: 5 },
+  });
 });
 
 it("refuses options that would be ignored", async () => {
@@ -46,7 +59,10 @@ it("refuses options that would be ignored", async () => {
 
 it("explains a workload in which nothing completes", async () => {
   const cwd = project(store.replace(/^.*from\.stored.*\n/m, ""));
-  expect(await riven(["plan"], { cwd })).toMatchObject({ exitCode: 2, err: expect.stringContaining("No command completed.") as string });
+  expect(await riven(["plan"], { cwd })).toMatchObject({
+    exitCode: 2,
+    err: expect.stringContaining("No command completed.") as string,
+  });
 });
 
 it("writes nothing when it is interrupted", async () => {
@@ -58,5 +74,8 @@ it("writes nothing when it is interrupted", async () => {
 
 itLong("confirms a plan by replay", async () => {
   const { out } = await riven(["plan", "--machines", "4", "--json"], { cwd: project(store) });
-  expect(JSON.parse(out)).toMatchObject({ ok: true, result: { method: "replay", best: { components: [{ by: "key" }] } } });
+  expect(JSON.parse(out)).toMatchObject({
+    ok: true,
+    result: { method: "replay", best: { components: [{ by: "key" }] } },
+  });
 });

@@ -1,15 +1,37 @@
 import fc from "fast-check";
 import { partitionOf } from "../../../runtime/index.ts";
-import { allocate, curveOf, evaluate, TOLERANCE, type Choice, type RoleOption } from "../../../tools/optimizer/allocate.ts";
+import {
+  allocate,
+  curveOf,
+  evaluate,
+  TOLERANCE,
+  type Choice,
+  type RoleOption,
+} from "../../../tools/optimizer/allocate.ts";
 import { corrected, withWindows } from "../../../tools/optimizer/confirm.ts";
 import { busiestPartition, type ComponentLoad } from "../../../tools/optimizer/price.ts";
 
 const conditions = { calibration: { message: 1, flush: 0 }, inFlight: 1000, hops: 2 };
 type Spread = ComponentLoad["tasks"][number]["spread"];
 
-function load(role: string, name: string, microseconds: number, isDivisible: boolean, spread: Spread = { kind: "hottest", share: 0 }): ComponentLoad {
+function load(
+  role: string,
+  name: string,
+  microseconds: number,
+  isDivisible: boolean,
+  spread: Spread = { kind: "hottest", share: 0 },
+): ComponentLoad {
   const tasks = [{ handler: "handle", microseconds, messages: 2, spread }];
-  return { role, name, isDivisible, tasks, coordinator: undefined, sends: new Map(), receives: new Map(), upstream: [] };
+  return {
+    role,
+    name,
+    isDivisible,
+    tasks,
+    coordinator: undefined,
+    sends: new Map(),
+    receives: new Map(),
+    upstream: [],
+  };
 }
 
 function option(nodes: number, ...loads: readonly ComponentLoad[]): RoleOption {
@@ -27,21 +49,34 @@ function everyChoice(own: readonly RoleOption[], most: number): readonly Choice[
 
 it("is within the tolerance of an exhaustive search, and never exceeds the budget", () => {
   const component = fc.tuple(fc.integer({ min: 1, max: 60 }), fc.boolean(), fc.constantFrom(0, 0, 0.1, 0.4));
-  const role = fc.tuple(fc.integer({ min: 1, max: 3 }), component, fc.array(fc.tuple(component, component), { maxLength: 2 }));
+  const role = fc.tuple(
+    fc.integer({ min: 1, max: 3 }),
+    component,
+    fc.array(fc.tuple(component, component), { maxLength: 2 }),
+  );
   fc.assert(
     fc.property(role, role, fc.integer({ min: 6, max: 11 }), (a, b, budget) => {
       const options = [a, b].map(([nodes, whole, splits], r) =>
         [[whole], ...splits].map((components) =>
-          option(nodes, ...components.map(([work, divides, share], i) => load(`R${String(r)}`, String(i), work, divides, { kind: "hottest", share }))),
+          option(
+            nodes,
+            ...components.map(([work, divides, share], i) =>
+              load(`R${String(r)}`, String(i), work, divides, { kind: "hottest", share }),
+            ),
+          ),
         ),
       );
       const [first = [], second = []] = options.map((own) => everyChoice(own, budget - 1));
-      const feasible = first.flatMap((x) => second.map((y) => evaluate([x, y], conditions))).filter(({ machines }) => machines <= budget);
+      const feasible = first
+        .flatMap((x) => second.map((y) => evaluate([x, y], conditions)))
+        .filter(({ machines }) => machines <= budget);
       const optimum = Math.min(...feasible.map(({ peak }) => peak));
       const [best] = allocate(options, budget, conditions);
       expect(best?.machines).toBeLessThanOrEqual(budget);
       expect(best?.peak).toBeLessThanOrEqual(optimum * TOLERANCE * 1.0001);
-      expect(best?.machines).toBeLessThanOrEqual(Math.min(...feasible.filter(({ peak }) => peak === optimum).map(({ machines }) => machines)));
+      expect(best?.machines).toBeLessThanOrEqual(
+        Math.min(...feasible.filter(({ peak }) => peak === optimum).map(({ machines }) => machines)),
+      );
     }),
     { numRuns: 40 },
   );
@@ -51,13 +86,17 @@ it("stops adding partitions when the neighbour's flushes outweigh the gain", () 
   const front = { ...load("Front", "main", 5, false), sends: new Map([["Back.work", 1]]) };
   const back = { ...load("Back", "main", 100, true), receives: new Map([["Back.work", { Front: 1 }]]) };
   const options = [[option(1, front)], [option(1, back)]];
-  const machinesWith = (flush: number) => allocate(options, 64, { calibration: { message: 1, flush }, inFlight: 100, hops: 2 })[0]?.machines;
+  const machinesWith = (flush: number) =>
+    allocate(options, 64, { calibration: { message: 1, flush }, inFlight: 100, hops: 2 })[0]?.machines;
   expect(machinesWith(0)).toBe(21);
   expect(machinesWith(25)).toBeLessThan(14);
 });
 
 it("counts a coordinator for each node, but only with several partitions", () => {
-  const replicated = { ...load("Store", "main", 90, true), coordinator: { name: "coordinator", rounds: 0.001, isAlways: false } };
+  const replicated = {
+    ...load("Store", "main", 90, true),
+    coordinator: { name: "coordinator", rounds: 0.001, isAlways: false },
+  };
   const curve = curveOf([[option(3, replicated)]], 12, conditions);
   expect(curve.map(({ machines }) => machines)).toEqual([3, 9, 12]);
 });
@@ -67,15 +106,31 @@ it("places hot keys by the real routing hash", () => {
   const [a = "", b = ""] = keys.filter((key) => partitionOf(key, 4) === 0);
   const other = keys.find((key) => partitionOf(key, 4) === 1) ?? "";
   const busiestWith = (second: string): number =>
-    busiestPartition(load("Store", "main", 100, true, { kind: "keys", hot: [[a, 0.4], [second, 0.2]] }), 4, conditions.calibration).microseconds;
+    busiestPartition(
+      load("Store", "main", 100, true, {
+        kind: "keys",
+        hot: [
+          [a, 0.4],
+          [second, 0.2],
+        ],
+      }),
+      4,
+      conditions.calibration,
+    ).microseconds;
   expect(busiestWith(b)).toBeCloseTo(70);
   expect(busiestWith(other)).toBeCloseTo(50);
 });
 
 it("lets replayed windows replace the prices, and move the bottleneck", () => {
   const loads = [load("A", "main", 10, false), load("B", "main", 8, false), load("C", "main", 1, false)];
-  const priced = evaluate(loads.map((one) => ({ option: option(1, one), partitions: [1] })), conditions);
-  const windows = new Map([["A", [11, 12, 30]], ["B", [25, 24, 20]]]);
+  const priced = evaluate(
+    loads.map((one) => ({ option: option(1, one), partitions: [1] })),
+    conditions,
+  );
+  const windows = new Map([
+    ["A", [11, 12, 30]],
+    ["B", [25, 24, 20]],
+  ]);
   const measured = withWindows(priced, ({ load: { role } }) => windows.get(role));
   expect(measured.processes.map(({ microseconds }) => microseconds)).toEqual([12, 24, 2]);
   expect([measured.peak, measured.range]).toEqual([24, [20, 30]]);

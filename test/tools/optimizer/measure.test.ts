@@ -33,7 +33,9 @@ it("replays a partition behind a coordinator without the rest of the system", ()
   const directory = temporaryDirectory("riven-test-");
   const file = join(directory.path, "recording");
   try {
-    record(deployment, { commands: 1200, inFlight: 64 }, [{ role: "Acceptor", node: "acceptor-1", component: "main", file }]);
+    record(deployment, { commands: 1200, inFlight: 64 }, [
+      { role: "Acceptor", node: "acceptor-1", component: "main", file },
+    ]);
     const { windows, messages, records, isFaithful } = replay(deployment, file);
     expect([windows.length, isFaithful]).toEqual([3, true]);
     expect(messages).toBeGreaterThan(2 / 3);
@@ -72,5 +74,7 @@ class Driver extends Client {
 
 it("reports a workload in which nothing completes, with the first failure", () => {
   const broken = system({ name: "broken", roles: [instances(Server, 1)], clients: { driver: Driver } });
-  expect(() => fixedProfile(broken)).toThrow("No command completed. The first problem: Server.work threw: Error: out of order");
+  expect(() => fixedProfile(broken)).toThrow(
+    "No command completed. The first problem: Server.work threw: Error: out of order",
+  );
 });

@@ -28,7 +28,9 @@ function renderRole(
       const back = returned.length === 0 ? "" : `, forwarding its effects on ${returned.join(", ")} back`;
       return possible(`move ${name} to a separate component${along}${back}`, rule, colours);
     }),
-    ...sets.map(({ handlers, rule }) => possible(`move ${handlers.join(", ")} together to a separate component`, rule, colours)),
+    ...sets.map(({ handlers, rule }) =>
+      possible(`move ${handlers.join(", ")} together to a separate component`, rule, colours),
+    ),
     ...sends.flatMap(({ name, rule, refused }) =>
       rule === null
         ? refusals(`move the send ${name} to a separate component`, refused, colours)

@@ -49,7 +49,9 @@ class Pinger extends Caller {
 export async function calibrate(): Promise<Calibration> {
   const deployment = deploy(system({ name: "echo", roles: [instances(Echo, 1)], clients: { driver: Pinger } }));
   const timed = timeHandlers(deployment, ECHOES);
-  const echo = sum(deployment.instances.map((instance) => sum(timed.of(instance).values()) * timed.rangeOf(instance)[0]));
+  const echo = sum(
+    deployment.instances.map((instance) => sum(timed.of(instance).values()) * timed.rangeOf(instance)[0]),
+  );
   return { message: echo / 2, flush: await measureFlush() };
 }
 
@@ -77,7 +79,7 @@ async function measureFlush(): Promise<number> {
   };
   client.setNoDelay();
   let flush = Infinity;
- for (let batch = 0; batch < BATCHES; batch++) flush = Math.min(flush, await bounce());
+  for (let batch = 0; batch < BATCHES; batch++) flush = Math.min(flush, await bounce());
   client.end();
   server.close();
   return flush;

@@ -1,5 +1,11 @@
 /** Profiles the original protocol. One run times the handlers, and another counts, because counting slows them down. */
-import { decodePayload, type Deployment, type DeployedInstance, type Outgoing, resumptionOf } from "../../../runtime/index.ts";
+import {
+  decodePayload,
+  type Deployment,
+  type DeployedInstance,
+  type Outgoing,
+  resumptionOf,
+} from "../../../runtime/index.ts";
 import { median } from "../../bench/statistics.ts";
 import type { HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
@@ -100,7 +106,8 @@ function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]
   if (variants.length === 0) return handler;
   const own = variants.filter(({ role, message }) => role === host.instance.role && message === handler);
   const decoded = input.kind === "message" && own.length > 0 ? decodePayload(input.message.payload) : undefined;
-  const columnAt = (path: readonly string[]): unknown => path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
+  const columnAt = (path: readonly string[]): unknown =>
+    path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
   return own.find(({ path, value }) => path === undefined || columnAt(path) === value)?.name ?? handler;
 }
 

@@ -59,7 +59,10 @@ export function sinksOf(
  * @example
  * const accesses = withoutSinks(step.accesses, sinksOf(deployment, instance, activation.handler));
  */
-export function withoutSinks(accesses: readonly Access[], { sinks, logs }: ReturnType<typeof sinksOf>): readonly Access[] {
+export function withoutSinks(
+  accesses: readonly Access[],
+  { sinks, logs }: ReturnType<typeof sinksOf>,
+): readonly Access[] {
   if (sinks.length + logs.length === 0) return accesses;
   // A field of a helper object, such as `stats.hits`, is the cell `stats["hits"]`.
   const isWithin = (cell: Cell | undefined, name: string): boolean =>

@@ -56,11 +56,12 @@ const layers = {
   "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter"],
   "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "uniqueness", "slicing"],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
-  "plugin/emit": ["text", "source", "component", "output", "routing"],
+  "plugin/emit": ["text", "source", "component", "output", "routing", "compiled"],
   runtime: [
     "routing",
     "wire",
     "state",
+    "compiled",
     "schema",
     "system",
     "coordination",

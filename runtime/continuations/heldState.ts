@@ -178,7 +178,7 @@ class Replaced implements Change {
       return;
     }
     const record = container as Record<string, unknown>;
-    for (const key of this.#removed) to.removal(record, key as string);
+    for (const key of this.#removed) to.removal(container, key);
     for (const key of this.#written) {
       if (container instanceof Map) to.entry(container, key);
       else if (container instanceof Set) to.member(container, key);

@@ -8,7 +8,7 @@
  * `fill` at the end of the same record supplies its content.
  */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { encodePayload, type EncodingSite } from "../wire/codec/payloadEncoder.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { JournalEntry } from "./journals.ts";
 
 /** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
@@ -51,22 +51,20 @@ export type DurableRecord =
       readonly journals: readonly JournalEntry[];
     };
 
-const SNAPSHOT = 0;
-const CHANGES = 1;
+export const SNAPSHOT = 0;
+export const CHANGES = 1;
 
 /**
- * @param place Caches the shapes of the component's records, to encode later ones faster.
+ * Encodes a record that exists as data. A component writes the same format directly; see `RecordWriter`.
+ *
  * @throws PayloadError when a value is not plain data.
  */
-export function encodeRecord(record: DurableRecord, place?: EncodingSite): Uint8Array {
+export function encodeRecord(record: DurableRecord): Uint8Array {
   switch (record.kind) {
     case "snapshot":
-      return encodePayload([SNAPSHOT, record.fields, record.fills], place);
+      return encodePayload([SNAPSHOT, record.fields, record.fills]);
     case "changes":
-      return encodePayload(
-        [CHANGES, record.changes, record.journals.map((entry) => [entry.journal, entry.record])],
-        place,
-      );
+      return encodePayload([CHANGES, record.changes, record.journals.map((entry) => [entry.journal, entry.record])]);
   }
 }
 

@@ -5,8 +5,11 @@
 import { withBinding } from "../../decorators/binding.ts";
 import type { Trigger } from "../../decorators/markers.ts";
 import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
-import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { decodeMessage, decodePayload, DecodingSite } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { holdsUnread } from "../wire/codec/unread.ts";
+import { compiledReadsOf } from "../compiled/compiledClasses.ts";
+import { LastEncoding } from "../compiled/lastEncoding.ts";
 import { HostChannels, isEndOfChannels } from "./hostChannels.ts";
 import type { Participant } from "../coordination/participant.ts";
 import { createCoordination } from "../coordination/createCoordination.ts";
@@ -82,6 +85,7 @@ function unwatched(instance: object): StateMembrane {
     conclude: noop,
     peek: noop,
     inspect: () => instance,
+    compiledLog: () => undefined,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
 }
@@ -154,6 +158,12 @@ export class ComponentHost {
   /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
   readonly #completed: string[] = [];
   #hasCrashed = false;
+  /** Defined while the instance runs compiled code without views. */
+  #lastEncoding: LastEncoding | undefined;
+  /** True while handlers receive the parts of a payload that they only send on as bytes. */
+  #passesBytes: boolean;
+  /** True if the running activation may have received such a part. */
+  #mayHoldBytes = false;
 
   /** The messages of the running activation, or undefined between activations. */
   #outbox: Outgoing[] | undefined;
@@ -261,6 +271,11 @@ export class ComponentHost {
     this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
     ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();
+    const compiledLog = this.#membrane.compiledLog();
+    this.#lastEncoding = compiledLog && new LastEncoding(compiledLog);
+    this.#passesBytes =
+      compiledLog !== undefined && options.comparesRoutingKeys !== true && !hasNestedVariant(deployment);
+    const reads = (this.#passesBytes ? compiledReadsOf(object.constructor) : undefined) ?? {};
     this.startHandlers = [
       ...(this.coordination?.startHandlers ?? []),
       ...(this.recovered ? handlersFor("recover") : isFirst ? handlersFor("start") : []),
@@ -277,8 +292,12 @@ export class ComponentHost {
     const drawTests = drawTestsOf(routes, instance);
     this.#handlers = new Map(
       methods.map(([name, method]) => {
-        const decode = this.#decoderOf(name, forwarded.has(name));
         const message = messageOf(deployment.table, role.name, name);
+        const decode = this.#decoderOf(
+          name,
+          forwarded.has(name),
+          Object.hasOwn(reads, message) ? reads[message] : undefined,
+        );
         const ask = role.handlers.get(name)?.ask;
         return [
           name,
@@ -329,6 +348,11 @@ export class ComponentHost {
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
   get violation(): OwnershipError | undefined {
     return this.#ownership?.violation;
+  }
+
+  /** True while the instance runs compiled code that logs its own writes, instead of running on the membrane's views. */
+  get isCompiled(): boolean {
+    return this.#membrane.compiledLog() !== undefined;
   }
 
   /** Returns a read-only view of the node between activations. Using the view has no effect on the host. */
@@ -444,6 +468,9 @@ export class ComponentHost {
     const activation = ++this.counters.activations;
     this.#sender = (from && NodeReference.targetOf(from).node) ?? this.instance.node;
     this.#outbox = messages;
+    if (ownership?.needsViews === true) this.#lastEncoding = undefined;
+    this.#lastEncoding?.clear();
+    this.#mayHoldBytes = false;
     this.#membrane.begin();
     this.#oneShots?.begin();
     if (this.#durability !== undefined) {
@@ -541,6 +568,9 @@ export class ComponentHost {
     if (!this.#role.external) restoreBuiltIns();
     this.#outbox = undefined;
     this.#deadLetters = [];
+    // Compiled code logs its writes to the error too, so the rollback could change it.
+    const rejection =
+      request && this.violation === undefined ? replyTo(request, this.instance.node, { error }) : undefined;
     this.#continuations.rollback();
     this.#membrane.rollback();
     this.#oneShots?.rollback();
@@ -549,7 +579,6 @@ export class ComponentHost {
     if (this.violation !== undefined) return this.#stop(this.violation);
     this.#durability?.rollback();
     if (isFatal) return this.#crash(handler, error);
-    const rejection = request && replyTo(request, this.instance.node, { error });
     if (rejection !== undefined) {
       const { activations } = this.counters;
       this.counters.sent++;
@@ -673,11 +702,13 @@ export class ComponentHost {
   }
 
   /** Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles. */
-  #decoderOf(handler: string, isForwarded: boolean): HostedHandler["decode"] {
+  #decoderOf(handler: string, isForwarded: boolean, reads: readonly string[] | undefined): HostedHandler["decode"] {
     if (this.coordination?.passesOn === true && coordinationKind(handler) === undefined) return (payload) => payload;
     const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
     const reading = this.#role.handlers.get(handler)?.shapes.reading;
-    return (payload) => decode(payload, reading);
+    if (reads === undefined) return (payload) => decode(payload, reading);
+    const passing = new DecodingSite(reads);
+    return (payload) => decode(payload, (this.#mayHoldBytes = this.#passesBytes) ? passing : reading);
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
@@ -695,13 +726,17 @@ export class ComponentHost {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown, isNarrowed = false): void {
+  #send(target: Target, handler: DeployedHandler, written: unknown, isNarrowed = false): void {
     if (this.#outbox === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
-    const encoded = encodePayload(payload, handler.shapes.writing, internal);
+    const encoded =
+      this.#lastEncoding?.encode(written, handler.shapes, internal) ??
+      encodePayload(written, handler.shapes.writing, internal);
+    const isInspected = (handler.key ?? handler.above) !== undefined;
+    const payload = isInspected && this.#mayHoldBytes && holdsUnread(written) ? this.#stopPassing(encoded) : written;
     const sending = this.coordination?.sendingOf(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
@@ -744,6 +779,12 @@ export class ComponentHost {
     if (stamped !== undefined) this.#outbox.push(stamped);
   }
 
+  /** Decodes a payload whose route depends on it. Decoding such payloads on arrival is cheaper, so that resumes. */
+  #stopPassing(encoded: Uint8Array): unknown {
+    this.#passesBytes = false;
+    return decodePayload(encoded);
+  }
+
   /** Takes the next of a component's partitions. Senders begin at different ones. */
   #rotate(partitions: readonly DeployedInstance[]): number {
     const component = partitions[0]?.number ?? 0;
@@ -780,6 +821,13 @@ export class ComponentHost {
     this.counters.deadLetters++;
     this.#options.onDeadLetter(letter);
   }
+}
+
+/** A reference reads the discriminant of such a variant before the host sees the payload. */
+function hasNestedVariant({ roles }: Deployment): boolean {
+  return [...roles.values()].some(({ handlers }) =>
+    [...handlers.values()].some(({ variant }) => variant?.path[1] !== undefined),
+  );
 }
 
 function requireRole(deployment: Deployment, instance: DeployedInstance): DeployedRole {

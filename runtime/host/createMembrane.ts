@@ -7,6 +7,8 @@
  * creates stays unwrapped until the activation ends, because undoing the statement that stored it also undoes its
  * contents.
  *
+ * A compiled class logs its own writes, and its handlers receive no views. See runtime/compiled.
+ *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
@@ -24,6 +26,7 @@ import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchored
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
+import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
 import { HeldState } from "../continuations/heldState.ts";
 
 export interface MembraneOptions {
@@ -49,6 +52,11 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
+  const restorable = describeDurableClasses(instance.constructor as RoleClass);
+  tracker.isCompiled =
+    !tracker.tracksPaths &&
+    compiledReadsOf(instance.constructor) !== undefined &&
+    holdsOnlyCompiled(initial.values(), restorable);
   for (const [name, value] of stateOf(instance)) {
     const slot = installField(instance, name, value, tracker);
     durable?.state.adopt(slot);
@@ -61,7 +69,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   }
   // A helper object may refer back to its role, which needs no view.
   Object.defineProperty(instance, BOUND, { value: true });
-  if (durable !== undefined) durable.state.learnClasses(describeDurableClasses(instance.constructor as RoleClass));
+  durable?.state.learnClasses(restorable);
   const hasClosures = [...initial.values()].some(holdsFunction);
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
   if (hasClosures) {
@@ -91,6 +99,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
     inspect: (id) => inspectState(instance, tracker.slots, id),
+    compiledLog: () => (tracker.isCompiled && guard?.needsViews !== true ? tracker : undefined),
     fields: () => tracker.slots.values(),
   };
 }

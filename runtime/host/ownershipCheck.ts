@@ -38,6 +38,7 @@ export class OwnershipCheck implements StateGuard {
   /** The first violation. It is never reset, and outlasts any `catch` in the handler. */
   violation: OwnershipError | undefined;
   followsReplicas = false;
+  needsViews = false;
   /** Changes whenever a key that was approved earlier must be checked again. */
   epoch = 0;
   scope: Scope;
@@ -70,6 +71,9 @@ export class OwnershipCheck implements StateGuard {
       for (const path of [...Object.keys(state), ...replicates]) this.#rules.set(path, { component });
     for (const [path, share] of Object.entries(own?.state ?? {})) this.#rules.set(path, share);
     for (const path of own?.replicates ?? []) this.#rules.set(path, "replica");
+    this.needsViews = [...this.#rules].some(
+      ([path, rule]) => path.includes(".") || (typeof rule === "object" && "at" in rule && Math.max(...rule.at) > 0),
+    );
     for (const { component, trigger } of role.timers.values()) {
       if (trigger.kind !== "after") continue;
       const rule = component === instance.component ? (lookUp(own?.timers, trigger.timer) ?? "whole") : { component };
@@ -99,6 +103,7 @@ export class OwnershipCheck implements StateGuard {
     // A constant may refer to a helper object with state, whose own rules apply.
     const helpers = new Set(roots.flatMap(([place, value]) => (place instanceof RecordPlace ? [value] : [])));
     for (const [place, value] of roots) if (place instanceof ConstantPlace) this.#protect(place, value, helpers);
+    for (const [place, value] of roots) if (place instanceof ReplicaPlace) place.noteValue(value);
   }
 
   begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
@@ -271,7 +276,13 @@ class ConstantPlace extends UniformPlace {
 }
 
 class ReplicaPlace extends UniformPlace {
-  override write(): void {
+  /** The containers of a replica are found as handlers receive them, which takes views. */
+  noteValue(value: unknown): void {
+    if (typeof value === "object" && value !== null) this.check.needsViews = true;
+  }
+
+  override write(_previous?: unknown, next?: unknown): void {
+    this.noteValue(next);
     if (this.check.scope.isReplicated) return;
     this.check.refuse(this.field, [], `wrote to the replica of ${this.field}, but does not run on all partitions`);
   }

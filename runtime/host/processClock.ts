@@ -60,14 +60,17 @@ export class ProcessClock implements TimerClock {
   }
 
   set(handler: string, key: string | undefined, milliseconds: number): void {
-    this.clear(handler, key);
     let pending = this.#pending.get(handler);
     if (pending === undefined) this.#pending.set(handler, (pending = { lanes: new Map(), timers: new Map() }));
+    // The entry of an earlier setting is overwritten, which is cheaper than deleting it first.
+    const earlier = pending.timers.get(key);
+    if (earlier !== undefined) remove(earlier, pending);
+    this.#clearLate(handler, key);
     let lane = pending.lanes.get(milliseconds);
     if (lane === undefined) {
       lane = { milliseconds, first: undefined, last: undefined, alarm: undefined };
       pending.lanes.set(milliseconds, lane);
-      this.#setAlarm(handler, lane, milliseconds);
+      this.#setAlarm(handler, pending, lane, milliseconds);
     }
     const timer: Timer = { key, due: performance.now() + milliseconds, lane, earlier: lane.last, later: undefined };
     if (lane.last === undefined) lane.first = timer;
@@ -76,26 +79,27 @@ export class ProcessClock implements TimerClock {
     pending.timers.set(key, timer);
   }
 
-  #setAlarm(handler: string, lane: Lane, milliseconds: number): void {
+  #setAlarm(handler: string, pending: Pending, lane: Lane, milliseconds: number): void {
     lane.alarm = setTimeout(
       () => {
-        this.#ring(handler, lane);
+        this.#ring(handler, pending, lane);
       },
       Math.min(milliseconds, LONGEST_TIMEOUT),
     );
   }
 
-  #ring(handler: string, lane: Lane): void {
+  #ring(handler: string, pending: Pending, lane: Lane): void {
     const now = performance.now() + TOLERANCE_MILLISECONDS;
     const expired: Timer[] = [];
     for (let timer = lane.first; timer !== undefined && timer.due <= now; timer = timer.later) expired.push(timer);
     for (const timer of expired) {
       // An earlier handler may have cleared or reset this timer.
       if (timer !== lane.first) continue;
-      this.clear(handler, timer.key);
+      pending.timers.delete(timer.key);
+      remove(timer, pending);
       if (!this.#expire(handler, timer.key)) this.#defer(handler, timer.key);
     }
-    if (lane.first !== undefined) this.#setAlarm(handler, lane, lane.first.due - performance.now());
+    if (lane.first !== undefined) this.#setAlarm(handler, pending, lane, lane.first.due - performance.now());
   }
 
   /** Retries the deferred timers. */
@@ -119,14 +123,13 @@ export class ProcessClock implements TimerClock {
     const pending = this.#pending.get(handler);
     const timer = pending?.timers.get(key);
     if (pending !== undefined && timer !== undefined) {
-      const { lane } = timer;
       pending.timers.delete(key);
-      unlink(timer);
-      if (lane.first === undefined) {
-        clearTimeout(lane.alarm);
-        pending.lanes.delete(lane.milliseconds);
-      }
+      remove(timer, pending);
     }
+    this.#clearLate(handler, key);
+  }
+
+  #clearLate(handler: string, key: Key): void {
     if (this.#late.size === 0) return;
     const late = this.#late.get(handler);
     if (late?.delete(key) === true && late.size === 0) this.#late.delete(handler);
@@ -145,7 +148,8 @@ export class ProcessClock implements TimerClock {
   }
 }
 
-function unlink(timer: Timer): void {
+/** Removes a timer from its lane, and the lane if it is then empty. */
+function remove(timer: Timer, { lanes }: Pending): void {
   const { lane, earlier, later } = timer;
   if (earlier === undefined) lane.first = later;
   else earlier.later = later;
@@ -153,4 +157,7 @@ function unlink(timer: Timer): void {
   else later.earlier = earlier;
   // A dead timer in the old generation would otherwise keep its successors alive through minor collections.
   timer.earlier = timer.later = undefined;
+  if (lane.first !== undefined) return;
+  clearTimeout(lane.alarm);
+  lanes.delete(lane.milliseconds);
 }

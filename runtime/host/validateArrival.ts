@@ -4,6 +4,7 @@ import { partitionOf } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import type { Incoming } from "../wire/message.ts";
 import { discriminantOf } from "../routing/variants.ts";
+import { offerDecoded } from "../wire/codec/payloadDecoder.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
 
 /**
@@ -25,6 +26,7 @@ export function findArrivalProblem(
   // The transport admits forwards, which carry the original sender, only from the node's own components.
   const read = handler.input?.read(from.role, payload);
   if (read === undefined || read.problem !== undefined) return read?.problem;
+  offerDecoded(payload, read.payload);
   const { variant } = handler;
   if (variant !== undefined && discriminantOf(read.payload, variant) !== variant.value)
     return "it is of another variant";

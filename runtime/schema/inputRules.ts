@@ -10,6 +10,7 @@ import type { HandlerSchema, ProtocolSchema, RoleSchema, Schema } from "../../de
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { compileAcceptor } from "./compileAcceptor.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
@@ -61,6 +62,8 @@ export function createInputRules(
   const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
   const declared: Schema = described?.payload ?? { kind: "undefined" };
   const validate = createValidator(declared, schema.definitions, "message");
+  let accepts: ((payload: unknown) => boolean) | undefined;
+  let reads = 0;
   const senders = new Set(described?.senders);
   const findSenderProblem = (sender: string): string | undefined => {
     if (senders.has(sender)) return undefined;
@@ -82,7 +85,8 @@ export function createInputRules(
       if (problem !== undefined) return { problem };
       try {
         const payload = decodeMessage(bytes, shapes.reading, HEADROOM);
-        const mismatch = validate(payload);
+        if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
+        const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
       } catch (error) {
         if (!(error instanceof PayloadError)) throw error;
@@ -91,6 +95,9 @@ export function createInputRules(
     },
   };
 }
+
+/** Generating code would slow down simulations, whose deployments see few messages. */
+const READS_BEFORE_COMPILING = 256;
 
 /** A forward wraps the payload, and must not exceed the nesting limit where the original handler does not. */
 const HEADROOM = 16;

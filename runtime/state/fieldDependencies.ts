@@ -17,6 +17,10 @@ export class FieldDependencies {
   #count = 0;
   #activation = 1;
   #latest = 0;
+  /** What the activation of a compiled instance has done with containers. */
+  #containerField: FieldSlot | undefined;
+  #usesSeveral = false;
+  #stores = false;
 
   touch(slot: FieldSlot): void {
     if (slot.touchedBy === this.#activation) return;
@@ -24,9 +28,27 @@ export class FieldDependencies {
     this.#touched[this.#count++] = slot;
   }
 
+  /**
+   * Records that compiled code reads or assigns a container in a field. Without views, nothing tells where a stored
+   * container came from. It can come to be in two fields only if one activation uses both, and stores some container.
+   */
+  noteContainerIn(slot: FieldSlot): void {
+    if ((this.#containerField ??= slot) === slot) return;
+    this.#usesSeveral = true;
+    if (this.#stores) this.shared = true;
+  }
+
+  /** Records that compiled code stores a container. */
+  noteStored(): void {
+    this.#stores = true;
+    if (this.#usesSeveral) this.shared = true;
+  }
+
   begin(): void {
     this.#activation++;
     this.#count = 0;
+    this.#containerField = undefined;
+    this.#usesSeveral = this.#stores = false;
   }
 
   /** The latest record on which any field depends. */

@@ -85,8 +85,8 @@ class WrittenEntries implements ChangeListener {
     this.child(record, name);
   }
 
-  removal(record: Record<string, unknown>, name: string): void {
-    this.child(record, name);
+  removal(container: object, key: unknown): void {
+    this.child(container, key as CellStep);
   }
 
   elements(array: unknown[]): void {

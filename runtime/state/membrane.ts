@@ -20,6 +20,8 @@ export interface StateMembrane extends Membrane {
   peek(field: string): unknown;
   /** Returns a read-only view of the instance between two activations. */
   inspect(id: string): object;
+  /** Returns the undo log if the instance's code logs its own writes, and undefined if it runs on views. */
+  compiledLog(): StateActivity | undefined;
   /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;
 }
@@ -30,6 +32,8 @@ export interface StateGuard {
   field(name: string): Place | undefined;
   /** True if {@link follow} must be called for every container that a handler receives. */
   readonly followsReplicas: boolean;
+  /** True once the rules reach below the keys of a field, where compiled code has no views. */
+  readonly needsViews: boolean;
   follow(container: object, holder: object): void;
   /** Checks the changes of a handler that has returned. */
   conclude(activity: StateActivity): void;

@@ -32,7 +32,8 @@ import { OPAQUE } from "../../decorators/ambient.ts";
 
 /** An entry of the undo log. Changes are undone in reverse order. */
 export interface Change {
-  undo(): void;
+  /** @param afterwards Receives work that is needed once for a container, when all changes have been undone. */
+  undo(afterwards: Map<object, () => void>): void;
   /** Reports the changed location. The listener reads the new value from the state. */
   report(to: ChangeListener): void;
 }
@@ -42,8 +43,8 @@ export interface ChangeListener {
   entry(map: Map<unknown, unknown>, key: unknown): void;
   member(set: Set<unknown>, member: unknown): void;
   property(record: Record<string, unknown>, name: string): void;
-  /** Reports a deleted property. If the property exists, it was re-added at the end. */
-  removal(record: Record<string, unknown>, name: string): void;
+  /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
+  removal(container: object, key: unknown): void;
   /** Reports the elements in `[from, to)`. The length may also have changed. */
   elements(array: unknown[], from: number, to: number): void;
 }
@@ -58,6 +59,9 @@ export interface StateActivity {
 }
 
 const FEW_CHANGES = 16;
+
+/** Holds the tracker whose undo log compiled code appends to, while a handler of a compiled instance runs. */
+export const compiledActivation: { tracker: StateTracker | undefined } = { tracker: undefined };
 
 /** Tests whether a value came from the topology, and so is configuration instead of state. */
 export function isBound(value: unknown): boolean {
@@ -79,6 +83,11 @@ export class StateTracker implements WatchedState {
   opensRecords = true;
   /** Knows the containers that the locals of continuations may hold, once there are any. */
   held: { lend(container: object): object | undefined } | undefined = undefined;
+  /**
+   * True while the instance's code logs its own writes. Handlers then receive the containers themselves, except for those
+   * whose keys the guard checks.
+   */
+  isCompiled = false;
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   private readonly holders = new WeakMap<object, Holder[]>();
@@ -104,6 +113,8 @@ export class StateTracker implements WatchedState {
       view,
       begin: () => {
         this.finish();
+        if (this.isCompiled && this.guard?.needsViews === true) this.isCompiled = false;
+        if (this.isCompiled) compiledActivation.tracker = this;
       },
       conclude: () => {
         if (this.opened.size !== 0) this.opened.close(this);
@@ -130,12 +141,14 @@ export class StateTracker implements WatchedState {
   /** Returns the handler's view of the value that `holder` stores under `key`. */
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
+    if (this.isCompiled && place === undefined) return value;
     if (this.tracksPaths) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return value;
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
     if (held !== undefined) return held;
     if (place?.holds(value) === true) return this.lendAt(value, holder, place);
+    if (this.isCompiled) return value;
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
   }
 
@@ -162,6 +175,10 @@ export class StateTracker implements WatchedState {
   /** Returns the raw value to store when a handler writes `value`, which may be a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
     if (typeof value !== "object" || value === null) return value;
+    if (this.isCompiled) {
+      this.noteStored(value);
+      if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
+    }
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
     if (isLattice(value)) this.checkPlacement(value, holder);
@@ -171,6 +188,11 @@ export class StateTracker implements WatchedState {
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
     return value;
+  }
+
+  /** Records that compiled code stores a value, which another field may hold too. */
+  noteStored(value: unknown): void {
+    if (typeof value === "object" && value !== null) this.dependencies?.noteStored();
   }
 
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
@@ -238,12 +260,15 @@ export class StateTracker implements WatchedState {
   private rollback(): void {
     if (this.opened.size !== 0) this.opened.restore();
     for (const collection of this.overlaid) collection.dropOverlay();
-    for (let change = this.changes.pop(); change !== undefined; change = this.changes.pop()) change.undo();
+    const afterwards = new Map<object, () => void>();
+    for (let change = this.changes.pop(); change !== undefined; change = this.changes.pop()) change.undo(afterwards);
+    for (const work of afterwards.values()) work();
     for (const [bytes, before] of this.bytes) bytes.set(before);
     this.finish();
   }
 
   private finish(): void {
+    compiledActivation.tracker = undefined;
     if (this.opened.size !== 0) this.opened.close(this);
     // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;

@@ -28,7 +28,7 @@ export function rawOf(value: object): object | undefined {
   return (value as { readonly [VIEWED]?: object })[VIEWED] ?? lattices.get(value);
 }
 
-function isView(value: object): boolean {
+export function isView(value: object): boolean {
   return (value as { readonly [VIEWED]?: object })[VIEWED] !== undefined;
 }
 

@@ -4,7 +4,7 @@ import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 
 /** Saves a range of elements and the array's length. */
-class RangeChange implements Change {
+export class RangeChange implements Change {
   private readonly length: number;
   private readonly elements: unknown[];
 
@@ -36,7 +36,7 @@ class RangeChange implements Change {
  * elements.
  */
 export class TrackedArray implements ProxyHandler<unknown[]> {
-  private constructor(
+  constructor(
     private readonly raw: unknown[],
     private readonly tracker: StateTracker,
     private readonly place: Place | undefined,
@@ -156,7 +156,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
 }
 
 /** Returns the array index that a property name denotes, or -1. */
-function indexOf(property: string | symbol): number {
+export function indexOf(property: string | symbol): number {
   if (typeof property !== "string" || property.length > 10) return -1;
   const first = property.charCodeAt(0);
   if (!(first >= 0x30 && first <= 0x39)) return -1;

@@ -256,7 +256,8 @@ function readMessage(
 ): MessageFrame {
   const to = readVarint(bytes, end);
   const from = readVarint(bytes, end);
-  const payload = new Uint8Array(bytes.buffer, bytes.byteOffset + cursor, end - cursor);
+  if (bytes !== chunk.bytes) chunk = { bytes, buffer: bytes.buffer, offset: bytes.byteOffset };
+  const payload = new Uint8Array(chunk.buffer, chunk.offset + cursor, end - cursor);
   return { kind: "message", handler, to, from, payload, stamp, round, fragment };
 }
 
@@ -292,6 +293,8 @@ const MAX_SEQUENCE_BYTES = 8;
 const SHORT_COPY = 12;
 
 let cursor = 0;
+/** The bytes of the last frame, which many frames share. Reading `buffer` is a native call. */
+let chunk: { bytes?: Uint8Array; buffer: ArrayBufferLike; offset: number } = { buffer: new ArrayBuffer(0), offset: 0 };
 
 function readVarint(bytes: Uint8Array, end: number): number {
   let value = 0;

@@ -10,6 +10,7 @@ import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { MAX_NESTING } from "./plainData.ts";
 import { typedArrayClass } from "./typedArrays.ts";
+import { skipItem, Unread, UNREAD_DEPTH } from "./unread.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 
@@ -51,11 +52,23 @@ const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_N
  * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
  */
 export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
+  if (headroom === 0 && validated.bytes === bytes) {
+    validated.bytes = undefined;
+    return validated.payload;
+  }
   const before = notANumberCount;
   const payload = decodePayload(bytes, site, headroom);
   if (notANumberCount > before) throw notANumber(payload);
   return payload;
 }
+
+/** Lets the next {@link decodeMessage} of these bytes return a payload that was decoded only to be validated. */
+export function offerDecoded(bytes: Uint8Array, payload: unknown): void {
+  validated.bytes = bytes;
+  validated.payload = payload;
+}
+
+const validated: { bytes: Uint8Array | undefined; payload: unknown } = { bytes: undefined, payload: undefined };
 
 /**
  * Decodes a payload into a fresh, deeply frozen value.
@@ -65,6 +78,7 @@ export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom =
  * @throws PayloadError when the bytes are not exactly one payload.
  */
 export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
+  validated.bytes = undefined;
   from.headroom = headroom;
   from.source = bytes;
   from.position = 0;
@@ -80,12 +94,13 @@ type RecordReader = (depth: number, site: DecodingSite) => object;
 
 /** A site whose decoded records mostly have one shape: a message type, or a property of one. */
 export class DecodingSite extends LearnedShapes<RecordReader> {
-  constructor() {
-    super(makeRecordReader);
+  /** @param needed If it is given, the other properties of the outermost record may stay {@link Unread}. */
+  constructor(needed?: readonly string[]) {
+    super((names) => makeRecordReader(names, needed ?? names));
   }
 }
 
-function makeRecordReader(names: readonly string[]): RecordReader | undefined {
+function makeRecordReader(names: readonly string[], needed: readonly string[]): RecordReader | undefined {
   const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const reads = properties.map(({ name, value, site }, index) => {
     const bytes = encodedName(name);
@@ -96,7 +111,7 @@ function makeRecordReader(names: readonly string[]): RecordReader | undefined {
     return `position = from.position;
       if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = read(depth + 1, ${site});`;
+      const ${value} = ${needed.includes(name) ? "read" : "pass"}(depth + 1, ${site});`;
   });
   const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};
@@ -107,7 +122,7 @@ function makeRecordReader(names: readonly string[]): RecordReader | undefined {
   };
   const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite()]));
   return compile(
-    { from, read, readOther, freeze: Object.freeze, ...sites },
+    { from, read, pass, readOther, freeze: Object.freeze, ...sites },
     `(depth, site) => {
       const { source } = from;
       let position;
@@ -140,6 +155,17 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
     default:
       return readSimple(first);
   }
+}
+
+/** Leaves an array or a record encoded, if it can. */
+function pass(depth: number, site: DecodingSite): unknown {
+  const { source, position } = from;
+  const major = (source[position] ?? 0) >> 5;
+  const end = (major === 4 || major === 5) && depth + UNREAD_DEPTH < MAX_NESTING ? skipItem(source, position, 0) : -1;
+  if (end < 0) return read(depth, site);
+  from.position = end;
+  from.weight += HEAVY;
+  return new Unread(source, position, end);
 }
 
 function readSimple(first: number): unknown {

@@ -9,6 +9,7 @@ import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
+import { Unread, UNREAD_DEPTH } from "./unread.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
 
@@ -55,15 +56,68 @@ const utf8 = new TextEncoder();
  * @throws PayloadError with the path of the first value that is not plain data.
  */
 export function encodePayload(payload: unknown, site?: EncodingSite, keepsUndefined = false): Uint8Array {
-  if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
-  out.busy = true;
-  out.keepsUndefined = keepsUndefined;
-  out.start = out.position;
+  begin(keepsUndefined);
   try {
     write(payload, 0, site);
   } catch (error) {
     out.position = out.start;
     throw error === REFUSED ? explainRefusal(payload) : error;
+  } finally {
+    out.busy = false;
+  }
+  return new Uint8Array(out.buffer, out.start, out.position - out.start);
+}
+
+function begin(keepsUndefined: boolean): void {
+  if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
+  out.busy = true;
+  out.keepsUndefined = keepsUndefined;
+  out.start = out.position;
+}
+
+/** Writes the items of a payload in order, for a producer that would otherwise build arrays only to have them encoded. */
+export const items = {
+  /** Begins an array. Its elements are the next items. */
+  array(length: number): void {
+    writeHead(0x80, length);
+  },
+
+  /** @throws PayloadError when the value is not plain data. */
+  value(value: unknown, site?: EncodingSite): void {
+    try {
+      write(value, 0, site);
+    } catch (error) {
+      throw error === REFUSED ? explainRefusal(value) : error;
+    }
+  },
+
+  /** Begins an array whose length is not known yet, and returns the argument of {@link closeArray}. */
+  openArray(): number {
+    writeByte(0x80);
+    return out.position - out.start;
+  },
+
+  closeArray(opened: number, length: number): void {
+    const head = length < ONE_BYTE_HEAD ? 0 : 4;
+    reserve(head);
+    const [start, end] = [out.start + opened, out.position];
+    out.slab[start - 1] = 0x80 | (head === 0 ? length : 26);
+    if (head === 0) return;
+    out.slab.copyWithin(start + head, start, end);
+    out.position = start;
+    writeUnsigned(length, head);
+    out.position = end + head;
+  },
+};
+
+/** Encodes the one item that `produce` writes through {@link items}. The producer must limit its own nesting. */
+export function encodeItems(produce: () => void): Uint8Array {
+  begin(false);
+  try {
+    produce();
+  } catch (error) {
+    out.position = out.start;
+    throw error;
   } finally {
     out.busy = false;
   }
@@ -132,6 +186,7 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
   const received = lastRead.indexOf(value);
   // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
+  if (value instanceof Unread) return writeUnread(value, depth);
   switch (kindOf(value)) {
     case "record":
       return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
@@ -169,6 +224,13 @@ function writeReceived(index: number): void {
   out.position += length;
 }
 
+function writeUnread({ source, start, end }: Unread, depth: number): void {
+  if (depth + UNREAD_DEPTH >= MAX_NESTING) throw REFUSED;
+  reserve(end - start);
+  out.slab.set(source.subarray(start, end), out.position);
+  out.position += end - start;
+}
+
 function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, site: EncodingSite | undefined): void {
   const names = Object.keys(value);
   if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
@@ -188,8 +250,9 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
 }
 
 function writeArray(value: readonly unknown[], depth: number, site: EncodingSite | undefined): void {
-  writeHead(0x80, value.length);
-  for (const element of value) write(element, depth + 1, site);
+  const { length } = value;
+  writeHead(0x80, length);
+  for (let index = 0; index < length; index++) write(value[index], depth + 1, site);
 }
 
 function writeMap(value: ReadonlyMap<unknown, unknown>, depth: number, site: EncodingSite | undefined): void {

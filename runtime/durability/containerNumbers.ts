@@ -1,0 +1,57 @@
+/** A constructor that returns its argument, so that a subclass adds its private fields to that object. */
+// oxlint-disable-next-line typescript/no-extraneous-class
+class Existing {
+  constructor(container: object) {
+    return container;
+  }
+}
+
+/** Private fields are invisible to spreads, reflection and the encoder. */
+class Stamp extends Existing {
+  /** The numbering that {@link Stamp.#number} belongs to. */
+  #numbers: ContainerNumbers;
+  #number: number | undefined;
+
+  constructor(container: object, numbers: ContainerNumbers, number: number | undefined) {
+    super(container);
+    this.#numbers = numbers;
+    this.#number = number;
+  }
+
+  static read(container: object, numbers: ContainerNumbers): number | undefined {
+    return #numbers in container && container.#numbers === numbers ? container.#number : undefined;
+  }
+
+  /** Returns false if the container cannot take a stamp, or has that of another numbering in use. */
+  static write(container: object, numbers: ContainerNumbers, number: number | undefined): boolean {
+    if (!(#numbers in container))
+      return Object.isExtensible(container) && #numbers in new Stamp(container, numbers, number);
+    if (container.#numbers !== numbers && !container.#numbers.isRetired) return false;
+    container.#numbers = numbers;
+    container.#number = number;
+    return true;
+  }
+}
+
+/**
+ * The numbers of the containers in one log, since its last snapshot. A container carries its own number where it can,
+ * because an entry of a large WeakMap costs the garbage collector more than the rest of a durable write.
+ */
+export class ContainerNumbers {
+  /** True once a snapshot has replaced this numbering. */
+  isRetired = false;
+  #others: WeakMap<object, number> | undefined;
+
+  get(container: object): number | undefined {
+    return Stamp.read(container, this) ?? this.#others?.get(container);
+  }
+
+  set(container: object, number: number): void {
+    if (!Stamp.write(container, this, number)) (this.#others ??= new WeakMap()).set(container, number);
+  }
+
+  delete(container: object): void {
+    Stamp.write(container, this, undefined);
+    this.#others?.delete(container);
+  }
+}

@@ -12,6 +12,7 @@ import { measureCpu } from "../tools/bench/cpuTime.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
 import { warmUp } from "../tools/bench/warmUp.ts";
+import { compileForRuns } from "../tools/build/compileForRuns.ts";
 import type { ProfileEntry } from "../tools/cluster/supervisor/profile.ts";
 import { RunningSystem } from "../tools/cluster/supervisor/runningSystem.ts";
 import system from "../samples/paxos/bench.ts";
@@ -59,6 +60,7 @@ interface Sample {
 async function startRuntime(): Promise<Contender> {
   const pathOf = (file: string): string => fileURLToPath(new URL(`../samples/paxos/${file}`, import.meta.url));
   process.env["TMPDIR"] = DATA; // a run stores its durable state in the temporary directory by default
+  compileForRuns(pathOf("."));
   const running = await RunningSystem.start(system, {
     modulePath: pathOf("bench.ts"),
     rewritten,

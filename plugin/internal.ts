@@ -17,6 +17,7 @@ export {
   type RoleDescription,
   describeRoles,
 } from "./describe/describeRoles.ts";
+export type { CompiledClass } from "./emit/compiled/compileHotPath.ts";
 export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
 export { replaceFiles } from "./emit/output/replaceFiles.ts";
 export { ForeignFileError, type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
@@ -46,6 +47,7 @@ export {
   type Pass,
   compile,
   compileProject,
+  hotPathOf,
   outputIndex,
 } from "./pipeline.ts";
 export type { RoleRewrites } from "./planner/inferRewrites.ts";

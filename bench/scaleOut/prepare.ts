@@ -4,6 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { baseAndRewritten, type Contender } from "../../tools/bench/contenders.ts";
+import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import type { Entry } from "./suite.ts";
 
@@ -13,6 +14,7 @@ const generated = join(repository, "bench", "generated");
 
 export async function prepare(entry: Entry, partitions: readonly number[]): Promise<readonly Contender[]> {
   const folder = entry.plan === undefined ? join(repository, entry.folder) : build(entry, entry.plan);
+  compileForRuns(folder);
   const own = join(folder, "bench.ts");
   const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
   const system = entry.modules ? here(entry.modules.system) : existsSync(own) ? own : join(folder, "run.ts");

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
 import { roleOf, roleSchemaOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
+import { storeHotPath } from "../build/compileForRuns.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
@@ -44,6 +45,8 @@ export function rewrittenFile(folder: string): string {
 export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
   readonly system: SystemDefinition;
   readonly rewritten: Rewritten;
+  /** Brings the compiled code up to date. A command calls it before it starts processes or writes a bundle. */
+  readonly compileHotPath?: (() => void) | undefined;
 }
 
 /**
@@ -53,10 +56,14 @@ export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
  * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
 export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
-  const { system, compiled } = await loadSystemFrom(systemFile(folder), io);
+  const { system, compiled, compileHotPath } = await loadSystemFrom(systemFile(folder), io);
   requireTypes(system, compiled, folder, io);
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
-  return { system, rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io) };
+  return {
+    system,
+    compileHotPath,
+    rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io),
+  };
 }
 
 /** @throws UsageError when the system has nothing that generates load. */
@@ -85,9 +92,9 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
 
 /** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
 export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
-  const { system, compiled } = await loadSystemFrom(benchFile(folder), io);
+  const { system, compiled, compileHotPath } = await loadSystemFrom(benchFile(folder), io);
   requireDriver(system);
-  return { system, rewritten: await loadCurrentRewrite(folder, compiled, io) };
+  return { system, compileHotPath, rewritten: await loadCurrentRewrite(folder, compiled, io) };
 }
 
 /** The information needed to generate a system from a protocol's source. */
@@ -134,17 +141,21 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
 async function loadSystemFrom(
   file: string,
   io: Io,
-): Promise<{ readonly system: SystemDefinition; readonly compiled: CompileResult | undefined }> {
+): Promise<Omit<LoadedSystem, "rewritten"> & { readonly compiled: CompileResult | undefined }> {
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
-    const { source, compiled } = readSource(dirname(file), io) ?? {};
+    const { source, compiled, compileHotPath } = readSource(dirname(file), io) ?? {};
     requireSameClasses(declared, await importAll(source?.modules ?? [], io), displayPath(file, io.cwd));
-    return { system: source === undefined ? declared : { ...declared, schema: source.spec.schema }, compiled };
+    return {
+      system: source === undefined ? declared : { ...declared, schema: source.spec.schema },
+      compiled,
+      compileHotPath,
+    };
   }
-  const { source, compiled } = requireSource(file, io);
+  const { source, compiled, compileHotPath } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
   const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
-  return { system: withModules(generated, source), compiled };
+  return { system: withModules(generated, source), compiled, compileHotPath };
 }
 
 /** The schema names roles, so it would also match a subclass, or a class of the same name that is declared elsewhere. */
@@ -164,6 +175,7 @@ function requireSameClasses(system: SystemDefinition, modules: readonly object[]
 interface OpenedSource {
   readonly source: ProtocolSource;
   readonly compiled: CompileResult;
+  readonly compileHotPath: () => void;
 }
 
 async function loadCurrentRewrite(
@@ -228,7 +240,11 @@ function readSource(folder: string, io: Io): OpenedSource | undefined {
   const compiled = compileProject(opened.project, { typeCheckOutput: false });
   const { protocol, schema } = compiled;
   const spec = deriveWorkload(folder, protocol, schema ?? deriveSchema(opened.project, protocol));
-  return { source: { spec, modules: roleModules(opened.project.root, protocol) }, compiled };
+  return {
+    source: { spec, modules: roleModules(opened.project.root, protocol) },
+    compiled,
+    compileHotPath: () => void storeHotPath(opened.project, compiled),
+  };
 }
 
 function unreadableProtocol(path: string, { code, message }: Diagnostic): UsageError {

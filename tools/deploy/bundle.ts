@@ -35,7 +35,13 @@ export async function createBundle({ modulePath, rewrittenPath, schema, tsconfig
   const directory = temporaryDirectory("riven-bundle-");
   try {
     const outfile = join(directory.path, "bundle.mjs");
-    await bundleModules({ entry, outfile, tsconfig, standaloneRoot: dirname(modulePath) });
+    await bundleModules({
+      entry,
+      outfile,
+      tsconfig,
+      compiled: dirname(modulePath),
+      standaloneRoot: dirname(modulePath),
+    });
     const text = readFileSync(outfile, "utf8");
     const build = digest(text);
     return { text: `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`, build };

@@ -56,7 +56,7 @@ const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, 
 const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");
 const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
 const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
-const NAME_HELPER = /^var __name\d* = \(target, value\) => /m;
+const NAME_HELPER = /^(var __name\d* = \(target, value\) => )(__defProp.*);$/m;
 
 /** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
 const OWN = ["decorators", "runtime", "plugin", "tools"].map(
@@ -114,11 +114,18 @@ export function withInlineMap({ code, map }: BoundModule): string {
 }
 
 function bindHelpers(code: string): string {
-  return (
-    code
-      .replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`)
-      // Naming a closure costs more than creating it. Arrow functions have no prototype.
-      .replace(NAME_HELPER, "$&target.prototype === undefined ? target : ")
+  return withCheapNames(code.replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`));
+}
+
+/**
+ * Patches the helper of esbuild's `keepNames`. Naming a closure costs more than creating it, so the helper skips arrow
+ * functions, which have no prototype. Naming a class puts it in V8's dictionary mode, which slows `instanceof` and static
+ * calls. Enumerating an object that inherits from the class ends that mode.
+ */
+export function withCheapNames(code: string): string {
+  return code.replace(
+    NAME_HELPER,
+    "$1{ if (target.prototype !== undefined && target.name !== value) for (var _ in Object.create($2)); return target; };",
   );
 }
 

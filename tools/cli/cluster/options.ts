@@ -72,8 +72,13 @@ export async function loadProgram(folder: string, io: Io, asWritten?: boolean): 
   );
 }
 
-export function bundleProgram(folder: string, io: Io, { system, rewritten }: LoadedSystem): Promise<Bundle> {
+export function bundleProgram(
+  folder: string,
+  io: Io,
+  { system, rewritten, compileHotPath }: LoadedSystem,
+): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
+  compileHotPath?.();
   return createBundle({
     modulePath: systemFile(path),
     rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),

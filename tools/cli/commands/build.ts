@@ -1,13 +1,17 @@
 import { join } from "node:path";
 import { Option, type Command } from "commander";
+import { storeHotPath } from "../../build/compileForRuns.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
   compile,
+  type CompiledClass,
+  compileProject,
   type CompileResult,
   type Difference,
   type EmittedFile,
   ForeignFileError,
+  openProject,
   OUTPUT_FOLDER,
   relativePath,
   writeEmitted,
@@ -33,6 +37,7 @@ export function declareBuild(program: Command, run: Run): void {
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
+        "Also compiles the hot path of the roles and components, for runs and bundles. " +
         "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
     .argument("[folder]", "the protocol's folder", ".")
@@ -56,7 +61,27 @@ export function declareBuild(program: Command, run: Run): void {
 function build(folder: string, options: BuildOptions, context: Context): Outcome | Promise<Outcome> {
   const path = existingFolder(folder, context.io.cwd);
   const write = (compiled: CompileResult): Outcome => verifyAndWrite(path, compiled, options, context);
-  return options.watch === true ? watchAndBuild(path, write, context) : write(compile(path));
+  if (options.watch === true) return watchAndBuild(path, write, context);
+  const opened = openProject(path);
+  if (opened.diagnostics !== undefined) return write(compile(path));
+  const compiled = compileProject(opened.project);
+  const outcome = write(compiled);
+  if (options.check === true || outcome.diagnostics.some(({ severity }) => severity === "error")) return outcome;
+  const classes = storeHotPath(opened.project, compiled);
+  const report = describeHotPath(classes, (file) => displayPath(join(compiled.root, file), context.io.cwd));
+  return { ...outcome, text: [outcome.text, ...report].join("\n"), result: { ...outcome.result, compiled: classes } };
+}
+
+function describeHotPath(classes: readonly CompiledClass[], place: (file: string) => string): readonly string[] {
+  const nameOf = ({ role, component }: CompiledClass): string =>
+    component === undefined ? role : `${role}.${component}`;
+  const compiled = classes.filter(({ obstacle }) => obstacle === undefined).map(nameOf);
+  const others = classes.flatMap((one) => {
+    if (one.obstacle === undefined) return [];
+    const { what, span } = one.obstacle;
+    return [`did not compile ${nameOf(one)}, because of ${what} at ${place(span.file)}:${String(span.line)}`];
+  });
+  return [...(compiled.length === 0 ? [] : [`compiled ${compiled.join(", ")}`]), ...others];
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {

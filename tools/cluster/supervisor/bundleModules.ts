@@ -8,7 +8,8 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } 
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
-import { bindModule, isProjectModule, withInlineMap } from "../../loader/bindModule.ts";
+import { bindModule, isProjectModule, withCheapNames, withInlineMap } from "../../loader/bindModule.ts";
+import { COMPILED_CODE_PATH, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -21,6 +22,8 @@ export interface BundleOptions {
   readonly rewrite?: (path: string, text: string) => Promise<string>;
   /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
+  /** The folder of a protocol whose compiled code replaces its source, as far as that code is up to date. */
+  readonly compiled?: string | undefined;
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
   /**
@@ -60,11 +63,11 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      plugins: [compiledCode, overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
       ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
-    for (const { path, text } of outputFiles) writeFileSync(path, text.replace(NAMES_ALL, NAMES_CLASSES));
+    for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
     return [...inputs].sort();
   } catch (error) {
     throw describe(error);
@@ -74,15 +77,17 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
 const REQUIRE =
   'import { createRequire as rivenCreateRequire } from "node:module"; const require = rivenCreateRequire(import.meta.url);';
 
-/**
- * esbuild's `keepNames` helper also names functions, which costs a handler more than creating a small closure does. The
- * patched helper skips arrow functions, which have no prototype.
- */
-const NAMES_ALL = "var __name = (target, value) => ";
-const NAMES_CLASSES = `${NAMES_ALL}target.prototype === undefined ? target : `;
-
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
+
+const compiledCode: Plugin = {
+  name: "compiled-code",
+  setup(builder) {
+    builder.onResolve({ filter: /^riven:compiled$/ }, ({ kind }) =>
+      builder.resolve(COMPILED_CODE_PATH, { kind, resolveDir: dirname(COMPILED_CODE_PATH) }),
+    );
+  },
+};
 
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   return {
@@ -104,14 +109,18 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, inputs: Set<string>): Plugin {
+function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: BundleOptions, inputs: Set<string>): Plugin {
+  const replaced = compiled === undefined ? {} : readCompiled(compiled);
   return {
     name: "sources",
     setup(builder) {
       builder.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
         if (overlay?.[path] === undefined) inputs.add(path);
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
-        const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
+        const written = (overlay?.[path] ?? replaced[path] ?? (await readFile(path, "utf8"))).replace(
+          /^\uFEFF?#!/,
+          "//",
+        );
         const text = (await rewrite?.(path, written)) ?? written;
         const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
         const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;

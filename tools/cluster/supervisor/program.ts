@@ -18,9 +18,14 @@ export interface Program extends TemporaryDirectory {
  *
  * @param modules The absolute paths of the modules that the processes import.
  * @param tsconfig The configuration that defines their import aliases and compiler options.
+ * @param compiled The protocol's folder.
  * @throws Error with the source location when a module cannot be compiled.
  */
-export async function writeProgram(modules: readonly string[], tsconfig: string | undefined): Promise<Program> {
+export async function writeProgram(
+  modules: readonly string[],
+  tsconfig: string | undefined,
+  compiled?: string,
+): Promise<Program> {
   const directory = temporaryDirectory("riven-program-");
   const file = join(directory.path, "child.mjs");
   const imports = modules.map((path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`);
@@ -28,7 +33,7 @@ export async function writeProgram(modules: readonly string[], tsconfig: string 
     const modules = { ${imports.join(", ")} };
     runChild((path) => modules[path]());`;
   try {
-    await bundleModules({ entry, outfile: file, tsconfig });
+    await bundleModules({ entry, outfile: file, tsconfig, compiled });
   } catch (error) {
     directory.release();
     throw error;

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createAuthority, writeCertificate } from "../certificates.ts";
 import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
 import {
@@ -124,7 +124,7 @@ export class RunningSystem {
         ...(system.generated?.modules ?? [modulePath]),
         ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
       ];
-      running.#program = await writeProgram(modules, options.tsconfig);
+      running.#program = await writeProgram(modules, options.tsconfig, dirname(modulePath));
       await running.#certify();
       await running.#begin([...running.#plans.values()]);
       await running.#await("running", running.#group.members);

@@ -1,0 +1,415 @@
+/**
+ * Finds all code that the instances of a class can run, and checks it against the allow-list. If the check passes, each
+ * change that the code makes to an object is an assignment, a `delete` or a call of one of the {@link MUTATORS}.
+ */
+import { ts } from "ts-morph";
+import type { Sources } from "../source/sources.ts";
+import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES } from "./library.ts";
+import { isWritten, lastOptional, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
+
+/** A construct for which a class keeps the membrane. */
+export class Uncompilable extends Error {
+  /** @param what A noun phrase. */
+  constructor(
+    readonly what: string,
+    readonly node: ts.Node,
+  ) {
+    super(what);
+  }
+}
+
+export interface ReachedCode {
+  /** The members and top-level declarations to instrument. */
+  readonly code: ReadonlySet<ts.Node>;
+  /** The classes, other than the given one, that the code names. */
+  readonly helpers: ReadonlySet<ts.ClassDeclaration>;
+  /** Those of them that extend an error. */
+  readonly errors: ReadonlySet<ts.ClassDeclaration>;
+}
+
+export interface Program {
+  readonly sources: Sources;
+  /** The classes of all roles and components. Only a host constructs them. */
+  readonly hosted: ReadonlySet<ts.Node>;
+  /** Tests for a file of the author's or the emitter's, which is TypeScript. */
+  readonly isOwn: (file: ts.SourceFile) => boolean;
+  /** Lists a file and the own files that it imports, directly or not. */
+  readonly importedBy: (file: ts.SourceFile) => readonly ts.SourceFile[];
+  /** Returns the name under which `riven` exports the value of an expression. */
+  readonly rivenName: (expression: ts.Expression) => string | undefined;
+}
+
+/** @throws Uncompilable at the first construct that is not on the allow-list. */
+export function reachCode(root: ts.ClassDeclaration, program: Program): ReachedCode {
+  const reach = new Reach(program);
+  reach.addClass(root, true);
+  for (const file of program.importedBy(root.getSourceFile())) reach.addInitialization(file);
+  // The set grows during the iteration.
+  for (const node of reach.code) visitEvaluated(node, (one) => reach.check(one));
+  return reach;
+}
+
+const Kind = ts.SyntaxKind;
+
+/** The syntax that needs no check of its own. Tokens, such as operators, keywords and literals, are allowed too. */
+const PLAIN: ReadonlySet<ts.SyntaxKind> = new Set([
+  ...[
+    Kind.Block,
+    Kind.EmptyStatement,
+    Kind.ExpressionStatement,
+    Kind.IfStatement,
+    Kind.DoStatement,
+    Kind.WhileStatement,
+  ],
+  ...[Kind.ForStatement, Kind.ForInStatement, Kind.ForOfStatement, Kind.ContinueStatement, Kind.BreakStatement],
+  ...[
+    Kind.ReturnStatement,
+    Kind.SwitchStatement,
+    Kind.CaseBlock,
+    Kind.CaseClause,
+    Kind.DefaultClause,
+    Kind.CatchClause,
+  ],
+  ...[Kind.LabeledStatement, Kind.ThrowStatement, Kind.TryStatement, Kind.VariableStatement, Kind.VariableDeclaration],
+  ...[Kind.VariableDeclarationList, Kind.ObjectBindingPattern, Kind.ArrayBindingPattern, Kind.Parameter],
+  ...[Kind.FunctionDeclaration, Kind.FunctionExpression, Kind.ArrowFunction, Kind.MethodDeclaration, Kind.Constructor],
+  ...[Kind.PropertyDeclaration, Kind.SemicolonClassElement, Kind.ArrayLiteralExpression, Kind.ObjectLiteralExpression],
+  ...[Kind.SpreadAssignment, Kind.SpreadElement, Kind.OmittedExpression, Kind.ComputedPropertyName, Kind.NewExpression],
+  ...[Kind.ParenthesizedExpression, Kind.TypeOfExpression, Kind.VoidExpression, Kind.DeleteExpression],
+  ...[Kind.PrefixUnaryExpression, Kind.PostfixUnaryExpression, Kind.BinaryExpression, Kind.ConditionalExpression],
+  ...[Kind.TemplateExpression, Kind.TemplateSpan, Kind.AsExpression, Kind.SatisfiesExpression, Kind.NonNullExpression],
+  Kind.TypeAssertionExpression,
+]);
+
+class Reach implements ReachedCode {
+  readonly code = new Set<ts.Node>();
+  readonly helpers = new Set<ts.ClassDeclaration>();
+  readonly errors = new Set<ts.ClassDeclaration>();
+  private readonly checker: ts.TypeChecker;
+
+  constructor(private readonly program: Program) {
+    this.checker = program.sources.checker;
+  }
+
+  /** Adds the instance members of a class and of its base classes. */
+  addClass(node: ts.ClassDeclaration, isHosted: boolean): void {
+    if (!isHosted && this.program.hosted.has(node)) refuse("a role that is used as a value", node.name ?? node);
+    if (node.name === undefined) refuse("a class without a name", node);
+    if (!isHosted) this.helpers.add(node);
+    this.checkDecorators(node);
+    for (const member of node.members) if (!isStatic(member)) this.code.add(member);
+    const base = node.heritageClauses?.find(({ token }) => token === Kind.ExtendsKeyword)?.types[0]?.expression;
+    if (base === undefined) return;
+    const global = this.globalName(base) ?? "";
+    if (!isHosted && VALUES.has(global) && global.endsWith("Error")) return void this.errors.add(node);
+    const declaration = this.declarationsOf(base).find(ts.isClassDeclaration);
+    if (declaration === undefined || !ts.isSourceFile(declaration.parent) || !this.program.isOwn(declaration.parent))
+      refuse(`the base class \`${base.getText()}\``, base);
+    this.addClass(declaration, isHosted);
+    if (this.errors.has(declaration)) this.errors.add(node);
+  }
+
+  /**
+   * Adds the code that runs when a module is loaded, if it can change the author's objects. It could store a function in a
+   * constant or a prototype, where a handler would find it without naming it.
+   */
+  addInitialization(file: ts.SourceFile): void {
+    const parts = file.statements.flatMap((statement): readonly ts.Node[] => {
+      if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
+      return ts.isClassDeclaration(statement) ? statement.members.filter(isStatic) : [statement];
+    });
+    for (const part of parts) if (this.acts(part) && this.namesOwnObject(part)) this.code.add(part);
+  }
+
+  private acts(root: ts.Node): boolean {
+    return this.has(root, (node) => {
+      if (ts.isFunctionLike(node)) return "skip";
+      return ts.isCallLikeExpression(node) || (ts.isExpression(node) && isWritten(node));
+    });
+  }
+
+  private namesOwnObject(root: ts.Node): boolean {
+    return this.has(root, (node) => {
+      if (!ts.isIdentifier(node) || !isReference(node)) return node.kind === Kind.ThisKeyword;
+      const isOutside = (one: ts.Declaration): boolean =>
+        this.program.isOwn(one.getSourceFile()) && ts.findAncestor(one, (ancestor) => ancestor === root) === undefined;
+      return this.declarationsOf(node).some(isOutside) && !isPrimitive(this.checker.getTypeAtLocation(node));
+    });
+  }
+
+  /** Searches evaluated code outside the arguments of Riven's functions. */
+  private has(root: ts.Node, test: (node: ts.Node) => boolean | "skip"): boolean {
+    let isFound = false;
+    visitEvaluated(root, (node) => {
+      const isRivens = ts.isCallExpression(node) && RIVEN_CALLS.has(this.program.rivenName(node.expression) ?? "");
+      const result = isRivens ? "skip" : test(node);
+      isFound ||= result === true;
+      return result === false;
+    });
+    return isFound;
+  }
+
+  /** Checks one node, and returns false if its children need no check. */
+  check(node: ts.Node): boolean {
+    if (ts.canHaveDecorators(node)) this.checkDecorators(node);
+    if (ts.isIdentifier(node)) this.checkIdentifier(node);
+    else if (ts.isCallExpression(node)) return this.checkCall(node);
+    else if (ts.isPropertyAccessExpression(node)) return this.checkAccess(node);
+    else if (ts.isElementAccessExpression(node)) this.checkTarget(node);
+    else if (ts.isBindingElement(node)) this.checkBinding(node);
+    else if (ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)) this.checkProperty(node);
+    else if (ts.isAccessor(node) && ts.isClassDeclaration(node.parent)) return true;
+    else if (ts.isRegularExpressionLiteral(node) && /\/[a-z]*[gy][a-z]*$/.test(node.text) && !isArgument(node))
+      refuse("a regular expression with a position", node);
+    else if (node.kind === Kind.AsyncKeyword || node.kind === Kind.AwaitKeyword) refuse("asynchronous code", node);
+    else if (node.kind === Kind.AsteriskToken && !ts.isBinaryExpression(node.parent)) refuse("a generator", node);
+    else if (ts.isPrivateIdentifier(node) || node.kind === Kind.AccessorKeyword) refuse("a private name", node);
+    else if (node.kind === Kind.ImportKeyword || (!ts.isToken(node) && !PLAIN.has(node.kind)))
+      refuse(`the syntax \`${excerpt(node)}\``, node);
+    return true;
+  }
+
+  private checkDecorators(node: ts.HasDecorators): void {
+    for (const decorator of ts.getDecorators(node) ?? []) {
+      const { expression } = decorator;
+      const name = this.program.rivenName(ts.isCallExpression(expression) ? expression.expression : expression);
+      if (name === undefined || name === "Forget" || RIVEN_CALLS.has(name) || name === "inert")
+        refuse(`the decorator \`${excerpt(decorator)}\``, decorator);
+    }
+  }
+
+  private checkIdentifier(node: ts.Identifier): void {
+    if (!isReference(node)) return;
+    const global = this.globalName(node);
+    if (global !== undefined) return void (VALUES.has(global) || refuse(`\`${global}\``, node));
+    const declarations = this.declarationsOf(node);
+    if (declarations.length === 0) refuse(`\`${node.text}\``, node);
+    for (const declaration of declarations) this.addDeclaration(declaration, node);
+  }
+
+  private addDeclaration(declaration: ts.Declaration, use: ts.Node): void {
+    if (ts.isInterfaceDeclaration(declaration) || ts.isTypeAliasDeclaration(declaration)) return;
+    const file = declaration.getSourceFile();
+    const isAmbient = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Ambient) !== 0;
+    if (!this.program.isOwn(file) || isAmbient || ts.isSourceFile(declaration)) refuse(`\`${excerpt(use)}\``, use);
+    // A local name lies inside code that has been reached.
+    if (ts.findAncestor(declaration.parent, (ancestor) => this.code.has(ancestor)) !== undefined) return;
+    if (ts.isEnumDeclaration(declaration) && declaration.parent === file) return;
+    if (ts.isClassDeclaration(declaration) && declaration.parent === file) return this.addClass(declaration, false);
+    const isFunction = ts.isFunctionDeclaration(declaration) && declaration.parent === file;
+    if (!isFunction && !isTopLevelConstant(declaration)) refuse(`the module's variable \`${excerpt(use)}\``, use);
+    this.code.add(declaration);
+  }
+
+  private checkCall(node: ts.CallExpression): boolean {
+    const callee = skipWrappers(node.expression);
+    if (RIVEN_CALLS.has(this.program.rivenName(callee) ?? "")) return false;
+    if (ts.isElementAccessExpression(callee)) refuse("a call of a computed member", callee);
+    const optional =
+      ts.isPropertyAccessExpression(callee) && MUTATORS.has(callee.name.text) ? lastOptional(callee) : undefined;
+    if (optional !== undefined && (ts.isCallExpression(optional) || !ts.isOptionalChain(node)))
+      refuse("this form of optional chain", callee);
+    return true;
+  }
+
+  private checkAccess(node: ts.PropertyAccessExpression): boolean {
+    const { expression: receiver, name } = node;
+    const global = this.globalName(receiver);
+    if (global !== undefined) {
+      const isAllowed = NAMESPACES.has(global) && (NAMESPACES.get(global)?.has(name.text) ?? true);
+      if (
+        isWritten(node) ||
+        name.text === "prototype" ||
+        name.text in Function.prototype ||
+        !(isAllowed || freezesLiteral(global, node))
+      )
+        refuse(`\`${excerpt(node)}\``, node);
+      return false;
+    }
+    this.checkTarget(node);
+    const declarations = this.declarationsOf(name);
+    const holder = this.declarationsOf(receiver);
+    if (holder.some(ts.isSourceFile) || holder.some(ts.isClassDeclaration)) {
+      if (isWritten(node) || declarations.length === 0) refuse(`\`${excerpt(node)}\``, node);
+      for (const declaration of declarations) this.addMember(declaration, node);
+      return false;
+    }
+    if (!this.isBehindSink(receiver)) this.checkMember(name.text, declarations, node, isCalled(node));
+    return true;
+  }
+
+  /** Adds an export of a module, or a static member of a class. */
+  private addMember(declaration: ts.Declaration, use: ts.Node): void {
+    if (!ts.isClassElement(declaration) || !this.program.isOwn(declaration.getSourceFile()))
+      return this.addDeclaration(declaration, use);
+    const isFixed = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
+    if (!ts.isMethodDeclaration(declaration) && !isFixed) refuse(`the static member \`${excerpt(use)}\``, use);
+    this.code.add(declaration);
+  }
+
+  /**
+   * A member of the library must be listed. A value may be a built-in object although its type is an interface of the
+   * author's or `any`, so such a use must also be harmless for every built-in member of that name.
+   */
+  private checkMember(name: string, declarations: readonly ts.Declaration[], use: ts.Node, isCallee: boolean): void {
+    // A static method can reach another through `this`.
+    for (const one of declarations) if (ts.isClassElement(one) && isStatic(one)) this.addMember(one, use);
+    const foreign = declarations.filter((one) => !this.program.isOwn(one.getSourceFile()));
+    const owners = foreign.map((one) => this.ownerOf(one));
+    if (owners.length > 0 && owners.every((owner) => owner === "topology")) return;
+    const isListed = READERS.has(name) || (isCallee && MUTATORS.has(name));
+    const isMethod = declarations.length > 0 && declarations.every(ts.isMethodDeclaration);
+    const isDangerous = isCallee
+      ? isBuiltInMember(name) && !isMethod
+      : name === "constructor" || (MUTATORS.has(name) && !isPrimitive(this.checker.getTypeAtLocation(use)));
+    const isPlain = foreign.length === 0 && !isDangerous;
+    if (owners.includes("other") || !(isListed || isPlain || (isCallee && this.isSend(use))))
+      refuse(`the member \`${name}\``, use);
+  }
+
+  private ownerOf(declaration: ts.Declaration): "language" | "topology" | "other" {
+    const file = declaration.getSourceFile();
+    if (isLanguageLibrary(file)) return "language";
+    const exported = this.checker.getSymbolAtLocation(file)?.exports;
+    const declares = (...names: readonly string[]): boolean =>
+      names.every((name) => exported?.has(ts.escapeLeadingUnderscores(name)) === true);
+    return declares("peers", "Messages") || declares("journal", "Timers") ? "topology" : "other";
+  }
+
+  private isSend(node: ts.Node): boolean {
+    return ts.isPropertyAccessExpression(node) && isReferenceType(this.checker.getTypeAtLocation(node.expression));
+  }
+
+  /** Tests for a sink, or a member or result of one. A sink copies its arguments. */
+  private isBehindSink(node: ts.Expression): boolean {
+    if (ts.isPropertyAccessExpression(node) || ts.isCallExpression(node)) return this.isBehindSink(node.expression);
+    const [declaration] = this.declarationsOf(node);
+    const value = declaration && isTopLevelConstant(declaration) ? declaration.initializer : undefined;
+    return value !== undefined && ts.isCallExpression(value) && this.program.rivenName(value.expression) === "sink";
+  }
+
+  private checkTarget(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): void {
+    const isMutated = isWritten(node) || (ts.isPropertyAccessExpression(node) && MUTATORS.has(node.name.text));
+    if (!isMutated) return;
+    if (isWritten(node) && ts.isOptionalChain(node)) refuse("a deletion in an optional chain", node);
+    if (node.expression.kind === Kind.SuperKeyword) {
+      if (isWritten(node)) refuse("an assignment through `super`", node);
+      return;
+    }
+    const type = this.checker.getNonNullableType(this.checker.getTypeAtLocation(node.expression));
+    if (type.getProperty("BYTES_PER_ELEMENT") !== undefined) refuse("a write to a typed array", node);
+  }
+
+  private checkBinding(node: ts.BindingElement): void {
+    if (!ts.isObjectBindingPattern(node.parent) || node.dotDotDotToken !== undefined) return;
+    this.checkTaken(node.propertyName ?? node.name, this.checker.getTypeAtLocation(node.parent));
+  }
+
+  private checkProperty(node: ts.PropertyAssignment | ts.ShorthandPropertyAssignment): void {
+    if (ts.isIdentifier(node.name) || ts.isStringLiteral(node.name)) {
+      if (node.name.text === "__proto__") refuse("`__proto__`", node.name);
+    }
+    if (!isWritten(node.parent)) return;
+    const taken = ts.isIdentifier(node.name)
+      ? this.checker.getPropertySymbolOfDestructuringAssignment(node.name)
+      : undefined;
+    if (taken !== undefined) this.checkMember(taken.name, taken.declarations ?? [], node, false);
+  }
+
+  private checkTaken(name: ts.Node, type: ts.Type): void {
+    if (!ts.isIdentifier(name) && !ts.isStringLiteral(name)) return;
+    this.checkMember(
+      name.text,
+      this.checker.getApparentType(type).getProperty(name.text)?.declarations ?? [],
+      name,
+      false,
+    );
+  }
+
+  private declarationsOf(node: ts.Node): readonly ts.Declaration[] {
+    if (!ts.isIdentifier(node) && !ts.isPropertyAccessExpression(node)) return [];
+    const { parent } = node;
+    const symbol =
+      ts.isShorthandPropertyAssignment(parent) && parent.name === node
+        ? this.checker.getShorthandAssignmentValueSymbol(parent)
+        : this.checker.getSymbolAtLocation(node);
+    return (symbol && this.program.sources.target(symbol).declarations) ?? [];
+  }
+
+  private globalName(node: ts.Node): string | undefined {
+    if (!ts.isIdentifier(node)) return undefined;
+    const declarations = this.declarationsOf(node);
+    if (node.text === "undefined" && declarations.length === 0) return node.text;
+    const isGlobal = (one: ts.Declaration): boolean =>
+      (one.getSourceFile().isDeclarationFile &&
+        !ts.isExternalModule(one.getSourceFile()) &&
+        ts.findAncestor(one, ts.isModuleDeclaration) === undefined) ||
+      ts.findAncestor(one, (ancestor) => (ancestor.flags & ts.NodeFlags.GlobalAugmentation) !== 0) !== undefined;
+    return declarations.some(isGlobal) ? node.text : undefined;
+  }
+}
+
+/** Tests for a `Ref` or a sender of forwards. Every method of such a value sends a message. */
+export function isReferenceType(type: ts.Type): boolean {
+  const alias = type.aliasSymbol;
+  if (alias?.name !== "Ref" && alias?.name !== "Messages") return type.isUnion() && type.types.every(isReferenceType);
+  const declaresPeers = (statement: ts.Statement): boolean =>
+    ts.isFunctionDeclaration(statement) && statement.name?.text === "peers";
+  return alias.declarations?.some((one) => one.getSourceFile().statements.some(declaresPeers)) === true;
+}
+
+/** The library's files are scripts that only declare, whereas those of packages are modules. */
+function isLanguageLibrary(file: ts.SourceFile): boolean {
+  return file.isDeclarationFile && /(?:^|\/)lib\.[\w.]+\.d\.ts$/.test(file.fileName) && !ts.isExternalModule(file);
+}
+
+function refuse(what: string, node: ts.Node): never {
+  throw new Uncompilable(what, node);
+}
+
+function excerpt(node: ts.Node): string {
+  return /^[^\s({]+/.exec(node.getText())?.[0] ?? ts.SyntaxKind[node.kind];
+}
+
+function isPrimitive(type: ts.Type): boolean {
+  const { StringLike, NumberLike, BigIntLike, BooleanLike, Null, Undefined } = ts.TypeFlags;
+  if (type.isUnion()) return type.types.every(isPrimitive);
+  return (type.flags & (StringLike | NumberLike | BigIntLike | BooleanLike | Null | Undefined)) !== 0;
+}
+
+function isStatic(member: ts.ClassElement): boolean {
+  return (
+    ts.isClassStaticBlockDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0
+  );
+}
+
+function isTopLevelConstant(node: ts.Node): node is ts.VariableDeclaration {
+  if (!ts.isVariableDeclaration(node) || (node.parent.flags & ts.NodeFlags.BlockScoped) !== Number(ts.NodeFlags.Const))
+    return false;
+  return ts.isVariableStatement(node.parent.parent) && ts.isSourceFile(node.parent.parent.parent);
+}
+
+/** Tests whether an identifier is evaluated or assigned, as opposed to naming a member, a declaration or a label. */
+function isReference(node: ts.Identifier): boolean {
+  const { parent } = node;
+  if (ts.isShorthandPropertyAssignment(parent)) return true;
+  const { name, propertyName, label } = parent as { name?: ts.Node; propertyName?: ts.Node; label?: ts.Node };
+  return name !== node && propertyName !== node && label !== node;
+}
+
+function isCalled(node: ts.Expression): boolean {
+  const callee = outermost(node);
+  return ts.isCallExpression(callee.parent) && callee.parent.expression === callee;
+}
+
+function isArgument(node: ts.Expression): boolean {
+  return ts.isCallExpression(node.parent) && node.parent.arguments.includes(node);
+}
+
+/** A literal is in no state yet, so freezing it needs no undoing. */
+function freezesLiteral(global: string, { name, parent }: ts.PropertyAccessExpression): boolean {
+  const [argument] = ts.isCallExpression(parent) ? parent.arguments.map(skipWrappers) : [];
+  const isLiteral =
+    argument !== undefined && (ts.isObjectLiteralExpression(argument) || ts.isArrayLiteralExpression(argument));
+  return global === "Object" && name.text === "freeze" && isLiteral;
+}

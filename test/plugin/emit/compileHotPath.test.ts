@@ -1,0 +1,109 @@
+import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
+import { compileHotPath, type HotPath } from "../../../plugin/emit/compiled/compileHotPath.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
+import { compileProject, hotPathOf } from "../../../plugin/pipeline.ts";
+
+function sourceOf(body: string, declarations = "", members = ""): string {
+  return `import { Forget, GrowSet, On, pure, Role, sink, type Ref } from "riven";
+${declarations}
+@Role({ external: true }) export abstract class Client { abstract told(m: { what: unknown }): void; }
+@Role() export class Server {
+  private readonly counts = new Map<string, number>();
+  private readonly list: number[] = [];
+  ${members}
+  @On() step(m: { key: string; part: { n: number } }, from: Ref<Client>): void {
+    ${body}
+  }
+}`;
+}
+
+/** Compiles without the verdict of the analysis, which refuses much of the same code and would hide a gap in the allow-list. */
+function compileAlone(source: string): HotPath {
+  const open = openInMemory({ "protocol.ts": source });
+  const read = readProtocol(open);
+  const roles = read.roles.map((role) => ({ ...role, opaque: [], handlers: [], foreignDecorators: [] }));
+  return compileHotPath(open, { protocol: { ...read, roles }, rewrite: { roles: [] }, files: [], folder: "" });
+}
+
+it.each<readonly [what: string, body: string, declarations?: string, members?: string]>([
+  ["`Object.assign`", "Object.assign(this.list, [1]);"],
+  ["the member `assign`", "const { assign } = Object; assign(this.list, [1]);"],
+  ["`Object.freeze`", "Object.freeze(this.list);"],
+  ["`Reflect`", "Reflect.set(this.list, 0, 1);"],
+  ["the member `call`", "Array.prototype.push.call(this.list, 1);"],
+  ["the member `push`", "[1].forEach(this.list.push, this.list);"],
+  ["the member `push`", "const { push } = this.list; [1].forEach(push, this.list);"],
+  ["the member `push`", "[1].forEach((this.list as any).push, this.list);"],
+  ["the member `constructor`", "(m as any).constructor.assign(this.list, [1]);"],
+  ["the member `writeUInt8`", "(m.part as any).writeUInt8(1);"],
+  ["a call of a computed member", 'this.list["push"](1);'],
+  ["a write to a typed array", "this.bytes[0] = 1;", "", "private bytes = new Uint8Array(1);"],
+  ["a private name", "this.#n++;", "", "#n = 0;"],
+  ["the module's variable `total`", "total++;", "let total = 0;"],
+  ["a regular expression with a position", "A.test(m.key);", "const A = /a/g;"],
+  ["`GrowSet`", "this.seen.add(m.key);", "", "private readonly seen = new GrowSet<string>();"],
+  ["the decorator `@Forget`", "", "", "@Forget(() => true) private readonly done = new Map<string, number>();"],
+  ["asynchronous code", "void (async () => this.list.push(1))();"],
+  [
+    "`Object.assign`",
+    "fill(this.list);",
+    "function fill(list: number[]) { inner(list); } const inner = (list: object) => Object.assign(list, [1]);",
+  ],
+  [
+    "`Object.assign`",
+    "TABLE.get(m.key)?.(this.list);",
+    'const TABLE = new Map<string, (list: object) => void>(); TABLE.set("a", (list) => Object.assign(list, [1]));',
+  ],
+  ["the base class `Map`", "new Mine();", "class Mine extends Map {}"],
+  ["a role that is used as a value", "new Server();"],
+])("keeps the membrane because of %s in: %s", (...[what, body = "", declarations, members]) => {
+  const { classes, modules } = compileAlone(sourceOf(body, declarations, members));
+  expect(classes.map(({ obstacle }) => obstacle?.what)).toEqual([what]);
+  expect(modules).toEqual([]);
+});
+
+it("keeps the membrane for code that the analysis cannot follow, such as a change to a module's object", () => {
+  const open = openInMemory({ "protocol.ts": sourceOf("SEEN.add(m.key);", "const SEEN = new Set<string>();") });
+  const { classes } = compileHotPath(open, {
+    protocol: readProtocol(open),
+    rewrite: { roles: [] },
+    files: [],
+    folder: "",
+  });
+  expect(classes[0]?.obstacle).toBeDefined();
+});
+
+it("compiles calls of pure functions and of sinks, and methods of the author's that share a name with a built-in", () => {
+  const declarations = "const hash = pure((key: string) => btoa(key)); const log = sink({ write(_: string) {} });";
+  const { classes } = compileAlone(
+    sourceOf("log.write(hash(m.key)); this.apply();", declarations, "private apply() {}"),
+  );
+  expect(classes).toEqual([{ role: "Server" }]);
+});
+
+it.each([
+  ['{"step":["key"]}', "from.told({ what: { key: m.key.length, part: m.part } });"],
+  ['{"step":[]}', "from.told({ what: { ...m } });"],
+  ["{}", "from.told({ what: m.part.n });"],
+  ["{}", "from.told({ what: { ...m.part } });"],
+  ["{}", "const what = m.part; from.told({ what });"],
+  ["{}", "from.told({ what: Object.keys(m) });"],
+])("lists %s as read for: %s", (reads, body) => {
+  expect(compileAlone(sourceOf(body)).modules[0]?.text).toContain(`markComponent(Server, ${reads});`);
+});
+
+it("maps a compiled component back to the author's source", () => {
+  const source = sourceOf("this.counts.set(m.key, m.part.n);");
+  const plan = `import { plan } from "riven"; import { Server } from "./protocol.ts";
+    export default plan(Server, { main: { by: "key", into: 2 } });`;
+  const open = openInMemory({ "protocol.ts": source, "riven.plan.ts": plan });
+  const { text = "" } = hotPathOf(open, compileProject(open)).modules.find(({ isGenerated }) => isGenerated) ?? {};
+  const map = new TraceMap(Buffer.from(text.slice(text.lastIndexOf(",") + 1), "base64").toString());
+  const positionIn = (code: string): { line: number; column: number } => {
+    const lines = code.slice(0, code.indexOf("m.part.n")).split("\n");
+    return { line: lines.length, column: lines.at(-1)?.length ?? 0 };
+  };
+  expect(text).toContain("collection(this.counts).set(");
+  expect(originalPositionFor(map, positionIn(text))).toMatchObject({ source: "../protocol.ts", ...positionIn(source) });
+});

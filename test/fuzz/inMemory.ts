@@ -10,8 +10,14 @@ export class ModulesInMemory {
   readonly #files: ReadonlyMap<string, string>;
   readonly #loaded = new Map<string, object>();
 
-  /** @param files Source text by path, with forward slashes: `protocol.ts`, `rewritten/index.ts`. */
-  constructor(files: Iterable<readonly [string, string]>) {
+  readonly #packages: { readonly [specifier: string]: object };
+
+  /**
+   * @param files Source text by path, with forward slashes: `protocol.ts`, `rewritten/index.ts`.
+   * @param packages Further modules that the files may import.
+   */
+  constructor(files: Iterable<readonly [string, string]>, packages: { readonly [specifier: string]: object } = {}) {
+    this.#packages = { riven, "riven/runtime": runtime, ...packages };
     this.#files = new Map(files);
   }
 
@@ -44,8 +50,8 @@ export class ModulesInMemory {
   }
 
   #resolve(from: string, name: string): object {
-    if (name === "riven") return riven;
-    if (name === "riven/runtime") return runtime;
+    const known = this.#packages[name];
+    if (known !== undefined) return known;
     const builtin = name.startsWith("node:") ? process.getBuiltinModule(name) : undefined;
     if (builtin !== undefined) return builtin;
     const url = new URL(name, `memory:///${from}`);

@@ -1,0 +1,202 @@
+/**
+ * Runs the hosts of a deployment under a seeded schedule, and records everything that they do. Before an activation of a
+ * watched instance may succeed, it fails once at each of its fault points.
+ */
+import { decodeRecord } from "../../runtime/durability/durableRecord.ts";
+import { DurableReplay } from "../../runtime/durability/durableReplay.ts";
+import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { rawOf } from "../../runtime/state/membraneViews.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import { printInstance, type DeployedInstance } from "../../runtime/wire/address.ts";
+import type { Incoming, Outgoing } from "../../runtime/wire/message.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { seededInputs } from "../../tools/optimizer/measure/seededInputs.ts";
+import { Random } from "../fuzz/generate/random.ts";
+import type { FaultPoints } from "./faultPoints.ts";
+
+/** Bounds the quadratic cost of an activation with a long loop. */
+const MAX_FAULTS = 60;
+
+class Log {
+  readonly records: Uint8Array[] = [];
+  /** The state that recovery would restore. */
+  content = "";
+  readonly #replay = new DurableReplay();
+
+  append(record: Uint8Array): void {
+    this.records.push(record);
+    this.#replay.apply(decodeRecord(record));
+    this.content = print(this.#replay.fields);
+  }
+}
+
+export class World {
+  readonly trace: string[] = [];
+  /** The instances that began with compiled code. */
+  readonly compiled = new Set<number>();
+  faults = 0;
+  readonly #random: Random;
+  readonly #logs = new Map<number, Log>();
+  #hosts: readonly ComponentHost[] = [];
+  #inFlight: Outgoing[] = [];
+  #timers = new Map<string, () => void>();
+  #syncs: (() => void)[] = [];
+  #requests = 0;
+  #incarnation = 0;
+
+  /** @param watched The instances to inject faults into and to record the state of. By default, the compiled ones. */
+  constructor(
+    private readonly deployment: Deployment,
+    private readonly points: FaultPoints,
+    seed: number,
+    private readonly watched?: ReadonlySet<number>,
+  ) {
+    this.#random = new Random(seed);
+  }
+
+  /** Starts every instance from its log. Messages in flight and timers are lost. */
+  restart(): void {
+    [this.#inFlight, this.#timers, this.#syncs] = [[], new Map<string, () => void>(), []];
+    this.#incarnation++;
+    this.#hosts = this.deployment.instances.map((instance) =>
+      this.points.attempt(Infinity, () => this.#host(instance)),
+    );
+    for (const host of this.#hosts) if (host.isCompiled) this.compiled.add(host.instance.number);
+    for (const host of this.#hosts) {
+      for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
+      if (host.coordination?.isStopped !== true) this.#once(host, Infinity, () => host.start());
+    }
+  }
+
+  /** Delivers a message, fires a timer or issues an operation. */
+  step(): void {
+    const random = this.#random;
+    if (this.#inFlight.length > 0 && random.chance(0.9)) {
+      const [message] = this.#inFlight.splice(random.below(Math.min(3, this.#inFlight.length)), 1);
+      if (message !== undefined) this.deliver(message.destination, message);
+      return;
+    }
+    const ticks = this.#hosts.flatMap((host) =>
+      host.timers.map(
+        ({ handler }) =>
+          (): void =>
+            this.#fire(host, () => host.fire(handler)),
+      ),
+    );
+    const timers = [...this.#timers.values(), ...ticks];
+    const clients = this.#hosts.filter(({ issuesOperations }) => issuesOperations);
+    if (timers.length > 0 && (clients.length === 0 || random.chance(0.3))) random.pick(timers)();
+    else if (clients.length > 0) {
+      const client = random.pick(clients);
+      this.#once(client, Infinity, () => client.request(Math.floor(this.#requests++ / clients.length), random.below));
+    }
+  }
+
+  deliver({ number }: DeployedInstance, arrival: Incoming): void {
+    const host = this.#hosts[number];
+    if (host === undefined) return;
+    const pending = [...(host.channels?.accept(arrival) ?? [arrival])];
+    for (const message of pending) {
+      // A round or a forward is applied only once, so its failures happen to a copy without a stamp.
+      if (message.round !== undefined) this.#once(host, this.#random.between(1, 30), () => host.deliver(message));
+      else {
+        this.#withFaults(host, () => host.deliver({ ...message, stamp: undefined }));
+        if (message.stamp !== undefined) this.#once(host, 1, () => host.deliver(message));
+      }
+      pending.push(...(host.channels?.takeWoken() ?? []));
+    }
+    for (const one of host.channels?.takeAcknowledgements() ?? []) this.#hosts[one.sender]?.channels?.acknowledge(one);
+  }
+
+  #fire(host: ComponentHost, activate: () => unknown): void {
+    if (host.coordination?.isStopped !== true) this.#withFaults(host, activate);
+  }
+
+  #withFaults(host: ComponentHost, activate: () => unknown): void {
+    for (let n = 1; n <= MAX_FAULTS; n++) if (!this.#once(host, n, activate)) return;
+    this.#once(host, Infinity, activate);
+  }
+
+  /** Returns true if the activation reached its n-th fault point. */
+  #once(host: ComponentHost, n: number, activate: () => unknown): boolean {
+    const { instance } = host;
+    const isWatched = (this.watched ?? this.compiled).has(instance.number);
+    this.points.attempt(isWatched ? n : Infinity, activate);
+    // Compiled code may make a message wait for more records than the membrane does, so syncs complete at once.
+    for (const done of this.#syncs) done();
+    this.#syncs = [];
+    if (!isWatched) return false;
+    const fields = host.describe().fields.map(({ name, value }) => [name, value]);
+    this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
+    // Either side may log a write that changes nothing, so the records themselves are not compared.
+    this.trace.push(`${printInstance(instance)} would recover ${this.#logs.get(instance.number)?.content ?? ""}`);
+    if (this.points.hasFired) this.faults++;
+    return this.points.hasFired;
+  }
+
+  #host(instance: DeployedInstance): ComponentHost {
+    const note = (event: string): void => void this.trace.push(`${printInstance(instance)} ${event}`);
+    const log = this.#logs.get(instance.number) ?? new Log();
+    this.#logs.set(instance.number, log);
+    const timerOf = (handler: string, key: string | undefined): string =>
+      JSON.stringify([instance.number, handler, key]);
+    const host: ComponentHost = new ComponentHost({
+      deployment: this.deployment,
+      instance,
+      incarnation: this.#incarnation,
+      inputs: seededInputs(instance.number, () => this.trace.length),
+      emit: (messages) => {
+        this.#inFlight.push(...messages);
+        for (const { handler, destination, payload } of messages)
+          note(`sends ${handler} to ${printInstance(destination)}: ${Buffer.from(payload).toString("latin1")}`);
+      },
+      // The texts of the engine's errors differ between a view and a container.
+      onFailure: ({ handler, error }) =>
+        note(`fails in ${handler}: ${error instanceof Error ? error.name : typeof error}`),
+      onViolation: ({ message }) => note(message),
+      onCrash: () => note("crashes"),
+      onDeadLetter: ({ reason }) => note(reason),
+      onRejected: note,
+      storage: () => ({
+        recover: () => [...log.records],
+        append: (record) => log.append(record),
+        snapshot: (record) => log.append(record),
+        sync: (done) => void this.#syncs.push(done),
+      }),
+      clock: {
+        set: (handler, key, milliseconds) => {
+          note(`sets ${timerOf(handler, key)} to ${String(milliseconds)}`);
+          this.#timers.set(timerOf(handler, key), () => {
+            this.#timers.delete(timerOf(handler, key));
+            this.#fire(host, () => host.expire(handler, key));
+          });
+        },
+        clear: (handler, key) => {
+          note(`clears ${timerOf(handler, key)}`);
+          this.#timers.delete(timerOf(handler, key));
+        },
+      },
+    });
+    return host;
+  }
+}
+
+/** Prints all that code can observe: order, holes, undefined properties, classes, and the identity of mutable objects. */
+function print(value: unknown, seen = new Map<object, number>()): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value !== "object" || value === null)
+    return Object.is(value, -0) ? "-0" : `${String(value)}:${typeof value}`;
+  const raw = rawOf(value) ?? value;
+  if (isBound(raw)) return "bound";
+  if (raw instanceof Date) return raw.toJSON();
+  if (seen.has(raw)) return `#${String(seen.get(raw))}`;
+  if (!Object.isFrozen(raw)) seen.set(raw, seen.size);
+  const isCollection = raw instanceof Map || raw instanceof Set;
+  const entries: readonly (readonly unknown[])[] = isCollection ? [...raw.entries()] : Object.entries(raw);
+  const content = entries.map((entry) => entry.map((part) => print(part, seen)).join(" ")).join(", ");
+  return `${Array.isArray(raw) ? String(raw.length) : kindName(raw)}{${content}}`;
+}
+
+function kindName(value: object): string {
+  return (Object.getPrototypeOf(value) as object | null)?.constructor.name ?? "";
+}

@@ -146,7 +146,7 @@ describe("a protocol with every kind of write", () => {
     const imported = sources.flatMap(([, text]) => text.match(/(?<=from ")(\.\.\/|\.\/compiledClasses)[^"]*/g) ?? []);
     const real = imported.map((specifier) => [
       specifier,
-      jest.requireActual(join(process.cwd(), "runtime/compiled", specifier)),
+      jest.requireActual<object>(join(process.cwd(), "runtime/compiled", specifier)),
     ]);
     const runtime = new ModulesInMemory(files, Object.fromEntries(real) as Record<string, object>).load(
       "compiledCode.ts",

@@ -43,10 +43,10 @@ export interface CompiledClass {
   /** Absent for the role's own class. */
   readonly component?: string;
   /** Present if the class keeps the membrane. `what` is a noun phrase. */
-  readonly obstacle?: Obstacle;
+  readonly blocker?: Blocker;
 }
 
-interface Obstacle {
+interface Blocker {
   readonly what: string;
   readonly span: Span;
 }
@@ -82,14 +82,14 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
     const program = programOf(changed, sources, new Set(targets.map(({ node }) => node)));
     const reached = new Map<ts.ClassDeclaration, ReachedCode>();
     const classes = targets.map(({ role, node, ...component }): CompiledClass => {
-      let obstacle = findObstacle(role);
+      let blocker = findBlocker(role);
       try {
-        if (obstacle === undefined) reached.set(node, reachCode(node, program));
+        if (blocker === undefined) reached.set(node, reachCode(node, program));
       } catch (error) {
         if (!(error instanceof Uncompilable)) throw error;
-        obstacle = { what: error.what, span: sources.spanOf(error.node) };
+        blocker = { what: error.what, span: sources.spanOf(error.node) };
       }
-      return { role: role.name, ...component, ...(obstacle && { obstacle }) };
+      return { role: role.name, ...component, ...(blocker && { blocker }) };
     });
     const edited = instrumentAll(reached, program);
     const needed = new Set([...reached.keys()].flatMap((node) => program.importedBy(node.getSourceFile())));
@@ -107,7 +107,7 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
 }
 
 /** The analysis is a second allow-list. It also refuses state that is not data, and changes to a module's state. */
-function findObstacle({ opaque, handlers, foreignDecorators }: Role): Obstacle | undefined {
+function findBlocker({ opaque, handlers, foreignDecorators }: Role): Blocker | undefined {
   const [unknown] = [...opaque, ...handlers.flatMap(({ body }) => body?.opaque ?? [])];
   if (unknown !== undefined) return { what: unknown.why, span: unknown.span };
   const [continues] = handlers.flatMap(({ body }) => body?.continues ?? []);

@@ -181,7 +181,8 @@ class Reach implements ReachedCode {
   private checkIdentifier(node: ts.Identifier): void {
     if (!isReference(node)) return;
     const global = this.globalName(node);
-    if (global !== undefined) return void (VALUES.has(global) || refuse(`\`${global}\``, node));
+    if (global !== undefined && VALUES.has(global)) return;
+    if (global !== undefined) refuse(`\`${global}\``, node);
     const declarations = this.declarationsOf(node);
     if (declarations.length === 0) refuse(`\`${node.text}\``, node);
     for (const declaration of declarations) this.addDeclaration(declaration, node);
@@ -384,8 +385,7 @@ function isStatic(member: ts.ClassElement): boolean {
 }
 
 function isTopLevelConstant(node: ts.Node): node is ts.VariableDeclaration {
-  if (!ts.isVariableDeclaration(node) || (node.parent.flags & ts.NodeFlags.BlockScoped) !== Number(ts.NodeFlags.Const))
-    return false;
+  if (!ts.isVariableDeclaration(node) || (node.parent.flags & ts.NodeFlags.Const) === 0) return false;
   return ts.isVariableStatement(node.parent.parent) && ts.isSourceFile(node.parent.parent.parent);
 }
 

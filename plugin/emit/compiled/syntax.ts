@@ -57,7 +57,7 @@ export type OptionalLink = ts.OptionalChain & { readonly questionDotToken: ts.No
 /** Finds the `?.` nearest to the end of a chain. */
 export function lastOptional(node: ts.Expression): OptionalLink | undefined {
   if (!ts.isOptionalChain(node)) return undefined;
-  return "questionDotToken" in node && node.questionDotToken !== undefined
+  return "questionDotToken" in node && (node.questionDotToken as ts.Node | undefined) !== undefined
     ? (node as OptionalLink)
     : lastOptional(node.expression);
 }

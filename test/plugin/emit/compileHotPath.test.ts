@@ -59,7 +59,7 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
   ["a role that is used as a value", "new Server();"],
 ])("keeps the membrane because of %s in: %s", (...[what, body = "", declarations, members]) => {
   const { classes, modules } = compileAlone(sourceOf(body, declarations, members));
-  expect(classes.map(({ obstacle }) => obstacle?.what)).toEqual([what]);
+  expect(classes.map(({ blocker }) => blocker?.what)).toEqual([what]);
   expect(modules).toEqual([]);
 });
 
@@ -71,7 +71,7 @@ it("keeps the membrane for code that the analysis cannot follow, such as a chang
     files: [],
     folder: "",
   });
-  expect(classes[0]?.obstacle).toBeDefined();
+  expect(classes[0]?.blocker).toBeDefined();
 });
 
 it("compiles calls of pure functions and of sinks, and methods of the author's that share a name with a built-in", () => {

@@ -75,10 +75,10 @@ function build(folder: string, options: BuildOptions, context: Context): Outcome
 function describeHotPath(classes: readonly CompiledClass[], place: (file: string) => string): readonly string[] {
   const nameOf = ({ role, component }: CompiledClass): string =>
     component === undefined ? role : `${role}.${component}`;
-  const compiled = classes.filter(({ obstacle }) => obstacle === undefined).map(nameOf);
+  const compiled = classes.filter(({ blocker }) => blocker === undefined).map(nameOf);
   const others = classes.flatMap((one) => {
-    if (one.obstacle === undefined) return [];
-    const { what, span } = one.obstacle;
+    if (one.blocker === undefined) return [];
+    const { what, span } = one.blocker;
     return [`did not compile ${nameOf(one)}, because of ${what} at ${place(span.file)}:${String(span.line)}`];
   });
   return [...(compiled.length === 0 ? [] : [`compiled ${compiled.join(", ")}`]), ...others];

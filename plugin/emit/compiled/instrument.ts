@@ -4,7 +4,7 @@ import { ts } from "ts-morph";
 import { MUTATORS } from "./library.ts";
 import { isWritten, lastOptional, type OptionalLink, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
 
-/** The specifier by which compiled modules import the runtime. Whoever loads them resolves it. */
+/** The specifier by which compiled modules import the runtime. The bundler resolves it. */
 const COMPILED_CODE = "riven:compiled";
 
 type Access = ts.PropertyAccessExpression | ts.ElementAccessExpression;

@@ -51,7 +51,7 @@ import type { Incoming, Outgoing } from "../wire/message.ts";
 import { OneShotTimers } from "./oneShotTimers.ts";
 import { OwnershipCheck, type Scope } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
-import { protectBuiltIns, restoreBuiltIns } from "../state/builtIns.ts";
+import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References, type Outbox, type Target } from "../system/references.ts";

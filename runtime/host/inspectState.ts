@@ -9,11 +9,11 @@
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
-import type { FieldSlot } from "./membraneFields.ts";
+import type { FieldSlot } from "../state/membraneFields.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
-import { rawOf } from "./membraneViews.ts";
-import { define, type RawRecord } from "./trackedRecord.ts";
+import { rawOf } from "../state/membraneViews.ts";
+import { define, type RawRecord } from "../state/trackedRecord.ts";
 
 /** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {

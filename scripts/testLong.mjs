@@ -13,7 +13,7 @@ const campaigns = {
     command: tsx("test/fuzz/order/fuzzOrder.ts"),
   },
   "fuzz-rules": {
-    about: "near mistakes in the code that each extension of a rule accepts",
+    about: "variants of the code that each extension of a rule accepts",
     command: tsx("test/fuzz/rules/fuzzRules.ts"),
   },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },

@@ -39,15 +39,15 @@ export const loggedForwards: CompositionRule = {
   needsValidPlan: true,
   check: ({ role, components }) => {
     const needed = findTwoLogs(role, components);
-    const obstacle = needed && findObstacle(role, components, needed.receiver);
-    return needed === undefined || obstacle === undefined ? [] : [refuse(needed, obstacle)];
+    const blocker = needed && findBlocker(role, components, needed.receiver);
+    return needed === undefined || blocker === undefined ? [] : [refuse(needed, blocker)];
   },
 };
 
 /** Marks the stateful forwards of a role that needs them logged, and allows that. */
 export function markLoggedForwards(role: Role, components: readonly Component[]): readonly Component[] {
   const needed = findTwoLogs(role, components);
-  if (needed === undefined || findObstacle(role, components, needed.receiver) !== undefined) return components;
+  if (needed === undefined || findBlocker(role, components, needed.receiver) !== undefined) return components;
   const proof = {
     rule: loggedForwards.name,
     statement: `Each forward to \`${needed.receiver.name}\` is logged with the writes of its activation, and repeated after a crash.`,
@@ -82,7 +82,7 @@ function isStateful({ channel }: Forward): boolean {
 }
 
 /** Returns a clause that says why the forwards cannot be logged. */
-function findObstacle(role: Role, components: readonly Component[], receiver: Component): string | undefined {
+function findBlocker(role: Role, components: readonly Component[], receiver: Component): string | undefined {
   const stateful = receiver.forwards.filter(isStateful);
   const other = components.find((one) => one !== receiver && one.forwards.some(isStateful));
   const replicating = components.find(
@@ -95,12 +95,12 @@ function findObstacle(role: Role, components: readonly Component[], receiver: Co
   return findVolatile(role);
 }
 
-function refuse({ receiver, sender, handler, effect }: TwoLogs, obstacle: string): Diagnostic {
+function refuse({ receiver, sender, handler, effect }: TwoLogs, blocker: string): Diagnostic {
   return createDiagnostic("RVN213", cannotMove(handler, receiver.name, "the node would have two logs"), effect.span, {
     label: `this durable write would run in \`${receiver.name}\``,
     scenario: [
       `a crash could lose this write and keep a later one of \`${sender}\`.`,
-      `\`${sender}\` cannot log the forward and repeat it, because ${obstacle}.`,
+      `\`${sender}\` cannot log the forward and repeat it, because ${blocker}.`,
     ],
     help: "keep all durable state in one component.",
   });

@@ -17,8 +17,8 @@ const HELP = `Varies the code that each extension of a rule accepts, and verifie
 Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;
 
-/** Most choices keep the first alternative, because a program with several mistakes is refused for the most obvious one. */
-const MISTAKE_RATE = 0.35;
+/** Most choices keep the first alternative, because a program with several bugs is refused for the most obvious one. */
+const VARIATION_RATE = 0.35;
 
 async function main(): Promise<number> {
   const number = { type: "string" } as const;
@@ -51,7 +51,7 @@ async function main(): Promise<number> {
   for (let seed = first; performance.now() < until; seed++) {
     const [random, row] = [new Random(seed), rows[seed % rows.length]];
     if (row === undefined) break;
-    const files = expand(row.shape, (count) => (random.chance(MISTAKE_RATE) ? random.between(1, count - 1) : 0));
+    const files = expand(row.shape, (count) => (random.chance(VARIATION_RATE) ? random.between(1, count - 1) : 0));
     const text = Object.values(files).join("\n");
     if (seen.has(text)) continue;
     seen.add(text);

@@ -1,5 +1,5 @@
 /**
- * The code that each extension of a rule accepts, with its near mistakes. `«a¦b¦c»` is a choice, and the first alternatives
+ * The code that each extension of a rule accepts, with its unsafe variants. `«a¦b¦c»` is a choice, and the first alternatives
  * together form an accepted program. `«1:a¦b»` makes the same choice at every place that has this digit.
  */
 export interface Shape {

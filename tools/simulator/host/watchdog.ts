@@ -100,6 +100,9 @@ export function withWatchdog<T>(run: () => T): T {
     try {
       const value = run();
       if (!attempt.isStarved || stretch > MAX_STRETCH) return value;
+    } catch (error) {
+      // An error in a constructor ends the whole run.
+      if (!attempt.isStarved || stretch > MAX_STRETCH) throw error;
     } finally {
       current = undefined;
     }

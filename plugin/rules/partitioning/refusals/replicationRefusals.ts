@@ -21,7 +21,7 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
   return refuse(step, { ...explainReplication(step, division, handler, reason), span });
 }
 
-/** An inexact handler is no obstacle to partitioning by key, so the refusal leads with the state that needs replication. */
+/** An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication. */
 function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);

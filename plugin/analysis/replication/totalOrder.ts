@@ -4,13 +4,13 @@
  * it is evaluated for every combination of less, equal and greater.
  */
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { mapSubterms, termsWithin, type Primitive, type Term } from "../../model/term.ts";
+import { mapSubterms, termsWithin, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
 import { isEmpty } from "./partitionedState.ts";
 import { isOptional } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
-import { isNeverNaN } from "../monotonicity/terms/notANumber.ts";
+import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
 
 interface SortColumn {
@@ -46,10 +46,15 @@ export function sortOrder(
   }
   const order = findTotalOrder(comparison, isUnique);
   const typed = (order ?? []).flatMap((column) => {
-    const type = column.isSubtracted && isUnique(column.term) ? "number" : typeOf(column.term);
+    const type = (isUnique(column.term) ? typeOf(keyBeside(column.term)) : undefined) ?? typeOf(column.term);
     return type === undefined || (column.isSubtracted && type !== "number") ? [] : [{ ...column, type }];
   });
   return typed.length === order?.length ? typed : undefined;
+}
+
+/** Returns the key of the entry that contains a column. A column that identifies its entry equals that key. */
+function keyBeside(column: Term): Term {
+  return column.kind === "read" ? (column.cell.keys[0] ?? column) : column;
 }
 
 /**
@@ -183,7 +188,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
         }) => {
           if (key === undefined) return value !== undefined && isEmpty(value);
           const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
-          return isOwn(key) || (isTyped && (type === "string" || isNeverNaN(key)));
+          return isOwn(key) || (isTyped && (type === "string" || (isNeverNaN(key) && holdsNumber(handler, key))));
         },
       ),
     );
@@ -194,12 +199,22 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
   const assumed = (term: Term): Term => {
     const [first, fallback] = term.kind === "pure" && term.name === "??" ? term.args : [];
     const isOwn = first?.kind === "read" && first.cell.field === field && first.cell.keys.length === keys.length;
-    return isOwn && fallback !== undefined && isNeverNaN(fallback) ? { kind: "self" } : mapSubterms(term, assumed);
+    return isOwn && fallback !== undefined && isNeverNaN(fallback)
+      ? mapSubterms(term, () => fallback)
+      : mapSubterms(term, assumed);
   };
-  const isSafe = writes.every(({ operation, cell, value }) =>
+  const isElsewhere = ({ keys: written }: Cell): boolean =>
+    written.some(
+      (key, i) => key.kind === "literal" && keys[i]?.kind === "literal" && String(key.value) !== String(keys[i].value),
+    );
+  const isSafe = writes.every(({ handler, operation, cell, value }) =>
     operation === "increment"
       ? cell.keys.length > 1 && value?.kind === "literal" && Number.isFinite(value.value)
-      : value === undefined || isNeverNaN(assumed(value)),
+      : value === undefined ||
+        (isNeverNaN(assumed(value)) &&
+          (isElsewhere(cell) ||
+            (cell.keys.length === 0 && isEmpty(value)) ||
+            holdsNumber(handler, assumed(value), keys.slice(cell.keys.length)))),
   );
   return isSafe ? "number" : undefined;
 }

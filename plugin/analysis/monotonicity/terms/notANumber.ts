@@ -2,7 +2,10 @@
  * NaN is neither above nor below any number, so keeping the larger of two values is not a join if one may be NaN.
  * `Math.max` keeps NaN forever, and `!(a <= b)` accepts NaN and then any later value.
  */
+import { lookUp } from "../../../model/lookUp.ts";
+import type { Handler, Shape } from "../../../model/protocol.ts";
 import type { Term } from "../../../model/term.ts";
+import { payloadShapeOf } from "./payloadPaths.ts";
 
 /**
  * Tests whether a value cannot be NaN: it is message data, which `decodeMessage` checks, or a constant, or is derived
@@ -43,4 +46,34 @@ function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
     args.length === 2 &&
     args.some((arg) => arg.kind === "literal" && arg.value !== Infinity && arg.value !== -Infinity)
   );
+}
+
+/**
+ * Tests whether a value that passes `isNeverNaN` has a number at a path, according to the message type and regardless of casts.
+ * A missing number behaves like NaN in sums and comparisons.
+ */
+export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] = []): boolean {
+  const holds = (one: Term): boolean => holdsNumber(handler, one, path);
+  const shapeOf = (one: Term) => payloadShapeOf(handler.payload?.columns ?? [], one);
+  const [key, ...rest] = path;
+  if (term.kind === "configuration") return true;
+  if (term.kind === "pure" && term.name === "?:") return term.args.slice(1).every(holds);
+  if (term.kind === "pure" && term.name === "??")
+    return term.args.every((one, i) => holds(one) || (i === 0 && key === undefined && isNumeric(shapeOf(one))));
+  if (key === undefined) {
+    if (term.kind === "literal") return typeof term.value === "number";
+    if (term.kind === "pure" && (term.name === "+" || term.name === "-")) return term.args.every(holds);
+    const shape = shapeOf(term);
+    return isNumeric(shape) && shape.optional !== true;
+  }
+  if (key.kind !== "literal") return false;
+  const name = String(key.value);
+  if (term.kind !== "record")
+    return holdsNumber(handler, { kind: "pure", name: `.${name}`, args: [term], injective: false }, rest);
+  const field = lookUp(term.fields, name);
+  return field === undefined ? term.spreads.length > 0 && term.spreads.every(holds) : holdsNumber(handler, field, rest);
+}
+
+function isNumeric(shape: Shape): shape is Extract<Shape, { kind: "scalar" }> {
+  return shape.kind === "scalar" && shape.gives === "number";
 }

@@ -23,9 +23,14 @@ export class Store {
   private readonly deep = new Map<string, { inner: { value: number } }>();
   private readonly tags = new Set<string>();
   private readonly counts: Record<string, number> = {};
+  private readonly roots = new Map<number, { slot: number }>();
+  private readonly ranks = new Map<number, { slot: number; given: number; next: number; sure: number }>();
   private list: number[] = [];
 
-  @On() put(m: Row & { name: string; pair: Row }): void {
+  @On() put(m: Row & { name: string; pair: Row; rank?: number }): void {
+    const root = Math.sqrt(m.slot);
+    this.roots.set(root, { slot: root });
+    this.ranks.set(m.slot, { slot: m.slot, given: m.rank!, next: m.rank! + 1, sure: (m.rank ?? 0) + 1 });
     this.epoch += 1;
     this.known.add(m.slot);
     this.rows.set(m.slot, m);
@@ -51,7 +56,19 @@ export class Store {
 }
 `;
 
-const PARTITIONED = new Set(["rows", "named", "wide", "moved", "pairs", "deep", "tags", "counts", "list"]);
+const PARTITIONED = new Set([
+  "rows",
+  "roots",
+  "ranks",
+  "named",
+  "wide",
+  "moved",
+  "pairs",
+  "deep",
+  "tags",
+  "counts",
+  "list",
+]);
 const PATHS = ["", "0", "0.length", "1", "id", "slot", "value", "loop", "1.slot"];
 
 /** Classifies the columns of the sent message, with the paths at which elements hold the key of their entry. */
@@ -230,6 +247,11 @@ describe("a list that is sorted by key has a total order", () => {
       '(a: { readonly "the id": number }, b: { readonly "the id": number }) => b["the id"] - a["the id"]',
     ],
     [
+      "after a number with a default",
+      "[...this.ranks.values()].sort((a, b) => a.sure - b.sure || a.slot - b.slot)",
+      "a.sure - b.sure || a.slot - b.slot",
+    ],
+    [
       "under a name with a digit",
       "[...this.rows.keys()].map((slot) => ({ n1: slot })).sort((a, b) => a.n1 - b.n1)",
       "(a: { readonly n1: number }, b: { readonly n1: number }) => a.n1 - b.n1",
@@ -242,6 +264,11 @@ describe("a list that is sorted by key has a total order", () => {
   it.each([
     ["another column", "[...this.rows.values()].sort((a, b) => a.value - b.value)"],
     ["two columns", "[...this.rows.values()].sort((a, b) => a.slot - b.value)"],
+    ["keys that may be NaN", "[...this.roots.keys()].sort((a, b) => a - b)"],
+    ["a copy of such keys", "[...this.roots.values()].sort((a, b) => a.slot - b.slot)"],
+    ["the difference of strings", "[...this.tags].sort((a: any, b: any) => a - b)"],
+    ["a missing number", "[...this.ranks.values()].sort((a, b) => a.given - b.given || a.slot - b.slot)"],
+    ["a sum with one", "[...this.ranks.values()].sort((a, b) => a.next - b.next || a.slot - b.slot)"],
     ["the sum", "[...this.rows.keys()].sort((a, b) => a + b)"],
     ["one of two", "[...this.rows.keys()].sort((a) => a - a)"],
     ["a bound", "[...this.rows.keys()].sort((a) => a - m.n)"],

@@ -189,6 +189,8 @@ export class Activation {
   readonly heap: Heap;
   readonly terms: Terms;
   readonly events: Event[] = [];
+  /** The `replace` events, which every access to the state searches. */
+  readonly replacements: Extract<Event, { readonly kind: "replace" }>[] = [];
   exits: Exit[] = [];
   guard: Guard = ALWAYS;
   /** False after an exit, until control flow joins again. */
@@ -470,6 +472,7 @@ export class Activation {
     for (const event of this.events.splice(mark.events).reverse()) {
       if (event.kind === "assign") event.binding.value = event.before;
       else if (event.kind === "mutate") event.object.log.pop();
+      else if (event.kind === "replace") this.replacements.pop();
     }
     this.exits.length = mark.exits;
     this.effects = mark.effects;

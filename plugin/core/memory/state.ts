@@ -325,7 +325,9 @@ function replace(run: Activation, path: readonly Term[], value: Value | undefine
     run.supposing(value.on, false, () => replace(run, path, value.yes));
     run.supposing(value.on, true, () => replace(run, path, value.no));
   } else if (value?.kind !== "data" || !isAt(run, value, path)) {
-    run.record({ kind: "replace", path, value, guard: run.guard, id: run.effects - 1, scope: run.scope });
+    run.replacements.push(
+      run.record({ kind: "replace", path, value, guard: run.guard, id: run.effects - 1, scope: run.scope }),
+    );
   }
 }
 
@@ -352,13 +354,8 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
 
 /** Finds the first write since a load that may have put another object at its place. */
 function replacementOf(run: Activation, { path, after }: Place): Replacement | undefined {
-  const candidates: Replacement[] = [];
-  for (let i = run.events.length - 1; i >= 0 && after < run.effects; i -= 1) {
-    const event = run.events[i];
-    if (event?.kind === "effect" && event.id < after) break;
-    if (event?.kind === "replace" && event.id >= after && mayLeadTo(event.path, path)) candidates.push(event);
-  }
-  return candidates.findLast(({ guard }) => !isExcluded(run, guard));
+  const since = run.replacements.slice(run.replacements.findLastIndex(({ id }) => id < after) + 1);
+  return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
 }
 
 export function isDetached(run: Activation, place: Place): boolean {

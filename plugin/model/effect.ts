@@ -330,6 +330,8 @@ export interface HandlerBody {
   readonly sinks?: readonly string[];
   /** The first timer or request whose continuation may outlive the activation. It is volatile state of the component. */
   readonly continues?: Span;
+  /** The writes in the callbacks of `setTimeout` and its relatives, with the call that starts the timer. */
+  readonly timedWrites?: readonly { readonly timer: Span; readonly write: Span }[];
   readonly opaque: readonly OpaqueConstruct[];
   /**
    * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every

@@ -1,5 +1,5 @@
 /** Recognises the data directory of one process of a cluster, which holds only a part of the system's state. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseJson } from "./fileOperations.ts";
 
@@ -16,12 +16,14 @@ export function holdsOneProcess(directory: string): boolean {
 /**
  * Guards a command that treats a directory as the whole system, and would write logs that no process reads.
  *
- * @throws Error when the directory belongs to one process.
+ * @throws Error when the directory belongs to one process, or contains such directories.
  */
 export function requireWholeSystem(directory: string): void {
-  if (!holdsOneProcess(directory)) return;
+  const entries = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(directory) : [];
+  const isOne = holdsOneProcess(directory);
+  if (!isOne && !entries.some((entry) => holdsOneProcess(join(directory, entry)))) return;
   throw new Error(
-    `${directory} holds only one process of a cluster. Nothing was changed. Stop all processes, and collect their ` +
+    `${directory} holds ${isOne ? "only one process" : "the directories of the processes"} of a cluster. Nothing was changed. Stop all processes, and collect their ` +
       "directories with riven cluster gather. Use the result here, and distribute it again with riven cluster scatter.",
   );
 }

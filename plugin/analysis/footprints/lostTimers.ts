@@ -1,11 +1,14 @@
 /** Finds one-shot timers that durable state relies on, and that no recovery handler sets again. */
-import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { findStateField, type Role } from "../../model/protocol.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
 
 export interface LostTimer {
-  readonly timer: string;
-  readonly handler: Handler;
-  /** The first change that the timer's handler makes to durable state. */
+  /** Undefined for the callback of a timer. */
+  readonly timer: string | undefined;
+  /** The handler's name, or the call that starts the timer. */
+  readonly span: Span;
+  /** The first change that the timer makes to durable state. */
   readonly write: StateAccess;
 }
 
@@ -19,11 +22,17 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
       if (fired !== undefined) restored.add(fired);
     }
   }
-  return role.handlers.flatMap((handler) => {
-    if (handler.trigger.kind !== "after" || restored.has(handler)) return [];
-    const write = inferFootprint(role, handler).accesses.find(
+  const restartsCallbacks = [...restored].some(({ body }) => body?.continues !== undefined);
+  return role.handlers.flatMap((handler): readonly LostTimer[] => {
+    const { trigger, body, nameSpan } = handler;
+    const writes = inferFootprint(role, handler).accesses.filter(
       (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
     );
-    return write === undefined ? [] : [{ timer: handler.trigger.timer, handler, write }];
+    if (trigger.kind === "after" && !restored.has(handler))
+      return writes.slice(0, 1).map((write) => ({ timer: trigger.timer, span: nameSpan, write }));
+    const callbacks = (restartsCallbacks ? [] : (body?.timedWrites ?? [])).flatMap(({ timer: span, write: at }) =>
+      writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
+    );
+    return callbacks.slice(0, 1);
   });
 }

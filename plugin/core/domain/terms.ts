@@ -108,7 +108,8 @@ export class Terms {
   }
 
   pure(name: string, args: readonly Term[], details: Partial<Pick<Pure, "injective" | "means" | "gives">> = {}): Term {
-    const key = `pure ${this.#ids(args)} ${name}`;
+    // A guard may have narrowed the type of one call's result.
+    const key = `pure ${this.#ids(args)} ${details.gives ?? ""} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }
 

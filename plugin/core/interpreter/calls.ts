@@ -3,6 +3,7 @@
  * generic execution instead, whose arguments cover those of all the calls.
  */
 import { pureForm } from "../../model/pureForm.ts";
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { ALWAYS } from "../domain/guard.ts";
@@ -209,8 +210,18 @@ function asFunction(
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
-  const means = isExact && !injective ? meaning(term, args) : undefined;
+  const means = isExact && !injective && !isConstrained(run, args) ? meaning(term, args) : undefined;
   return run.data(run.terms.pure(name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+}
+
+/** Tests whether the guard or the variant says anything about arguments. A result may then hold for this call alone. */
+function isConstrained({ terms, guard, variant }: Activation, args: readonly Term[]): boolean {
+  const own = terms.leaves(args, () => true);
+  const known = [...guard.conjuncts.map(({ term }) => term), ...(variant ? [terms.payload(variant.path)] : [])];
+  const overlap = (a: Term, b: Term): boolean =>
+    a.kind === "payload" && b.kind === "payload" ? a.path.every((name, i) => name === (b.path[i] ?? name)) : a === b;
+  // The condition of a state-dependent guard, such as `this.seen.has(key)`, does not constrain the key.
+  return terms.leaves(known, () => true).some((leaf) => own.some((one) => overlap(leaf, one)));
 }
 
 /** Bytes that a function has filled are final once it returns. */
@@ -349,6 +360,9 @@ interface Generic {
   /** The receiver, then the arguments. Each is the one value that all calls pass, or a set of values. */
   readonly operands: (Value | Widened)[];
   readonly result: Widened;
+  /** What the function throws. A `try` around any of the calls needs a type for it. */
+  readonly thrown: Widened;
+  throwsAt: Span | undefined;
   isRunning: boolean;
   recurs: boolean;
   hasGrown: boolean;
@@ -431,6 +445,8 @@ function callGeneric(
     : {
         operands: [],
         result: new Widened(),
+        thrown: new Widened(),
+        throwsAt: undefined,
         isRunning: false,
         recurs: false,
         hasGrown: true,
@@ -474,6 +490,11 @@ function callGeneric(
     operands.some((operand) => operand.kind === "local" && operand.object.closure !== undefined)
   )
     run.inexact(why);
+  const { throwsAt: span } = generic;
+  if (span !== undefined) {
+    const value = generic.thrown.value(run, unknown, run.scope);
+    run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
+  }
   return generic.result.value(run, unknown, run.scope);
 }
 
@@ -529,6 +550,11 @@ function execute(
       scope: undefined,
     };
     if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
+    for (const { value, span, guard } of run.exits.splice(mark.exits).filter((exit) => bitsOf(exit.value) !== 0)) {
+      [run.guard, run.reachable] = [guard, true];
+      generic.throwsAt ??= span;
+      if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
+    }
     // A function in the same cycle of calls has used the smaller result.
     if (generic.hasGrown) for (const [key, other] of generics) if (!other.isRunning) generics.delete(key);
   }
@@ -540,13 +566,7 @@ function execute(
     run.heap.flag(event.object.site, "copied");
     run.heap.markWritten(event.object.site, undefined);
   }
-  // What the function throws can only be caught by a `try`, which then needs a type for it.
-  const thrown = run.exits.splice(mark.exits).filter(({ value }) => bitsOf(value) !== 0);
   [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
-  for (const { value, span } of thrown)
-    run.supposing(unknown(), false, () =>
-      run.exits.push({ target: undefined, guard: run.guard, value: run.data(unknown(), summarise(run, value)), span }),
-    );
   generic.isRunning = false;
   generic.isQuiet &&= isQuiet(events, mark);
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");

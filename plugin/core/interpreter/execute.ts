@@ -49,6 +49,8 @@ interface Frame {
 
 /** The number of instructions after which an activation becomes opaque. */
 const MAX_STEPS = 400_000;
+/** Some searches of the events are quadratic, so their number is limited too. */
+const MAX_EVENTS = 25_000;
 const MAX_UNROLLED = 64;
 
 /** Runs the body of a function in place of its call. */
@@ -143,7 +145,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
       : operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : [peek(run, use(run, frame, temp))]));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
-  if (run.steps > MAX_STEPS) {
+  if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) {
     run.giveUp("more code than the analysis can follow");
     return run.exit(undefined, run.never, run.span);
   }

@@ -9,6 +9,7 @@ import {
   type OpaqueConstruct,
   type UntrackedWrite,
 } from "../../model/effect.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
@@ -82,7 +83,7 @@ export function resultsOf(run: Activation): Analysed {
   const continues = events.find(({ kind }) => kind === "continues")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   return {
-    ...(continues && { continues }),
+    ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(staleCheck && { staleCheck }),
     ...(untracked.length > 0 && { untracked }),
     effects,
@@ -221,4 +222,15 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
     }
   }
   return undefined;
+}
+
+/** Finds the writes that the callbacks of timers make. A callback is executed inside the call that starts its timer. */
+function timedWrites({ events }: Activation): NonNullable<HandlerBody["timedWrites"]> {
+  const timers: Span[] = [];
+  return events.flatMap((event) => {
+    if (event.kind === "continues") timers.push(event.span);
+    const writes = event.kind === "touch" ? event.writes : event.kind === "effect" && event.action.kind === "write";
+    const timer = writes && timers.find((one) => [...event.stack, event.span].some((span) => contains(one, span)));
+    return timer ? [{ timer, write: event.span }] : [];
+  });
 }

@@ -2,7 +2,7 @@
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { hasAccessor } from "../domain/classes.ts";
+import { hasAccessor, prototypesOf } from "../domain/classes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
@@ -56,12 +56,19 @@ export function callPure(
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
   if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
     return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
+  if (readsByName) {
+    for (const object of contents.flatMap((one) => [...one.locals, ...one.objects]))
+      for (const prototype of prototypesOf(object) ?? []) run.heap.flag(prototype, "tested");
+  }
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const stateful = patterns.filter(
     ({ regexp }) =>
       regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
   );
-  if (stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
+  const isStored = contents.some(
+    ({ placed }) => placed.length > 0 && stateful.some((one) => placed.some(({ objects }) => objects.includes(one))),
+  );
+  if (isStored || stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
     for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
     const why = "a regular expression that remembers its last match between activations";
     return run.phase === "handler" ? run.giveUp(why) : unanalysed(run, why, operands);

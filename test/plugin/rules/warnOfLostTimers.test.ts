@@ -31,3 +31,25 @@ it("warns of a timer that updates durable state unless a recovery handler sets i
   const warning: unknown = expect.stringMatching(/loses the timer `expiry`/);
   expect(warned).toEqual([[warning], [warning], [], []]);
 });
+
+it.each([
+  ["writes durable state", "setTimeout(() => this.leases.delete(m.id), 5);", "", 1],
+  ["writes it through a helper", "setTimeout(() => this.drop(m.id), 5);", "", 1],
+  ["writes volatile state", "setTimeout(() => this.seen.delete(m.id), 5); this.drop(m.id);", "", 0],
+  [
+    "recovery starts again",
+    "setTimeout(() => this.drop(m.id), 5);",
+    "@OnRecover() resume(): void { for (const id of this.leases) setTimeout(() => this.drop(id), 5); }",
+    0,
+  ],
+])("decides whether to warn of a callback that %s", (_, body, members, count) => {
+  const { protocol } = readSource(`import { Durable, On, OnRecover, Role } from "riven";
+    @Role() export class Leases {
+      @Durable() private readonly leases = new Set<string>();
+      private readonly seen = new Set<string>();
+      private drop(id: string): void { this.leases.delete(id); }
+      @On() take(m: { id: string }): void { ${body} }
+      ${members}
+    }`);
+  expect(warnOfLostTimers(protocol)).toHaveLength(count);
+});

@@ -243,6 +243,7 @@ it("moves an instance to a new process, and then reshards, without losing a coun
   const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");
+  await expect(start({ ...program, data })).rejects.toThrow("holds the directories of the processes");
   expect(await gather(cluster.file, data, gathered)).toBe(3);
   cluster.file = await withFreePorts(planCluster(program, { target: "local", partitions: 2, id: cluster.file.id }));
   rmSync(data, { recursive: true });

@@ -91,12 +91,31 @@ describe("a protocol with every kind of write", () => {
   });
 
   it("runs compiled, and agrees", () => {
-    expect(compare(workshop, seeds)).toEqual({
+    // The copy shows that a difference below comes from the planted fault.
+    expect(
+      compare(
+        workshop,
+        seeds,
+        loadRuntime((_, text) => text),
+      ),
+    ).toEqual({
       difference: undefined,
       instances: 2 * seeds.length,
       faults: expect.any(Number) as number,
     });
   });
+
+  /** Loads a copy of the functions that compiled code calls. */
+  function loadRuntime(edit: (name: string, text: string) => string): object {
+    const sources = Object.entries(readFolder("runtime/compiled")).filter(([name]) => name !== "compiledClasses.ts");
+    const files = sources.map(([name, text]) => [name, edit(name, text)] as const);
+    const imported = sources.flatMap(([, text]) => text.match(/(?<=from ")(\.\.\/|\.\/compiledClasses)[^"]*/g) ?? []);
+    const real = imported.map((specifier) => [
+      specifier,
+      jest.requireActual<object>(join(process.cwd(), "runtime/compiled", specifier)),
+    ]);
+    return new ModulesInMemory(files, Object.fromEntries(real) as Record<string, object>).load("compiledCode.ts");
+  }
 
   function replacing(text: string, correct: string | RegExp, wrong: string): string {
     const planted = text.replace(correct, wrong);
@@ -139,18 +158,7 @@ describe("a protocol with every kind of write", () => {
       ],
     ),
   ] as const)("catches a runtime that %s", (_, module, correct, wrong) => {
-    const sources = Object.entries(readFolder("runtime/compiled")).filter(([name]) => name !== "compiledClasses.ts");
-    const files = sources.map(
-      ([name, text]) => [name, name === `${module}.ts` ? replacing(text, correct, wrong) : text] as const,
-    );
-    const imported = sources.flatMap(([, text]) => text.match(/(?<=from ")(\.\.\/|\.\/compiledClasses)[^"]*/g) ?? []);
-    const real = imported.map((specifier) => [
-      specifier,
-      jest.requireActual<object>(join(process.cwd(), "runtime/compiled", specifier)),
-    ]);
-    const runtime = new ModulesInMemory(files, Object.fromEntries(real) as Record<string, object>).load(
-      "compiledCode.ts",
-    );
+    const runtime = loadRuntime((name, text) => (name === `${module}.ts` ? replacing(text, correct, wrong) : text));
     expect(compare(workshop, seeds, runtime).difference).toBeDefined();
   });
 

@@ -1,5 +1,5 @@
 /**
- * Measures the time from an edit to the language server's diagnostics, compared with TypeScript's diagnostics for the
+ * Measures the time from an edit to the language server's diagnostics, hover and lenses, compared with TypeScript's diagnostics for the
  * same edit, on the samples and on a generated project with 200 files and 50 roles. `npm run bench -- editor` prints
  * the table and writes bench/results/editor-latency.json.
  */
@@ -57,6 +57,44 @@ async function measure(file: string): Promise<{ readonly riven: Figures; readonl
   return { riven: await finish(riven), typescript: await finish(typescript) };
 }
 
+/** Measures an edit together with one request, as an editor sends them. Returns milliseconds. */
+async function measureRequests(file: string): Promise<Requests> {
+  const text = readFileSync(file, "utf8");
+  const lines = text.split("\n");
+  const line = lines.findIndex((one) => one.startsWith("  @On() "));
+  const position = { line, character: "  @On() ".length };
+  const server = await LanguageServer.start(file);
+  await Promise.all([server.settled(), server.check(text)]);
+  await setTimeout(READING_MILLISECONDS);
+  const times = { hover: [] as number[], codeLens: [] as number[] };
+  for (let edit = 0; edit < WARM_UP + EDITS; edit++) {
+    const request = edit % 2 === 0 ? "hover" : "codeLens";
+    const begin = performance.now();
+    await Promise.all([server.check(edited(text, edit)), server.ask(request, position)]);
+    if (edit >= WARM_UP) times[request].push(performance.now() - begin);
+  }
+  const begin = performance.now();
+  await server.settled();
+  const search = Math.round(performance.now() - begin);
+  await server.stop();
+  return { hover: percentiles(times.hover), lenses: percentiles(times.codeLens), search };
+}
+
+interface Requests {
+  readonly hover: Percentiles;
+  readonly lenses: Percentiles;
+  /** From the last edit until the lenses reflect it. This includes the pause and the check of the output. */
+  readonly search: number;
+}
+
+type Percentiles = Pick<Figures, "p50" | "p95">;
+
+function percentiles(times: readonly number[]): Percentiles {
+  const sorted = times.toSorted((a, b) => a - b);
+  const at = (share: number): number => Math.round(sorted[Math.ceil(sorted.length * share) - 1] ?? NaN);
+  return { p50: at(0.5), p95: at(0.95) };
+}
+
 /** Fills the compile cache, a cost that users pay only once after installation. */
 async function startOnce(file: string): Promise<void> {
   const server = await LanguageServer.start(file);
@@ -75,9 +113,7 @@ async function finish({ checker, cold, times }: Measured): Promise<Figures> {
   const status = readFileSync(`/proc/${String(checker.pid)}/status`, "utf8");
   const kilobytes = Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]);
   await checker.stop();
-  const sorted = times.toSorted((a, b) => a - b);
-  const at = (share: number): number => Math.round(sorted[Math.ceil(sorted.length * share) - 1] ?? NaN);
-  return { cold: Math.round(cold), p50: at(0.5), p95: at(0.95), megabytes: Math.round(kilobytes / 1024) };
+  return { cold: Math.round(cold), ...percentiles(times), megabytes: Math.round(kilobytes / 1024) };
 }
 
 const generated = mkdtempSync(join(tmpdir(), "riven-bench-"));
@@ -102,11 +138,16 @@ try {
     { name: "200 files, 50 roles", file: generateProject(generated) },
   ];
   for (const { name, file } of projects.filter((one) => one.name.includes(process.env["BENCH_ONLY"] ?? ""))) {
-    const row = { project: name, ...(await measure(file)) };
+    const row = { project: name, ...(await measure(file)), ...(await measureRequests(file)) };
     rows.push(row);
     const print = ({ cold, p50, p95, megabytes }: Figures): string =>
       `cold ${String(cold)} ms, p50 ${String(p50)} ms, p95 ${String(p95)} ms, ${String(megabytes)} MB`;
     process.stdout.write(`${name.padEnd(20)} riven ${print(row.riven)}; typescript alone ${print(row.typescript)}\n`);
+    const { hover, lenses, search } = row;
+    const both = ({ p50, p95 }: Percentiles): string => `p50 ${String(p50)} ms, p95 ${String(p95)} ms`;
+    process.stdout.write(
+      `${"".padEnd(20)} hover ${both(hover)}; lenses ${both(lenses)}; new steps after ${String(search)} ms\n`,
+    );
   }
 } finally {
   rmSync(generated, { recursive: true, force: true });
@@ -115,7 +156,7 @@ try {
 const folder = new URL("./results/", import.meta.url);
 mkdirSync(folder, { recursive: true });
 const result = {
-  benchmark: "from an edit to its diagnostics",
+  benchmark: "from an edit to its diagnostics, hover and lenses",
   ...describeMachine("npm run bench -- editor"),
   edits: EDITS,
   rows,

@@ -37,7 +37,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     coordination: { about: "handlers that run on all partitions", command: tsx("bench/coordinationCost.ts") },
     editor: {
-      about: "latency from an edit to its diagnostics",
+      about: "latency from an edit to its diagnostics, hover and lenses",
       before: [BUILD],
       command: tsx("bench/editorLatency.ts"),
     },

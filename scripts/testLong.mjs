@@ -7,6 +7,10 @@ const campaigns = {
     env: { RIVEN_TIER: "long" },
   },
   page: { about: "the `riven viz` page in Chromium", command: [JEST, "--testMatch=**/*.page.ts"] },
+  vscode: {
+    about: "the packaged extension in VS Code; needs micromamba and Chromium",
+    command: tsx("test/integrations/vscode/driveEditor.ts"),
+  },
   fuzz: { about: "random protocols, compiled and verified", command: tsx("test/fuzz/fuzz.ts") },
   "fuzz-order": {
     about: "random components, to test the order-sensitivity analysis",

@@ -14,6 +14,7 @@ export class LanguageServer implements Checker {
   readonly #connection: ProtocolConnection;
   readonly #uri: string;
   #version = 0;
+  #onSettled: (() => void) | undefined;
 
   private constructor(file: string) {
     this.#uri = pathToFileURL(file).href;
@@ -28,7 +29,9 @@ export class LanguageServer implements Checker {
 
   static async start(file: string): Promise<LanguageServer> {
     const server = new LanguageServer(file);
-    await server.#connection.sendRequest("initialize", { processId: process.pid, rootUri: null, capabilities: {} });
+    server.#connection.onRequest("workspace/codeLens/refresh", () => server.#onSettled?.() ?? null);
+    const capabilities = { workspace: { codeLens: { refreshSupport: true } } };
+    await server.#connection.sendRequest("initialize", { processId: process.pid, rootUri: null, capabilities });
     await server.#connection.sendNotification("initialized", {});
     return server;
   }
@@ -59,6 +62,23 @@ export class LanguageServer implements Checker {
           contentChanges: [{ text }],
         }));
     await published;
+  }
+
+  /** Resolves once the server has finished its search for the lenses. */
+  settled(): Promise<void> {
+    return new Promise((resolve) => (this.#onSettled = resolve));
+  }
+
+  /** @throws Error if there is no hover at the position. */
+  async ask(
+    request: "hover" | "codeLens",
+    position: { readonly line: number; readonly character: number },
+  ): Promise<void> {
+    const answer = await this.#connection.sendRequest(`textDocument/${request}`, {
+      textDocument: { uri: this.#uri },
+      position,
+    });
+    if (answer === null) throw new Error(`The server has no ${request}.`);
   }
 
   async stop(): Promise<void> {

@@ -44,7 +44,9 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, befor
   const first = [...hot.map(({ name }) => [name]), ...handlerSets(role, hot), ...sends, ...fields.map((one) => [one])];
   const attempt = trying(protocol, role, beforeTrial);
   const direct = first.flatMap(attempt);
-  const extended = direct.flatMap((candidate) => extensionsOf(role, candidate)).flatMap(attempt);
+  const extended = direct
+    .flatMap(({ request, trial }) => extensionsOf(role, request.moves, trial.refusals))
+    .flatMap(attempt);
   // Of two candidates that differ only in which part moves, the one that keeps the clients' handlers in place wins.
   const entries = calledByClients(protocol, role);
   const movesEntry = ({ request, trial }: Candidate): number =>
@@ -65,13 +67,13 @@ export function calledByClients(protocol: Protocol, role: Role): readonly string
 }
 
 /** Finds the legal candidates that move several handlers together, as if all code were hot. */
-export function findHandlerSets(protocol: Protocol, role: Role, beforeTrial?: () => void): readonly Candidate[] {
+export function findHandlerSets(protocol: Protocol, role: Role): readonly Candidate[] {
   const sets = handlerSets(role, role.handlers).filter(({ length }) => length > 1);
-  return classify(sets.flatMap(trying(protocol, role, beforeTrial))).legal;
+  return classify(sets.flatMap(trying(protocol, role, undefined))).legal;
 }
 
 /** Lists the handlers that use each field of these handlers, and each of these handlers with all that shares its state. */
-function handlerSets(role: Role, handlers: readonly Handler[]): readonly (readonly string[])[] {
+export function handlerSets(role: Role, handlers: readonly Handler[]): readonly (readonly string[])[] {
   const usersOf = (fields: readonly string[]): readonly Handler[] =>
     role.handlers.filter((handler) => usedFields(role, [handler]).some((field) => fields.includes(field)));
   const closure = (some: readonly Handler[]): readonly Handler[] => {
@@ -121,8 +123,12 @@ function classify(candidates: readonly Candidate[]): Candidates {
 }
 
 /** Extends a refused candidate by the handlers that its refusals point at, and separately by the fields. */
-function extensionsOf(role: Role, { request: { moves }, trial }: Candidate): readonly (readonly string[])[] {
-  const spans = trial.refusals.flatMap(spansOf);
+export function extensionsOf(
+  role: Role,
+  moves: readonly string[],
+  refusals: readonly Diagnostic[],
+): readonly (readonly string[])[] {
+  const spans = refusals.flatMap(spansOf);
   const handlers = role.handlers
     .filter((handler) =>
       spans.some((span) => contains(handler.span, span) || accessesAt(role, handler, span).length > 0),

@@ -113,46 +113,30 @@ export function inferRewrites(protocol: Protocol): readonly RoleRewrites[] {
   return protocol.roles.filter((role) => !role.external).map((role) => inferRewritesOf(protocol, role));
 }
 
-/**
- * Explores the rewrites of one role.
- *
- * @param beforeTrial Runs before each trial. An editor throws from it to cancel a search that an edit has created
- *   obsolete.
- */
-export function inferRewritesOf(
-  protocol: Protocol,
-  role: Role,
-  beforeTrial: () => void = () => undefined,
-): RoleRewrites {
+function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
   const all = role.handlers.map(({ name }) => name);
-  const groups = inferGroups(protocol, role, beforeTrial);
+  const groups = inferGroups(protocol, role);
   return {
     role: role.name,
     groups,
     handlers: groups.flatMap(({ handlers }) =>
-      handlers.length < 2
-        ? []
-        : handlers.flatMap((handler) => {
-            beforeTrial();
-            return inferHandler(protocol, role, handler) ?? [];
-          }),
+      handlers.length < 2 ? [] : handlers.flatMap((handler) => inferHandler(protocol, role, handler) ?? []),
     ),
-    sets: findHandlerSets(protocol, role, beforeTrial).flatMap(({ request: { name, moves, hold }, trial }) => {
+    sets: findHandlerSets(protocol, role).flatMap(({ request: { name, moves, hold }, trial }) => {
       const [proof] = trial.components.find((one) => one.name === name)?.proofs ?? [];
       const isGroup = groups.some(({ handlers }) => handlers.toSorted().join() === moves.toSorted().join());
       return proof === undefined || isGroup || hold === true ? [] : [{ handlers: moves, proof }];
     }),
     sends: role.handlers.flatMap(({ name }) => inferSends(protocol, role, name)),
-    fields: inferFields(protocol, role, groups, beforeTrial),
-    keys: inferKeyOptions(protocol, role, "main", all, beforeTrial),
+    fields: inferFields(protocol, role, groups),
+    keys: inferKeyOptions(protocol, role, "main", all),
   };
 }
 
-function inferGroups(protocol: Protocol, role: Role, beforeTrial: () => void): readonly HandlerGroup[] {
+function inferGroups(protocol: Protocol, role: Role): readonly HandlerGroup[] {
   const all = role.handlers.map(({ name }) => name);
   let groups: readonly (readonly string[])[] = [];
   for (const handler of all) {
-    beforeTrial();
     const isTied = (group: readonly string[]): boolean =>
       group.some((other) => isRefused(separate(protocol, role, [handler], [other])));
     groups = [...groups.filter((group) => !isTied(group)), [...groups.filter(isTied).flat(), handler]];
@@ -179,7 +163,7 @@ function inferGroups(protocol: Protocol, role: Role, beforeTrial: () => void): r
                 ),
               ),
             })),
-      keys: inferKeyOptions(protocol, role, handlers[0] ?? "main", handlers, beforeTrial),
+      keys: inferKeyOptions(protocol, role, handlers[0] ?? "main", handlers),
     };
   });
 }
@@ -258,12 +242,7 @@ function inferHandler(protocol: Protocol, role: Role, handler: string): HandlerO
  * Tries to move each field alone, where that would slice a handler. Moves of whole handlers, including a field that is
  * the only state of its group, are already reported as groups.
  */
-function inferFields(
-  protocol: Protocol,
-  role: Role,
-  groups: readonly HandlerGroup[],
-  beforeTrial: () => void,
-): readonly FieldOption[] {
+function inferFields(protocol: Protocol, role: Role, groups: readonly HandlerGroup[]): readonly FieldOption[] {
   const allFields = fieldsOf(
     role,
     role.handlers.map(({ name }) => name),
@@ -272,7 +251,6 @@ function inferFields(
     .filter(({ name, is }) => is.kind === "state" && allFields.includes(name))
     .filter(({ name }) => !groups.some(({ fields, proof }) => proof !== undefined && fields.join() === name))
     .flatMap(({ name, nameSpan }) => {
-      beforeTrial();
       return inferField(protocol, role, name, nameSpan) ?? [];
     });
 }
@@ -302,13 +280,7 @@ function inferField(protocol: Protocol, role: Role, field: string, span: Span): 
 /**
  * Tries each routable key of a stateful handler for all messages, then the keys whose column differs between messages.
  */
-function inferKeyOptions(
-  protocol: Protocol,
-  role: Role,
-  component: string,
-  handlers: readonly string[],
-  beforeTrial: () => void,
-): KeyOptions {
+function inferKeyOptions(protocol: Protocol, role: Role, component: string, handlers: readonly string[]): KeyOptions {
   const step = (by: RequestedComponent["by"]): PartitioningStep => ({
     protocol,
     role,
@@ -339,7 +311,6 @@ function inferKeyOptions(
   const routesIn = ({ keys }: Partitioning): string =>
     JSON.stringify(considered.map((name) => lookUp(keys, name) ?? []));
   const attempt = (by: string, requested: NonNullable<RequestedComponent["by"]>): void => {
-    beforeTrial();
     const verdicts = decideKey(requested);
     const [proved] = verdicts.flatMap((verdict) => (verdict.kind === "proved" ? [verdict] : []));
     if (proved === undefined) refused.push({ by, refusals: withoutRequest(refusalsOf(verdicts), span) });

@@ -6,17 +6,16 @@ import { isAbsolute, join } from "node:path";
 import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
-import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../pipeline.ts";
-import { inferRewritesOf, type RoleRewrites } from "../../planner/inferRewrites.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { describeAt, type Hover } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
 import { LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
 import { hintsOf, lensesOf, predictionLensesOf, type Note } from "./notes.ts";
-import { planSteps } from "./planSteps.ts";
+import { planSteps, proveStep } from "./planSteps.ts";
 import { markAt, marksOf, withPlanMarks } from "./planMarks.ts";
+import { rolesIn, StepSearch } from "./stepSearch.ts";
 
 /** The diagnostics of a protocol, with absolute file names in all spans. */
 export interface Checked {
@@ -27,7 +26,7 @@ export interface Checked {
 export class Assistant {
   readonly #engine = new Engine();
   readonly #lastReadable = new LastReadable();
-  readonly #explored = new WeakMap<Role, RoleRewrites>();
+  readonly #search = new StepSearch();
   readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
   readonly #stopWhenObsolete: () => void;
 
@@ -108,15 +107,33 @@ export class Assistant {
   describe(file: string, offset: number): Hover | undefined {
     const result = this.#resultFor(file);
     if (result === undefined || result.isUnreadable) return undefined;
-    return describeAt(result, relativeTo(result, file), offset, (role) => this.#explore(result, role));
+    return describeAt(result, relativeTo(result, file), offset);
   }
 
-  /** Returns the code lenses of a file, which list the possible rewrites of its roles and handlers. */
+  /** Returns the code lenses of a file: the next steps that the last complete search found for its roles. */
   lenses(file: string): readonly Note[] {
-    return this.#notes(file, (result) => [
-      ...lensesOf(result, relativeTo(result, file), (role) => this.#explore(result, role)),
-      ...predictionLensesOf(result, relativeTo(result, file)),
-    ]);
+    return this.#notes(file, (result) => {
+      const path = relativeTo(result, file);
+      const steps = rolesIn(result, path).flatMap((role) =>
+        lensesOf(result, role, this.#search.stepsOf(result, role) ?? []),
+      );
+      return [...steps.filter(({ span }) => span.file === path), ...predictionLensesOf(result, path)];
+    });
+  }
+
+  /** Makes one trial of the search for the lenses of a file. Returns false once they are up to date. */
+  searchSteps(file: string): boolean {
+    const result = this.#resultFor(file);
+    return result !== undefined && !result.isUnreadable && this.#search.advance(result, relativeTo(result, file));
+  }
+
+  /** Returns the edits of a lens's step, or undefined if it is not safe in the current text. */
+  takeStep(file: string, { role: name, step }: NonNullable<Note["action"]>): Fix | undefined {
+    const result = this.#resultFor(file);
+    const role = result?.protocol.roles.find((one) => one.name === name);
+    if (result === undefined || role === undefined) return undefined;
+    const fix = proveStep(this.#engine.open(result.folder), result, role, step, this.#options());
+    return fix && fixWithAbsoluteFiles(fix, result.root);
   }
 
   /** Returns the inlay hints of a file, which name the component of each handler. */
@@ -124,7 +141,7 @@ export class Assistant {
     return this.#notes(file, (result) => hintsOf(result, relativeTo(result, file)));
   }
 
-  /** Returns the safe plan steps for the role or handler at `offset`. An edit may create the plan file. */
+  /** Returns the safe plan steps for the role, handler or field at `offset`. An edit may create the plan file. */
   stepsAt(file: string, offset: number): readonly Fix[] {
     const result = this.#resultFor(file);
     if (result === undefined) return [];
@@ -159,14 +176,6 @@ export class Assistant {
 
   #options(): CompileOptions {
     return { beforePass: this.#stopWhenObsolete };
-  }
-
-  #explore({ protocol }: CompileResult, role: Role): RoleRewrites {
-    const known = this.#explored.get(role);
-    if (known !== undefined) return known;
-    const found = inferRewritesOf(protocol, role, this.#stopWhenObsolete);
-    this.#explored.set(role, found);
-    return found;
   }
 
   #tryFixes(folder: string, result: CompileResult, requested: readonly Diagnostic[]): void {

@@ -3,11 +3,10 @@ import { describeField, describeHandler } from "../../describe/describeRoles.ts"
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
-import { type Span, contains } from "../../model/span.ts";
+import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
-import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
-import { keysOf, ownComponentOf } from "./ownComponent.ts";
-import { marksOf } from "./planMarks.ts";
+import { tryNextSteps, type Step } from "./nextSteps.ts";
+import { refusalsOfPlan } from "./planMarks.ts";
 
 export interface Hover {
   readonly span: Span;
@@ -17,12 +16,7 @@ export interface Hover {
 /** Keeps the hover small. */
 const REASONS_SHOWN = 3;
 
-export function describeAt(
-  result: CompileResult,
-  file: string,
-  offset: number,
-  explore: (role: Role) => RoleRewrites,
-): Hover | undefined {
+export function describeAt(result: CompileResult, file: string, offset: number): Hover | undefined {
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
   for (const role of result.protocol.roles) {
     const planned = describePlan(result.rewrite).find((one) => one.role === role.name)?.components ?? [];
@@ -30,58 +24,60 @@ export function describeAt(
       span,
       markdown: parts.filter((part) => part !== "").join("\n\n"),
     });
-    // The search for alternatives takes seconds on a large role, and says nothing useful about code that the plan has placed.
-    const refusal = describeRefusal(result, role);
-    const rewrites = (): RoleRewrites | undefined =>
-      refusal === "" && planned.length === 0 ? explore(role) : undefined;
+    const refusals = refusalsOfPlan(result, role);
+    const refusal = refusals.length === 0 ? "" : `The plan for **${role.name}** is refused:\n${reasons(refusals)}`;
+    // The lenses show what a plan could do next, so only a role without one has alternatives here.
+    const next = (subject: string): string =>
+      refusal === "" && planned.length === 0 ? describeNext(result, role, subject) : "";
     if (isHere(role.nameSpan)) {
       return toHover(
         role.nameSpan,
-        role.external ? [describeExternal(role)] : refusal === "" ? aboutRole(role, planned, rewrites()) : [refusal],
+        role.external ? [describeExternal(role)] : refusal === "" ? [...aboutRole(role, planned), next("")] : [refusal],
       );
     }
     const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan));
     if (handler !== undefined) {
-      const about = role.external ? [signature(handler)] : [refusal, ...aboutHandler(handler, planned, rewrites())];
+      const about = role.external
+        ? [signature(handler)]
+        : [refusal, ...aboutHandler(handler, planned), next(handler.name)];
       return toHover(handler.nameSpan, about);
     }
     const field = role.fields.find(({ nameSpan }) => isHere(nameSpan));
-    if (field !== undefined) return toHover(field.nameSpan, [refusal, ...aboutField(field, role, planned, rewrites())]);
+    if (field !== undefined)
+      return toHover(field.nameSpan, [refusal, ...aboutField(field, role, planned), next(field.name)]);
   }
   return undefined;
 }
 
-/** Returns "" unless the plan for the role is refused. */
-function describeRefusal({ plans, diagnostics }: CompileResult, { name }: Role): string {
-  const plan = plans.find(({ role }) => role === name);
-  const refusals = diagnostics.filter(
-    (one) =>
-      one.severity === "error" && plan !== undefined && marksOf(one, [plan]).some((span) => contains(plan.span, span)),
-  );
-  return refusals.length === 0 ? "" : `The plan for **${name}** is refused:\n${reasons(refusals)}`;
+/** Gives the verdict on partitioning a role, or on moving one of its handlers or fields. */
+function describeNext({ protocol }: CompileResult, role: Role, subject: string): string {
+  const isWanted = (step: Step): boolean =>
+    step.subject === subject && (step.kind === "partition" || step.moves.includes(subject));
+  const action = subject === "" ? "be partitioned" : "move to a separate component";
+  let refusals: readonly Diagnostic[] | undefined;
+  for (const tried of tryNextSteps(protocol, role, undefined, isWanted)) {
+    const [proof] = tried.component?.proofs ?? [];
+    const others = tried.step.kind === "partition" ? [] : tried.step.moves.filter((move) => move !== subject);
+    const along = others.length === 0 ? "" : ` together with ${others.join(", ")}`;
+    if (proof !== undefined) return `Can ${action}${along}: *${proof.rule}*. ${proof.statement}`;
+    refusals ??= tried.refusals;
+  }
+  return refusals === undefined || refusals.length === 0 ? "" : `Cannot ${action}:\n${reasons(refusals)}`;
 }
 
 function describeExternal({ name }: Role): string {
   return `**${name}** is external. The messages that it sends and receives are the system's observable behaviour.`;
 }
 
-function aboutRole(
-  { name }: Role,
-  planned: readonly PlannedComponent[],
-  rewrites: RoleRewrites | undefined,
-): readonly string[] {
+function aboutRole({ name }: Role, planned: readonly PlannedComponent[]): readonly string[] {
   const components = planned.map(
     (component) => `- ${printComponent(component)}: ${[...component.handlers, ...component.forwards].join("; ")}`,
   );
   const plan = components.length === 0 ? `**${name}** runs as written.` : `Plan for **${name}**:`;
-  return [plan, components.join("\n"), rewrites === undefined ? "" : keys(rewrites.keys)];
+  return [plan, components.join("\n")];
 }
 
-function aboutHandler(
-  handler: Handler,
-  planned: readonly PlannedComponent[],
-  rewrites: RoleRewrites | undefined,
-): readonly string[] {
+function aboutHandler(handler: Handler, planned: readonly PlannedComponent[]): readonly string[] {
   const { reads, writes, sends, opaque } = describeHandler(handler, (file) => file);
   const home = planned.find(({ handlers }) => handlers.includes(handler.name));
   return [
@@ -89,16 +85,10 @@ function aboutHandler(
     signature(handler),
     [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
     ...opaque.map((why) => `Opaque to the analysis: ${why}`),
-    ...(rewrites === undefined ? [] : [own(rewrites, handler.name), keys(keysOf(rewrites, handler.name))]),
   ];
 }
 
-function aboutField(
-  field: Field,
-  role: Role,
-  planned: readonly PlannedComponent[],
-  rewrites: RoleRewrites | undefined,
-): readonly string[] {
+function aboutField(field: Field, role: Role, planned: readonly PlannedComponent[]): readonly string[] {
   const users = role.handlers.filter(({ body }) =>
     [...(body?.reads ?? []), ...(body?.effects ?? [])].some(
       (access) => "cell" in access && access.cell.field === field.name,
@@ -106,7 +96,6 @@ function aboutField(
   );
   const names = users.map(({ name }) => name);
   const homes = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
-  const alone = rewrites?.fields.find((option) => option.field === field.name);
   return [
     code(`${field.name}: ${describeField(field).is}`),
     names.length === 0 ? "No handler uses it." : `Used by ${names.join(", ")}.`,
@@ -114,40 +103,11 @@ function aboutField(
       (home) =>
         `Stored in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", replicated in every partition" : ""}.`,
     ),
-    ...(alone?.proof === undefined
-      ? []
-      : [`Can move to a separate component: *${alone.proof.rule}*. ${alone.proof.statement}`]),
-    ...(alone === undefined || alone.refusals.length === 0
-      ? []
-      : [`Cannot move to a separate component:`, reasons(alone.refusals)]),
   ];
 }
 
 function signature(handler: Handler): string {
   return code(describeHandler(handler, (file) => file).signature);
-}
-
-function own(rewrites: RoleRewrites, handler: string): string {
-  const found = ownComponentOf(rewrites, handler);
-  switch (found.kind) {
-    case "alone":
-      return "";
-    case "legal": {
-      const along = found.with.length === 0 ? "" : ` together with ${found.with.join(", ")}`;
-      return `Can move to a separate component${along}: *${found.rule}*. ${found.statement}`;
-    }
-    case "refused":
-      return `Cannot move to a separate component:\n${reasons(found.refusals)}`;
-  }
-}
-
-function keys({ legal, refused }: KeyOptions): string {
-  const can = legal.map(
-    ({ by, proof, chosen }) => `- by \`${by}\` (${proof.rule}${chosen && legal.length > 1 ? ", the default" : ""})`,
-  );
-  if (can.length > 0) return `Can be partitioned:\n${can.join("\n")}`;
-  const why = refused[0]?.refusals ?? [];
-  return why.length === 0 ? "" : `Cannot be partitioned:\n${reasons(why)}`;
 }
 
 function reasons(diagnostics: readonly Diagnostic[]): string {

@@ -5,8 +5,10 @@ import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
-import type { KeyOptions, RoleRewrites } from "../../planner/inferRewrites.ts";
-import { ownComponentOf } from "./ownComponent.ts";
+import type { Step } from "./nextSteps.ts";
+import { refusalsOfPlan } from "./planMarks.ts";
+import { describeStep, subjectOf } from "./planSteps.ts";
+import type { LegalStep } from "./stepSearch.ts";
 
 export interface Note {
   /** The span of the name that the note annotates. */
@@ -14,26 +16,23 @@ export interface Note {
   readonly text: string;
   /** A Markdown tooltip. May be empty. */
   readonly detail: string;
+  /** The step that a click on a lens takes. */
+  readonly action?: { readonly role: string; readonly step: Step };
 }
 
-/** Returns lenses that list the possible rewrites of a file's roles and handlers, independently of any plan. */
-export function lensesOf(
-  { protocol }: CompileResult,
-  file: string,
-  explore: (role: Role) => RoleRewrites,
-): readonly Note[] {
-  return protocol.roles
-    .filter((role) => !role.external && role.file === file)
-    .flatMap((role) => {
-      const rewrites = explore(role);
-      const keys = printKeys(rewrites.keys);
-      const notes = role.handlers.flatMap(({ name, nameSpan: span }): Note[] => {
-        const own = ownComponentOf(rewrites, name);
-        if (own.kind !== "legal" || span.file !== file) return [];
-        const along = own.with.length === 0 ? "" : `, with ${own.with.join(", ")}`;
-        return [{ span, text: `can move to a separate component${along}: ${own.rule}`, detail: own.statement }];
-      });
-      return [...(keys === undefined ? [] : [{ span: role.nameSpan, text: keys, detail: "" }]), ...notes];
+/** Returns a lens for each step that the plan of a role could take next. A name shows at most one step of each kind. */
+export function lensesOf(result: CompileResult, role: Role, steps: readonly LegalStep[]): readonly Note[] {
+  if (refusalsOfPlan(result, role).length > 0) return [];
+  const placeOf = (step: Step): string =>
+    step.kind === "partition"
+      ? step.component
+      : `${step.subject} ${String(step.moves.some((move) => move.includes("->")))}`;
+  return steps
+    .filter((one) => one === steps.find(({ step }) => placeOf(step) === placeOf(one.step)))
+    .flatMap(({ step, rules }) => {
+      const span = subjectOf(role, step)?.nameSpan;
+      const text = `${describeStep(role, step)}: ${rules.join(", ")}`;
+      return span === undefined ? [] : [{ span, text, detail: "", action: { role: role.name, step } }];
     });
 }
 
@@ -64,16 +63,12 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
   return [...bottleneck, ...changes].filter(({ span }) => span.file === file);
 }
 
-/** Formats the legal keys, for example `can be partitioned by id | by client, id`. */
-function printKeys({ legal }: KeyOptions): string | undefined {
-  if (legal.length === 0) return undefined;
-  const chosenFirst = legal.toSorted((a, b) => Number(b.chosen) - Number(a.chosen));
-  return `can be partitioned ${chosenFirst.map(({ by }) => `by ${by}`).join(" | ")}`;
-}
-
 /** Returns hints that name the planned component of each handler, for the roles that the plan changes. */
-export function hintsOf({ protocol, rewrite }: CompileResult, file: string): readonly Note[] {
+export function hintsOf(result: CompileResult, file: string): readonly Note[] {
+  const { protocol, rewrite } = result;
   return protocol.roles.flatMap((role) => {
+    if (refusalsOfPlan(result, role).length > 0)
+      return refusedHintsOf(result, role).filter(({ span }) => span.file === file);
     const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
     if (components.length < 2 && components.every(({ partitioning }) => partitioning === undefined)) return [];
     return role.handlers
@@ -88,6 +83,21 @@ export function hintsOf({ protocol, rewrite }: CompileResult, file: string): rea
         );
         return [{ span, text, detail: [...new Set(detail)].join("\n\n") }];
       });
+  });
+}
+
+/** Names the component that a refused plan requests for each handler, so that the hints do not vanish. */
+function refusedHintsOf(result: CompileResult, role: Role): readonly Note[] {
+  const { components = [] } = result.plans.find((plan) => plan.role === role.name) ?? {};
+  const detail = refusalsOfPlan(result, role)
+    .map(({ message }) => message)
+    .join("\n\n");
+  return role.handlers.map(({ name, nameSpan: span }) => {
+    const home =
+      components.find(({ moves }) => moves?.some(({ text }) => text.trim() === name)) ??
+      components.find(({ moves }) => moves === undefined);
+    const count = home?.into?.partitions ?? 1;
+    return { span, text: `${home?.name ?? "main"}${count < 2 ? "" : ` × ${String(count)}`} (refused)`, detail };
   });
 }
 

@@ -1,6 +1,8 @@
 import { labelOf, type Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import { contains, type Span } from "../../model/span.ts";
+import type { Role } from "../../model/protocol.ts";
+import type { CompileResult } from "../../pipeline.ts";
 
 /** Returns the places where an editor underlines a diagnostic: its own span and, for a refusal, the refused entry of the plan. */
 export function marksOf({ severity, span, related }: Diagnostic, plans: readonly RequestedPlan[]): readonly Span[] {
@@ -23,4 +25,13 @@ export function markAt(diagnostic: Diagnostic, span: Span): Diagnostic {
   const cause = { message: labelOf(diagnostic), span: diagnostic.span };
   const related = [cause, ...diagnostic.related.filter((one) => one.span !== span)];
   return { ...diagnostic, span, label: "this entry is refused", related };
+}
+
+/** Returns the errors that refuse the plan for a role. */
+export function refusalsOfPlan({ plans, diagnostics }: CompileResult, { name }: Role): readonly Diagnostic[] {
+  const plan = plans.find(({ role }) => role === name);
+  return diagnostics.filter(
+    (one) =>
+      one.severity === "error" && plan !== undefined && marksOf(one, [plan]).some((span) => contains(plan.span, span)),
+  );
 }

@@ -15,13 +15,10 @@ import type { Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
+import { isOpen, STEP_PARTITIONS, tryNextSteps, type Step } from "./nextSteps.ts";
 
-interface Step {
-  readonly title: string;
-  readonly component: string;
-  /** The source text of the component's entry in the plan. */
-  readonly request: string;
-}
+/** Each refactoring costs a compilation. */
+const MAX_OFFERED = 4;
 
 /** Lists the steps at `offset` that the rules accept, even if the plans of other roles are refused. */
 export function planSteps(
@@ -31,26 +28,56 @@ export function planSteps(
   offset: number,
   options: CompileOptions,
 ): readonly Fix[] {
-  // A language error invalidates the analysis of every role, and therefore every proof.
-  if (result.diagnostics.some((diagnostic) => isError(diagnostic) && catalog[diagnostic.code].group === "language"))
-    return [];
-  const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
+  const isHere = (span: Span | undefined): boolean => span?.file === file && span.start <= offset && offset <= span.end;
   const role = result.protocol.roles.find(
-    (one) => !one.external && [one, ...one.handlers].some(({ nameSpan }) => isHere(nameSpan)),
+    (one) => !one.external && [one, ...one.handlers, ...one.fields].some(({ nameSpan }) => isHere(nameSpan)),
   );
   if (role === undefined) return [];
   const plan = result.plans.find((one) => one.role === role.name);
-  const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan))?.name;
-  return steps(role, handler, plan).flatMap((step) => {
-    const fix = withLineEndings({ title: step.title, edits: editsFor(open, role, plan, step) }, textsOf(open));
-    const isProven = (edited: OpenProject): boolean => {
-      const after = compileProject(edited, { ...options, emit: false });
-      if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return false;
-      // Clear the errors of other plans, which would otherwise skip the check of this step's output.
-      return !withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError);
-    };
-    return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? [fix] : [];
-  });
+  const fixes: Fix[] = [];
+  for (const { step, component } of tryNextSteps(result.protocol, role, plan, (one) =>
+    isHere(subjectOf(role, one)?.nameSpan),
+  )) {
+    const fix = component && proveStep(open, result, role, step, options);
+    if (fix !== undefined && fixes.push(fix) === MAX_OFFERED) break;
+  }
+  return fixes;
+}
+
+/** Returns the edits of a step, if the protocol builds with them. */
+export function proveStep(
+  open: OpenProject,
+  result: CompileResult,
+  role: Role,
+  step: Step,
+  options: CompileOptions,
+): Fix | undefined {
+  // A language error invalidates the analysis of every role, and therefore every proof.
+  if (result.diagnostics.some((diagnostic) => isError(diagnostic) && catalog[diagnostic.code].group === "language"))
+    return undefined;
+  const plan = result.plans.find((one) => one.role === role.name);
+  const edits = isOpen(step, plan) ? editsFor(open, role, plan, step) : [];
+  const fix = withLineEndings({ title: `Plan: ${describeStep(role, step)}`, edits }, textsOf(open));
+  const isProven = (edited: OpenProject): boolean => {
+    const after = compileProject(edited, { ...options, emit: false });
+    if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return false;
+    // Clear the errors of other plans, which would otherwise skip the check of this step's output.
+    return !withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError);
+  };
+  return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? fix : undefined;
+}
+
+/** Returns a phrase in the imperative, such as `split collector into 3 partitions`. */
+export function describeStep(role: Role, step: Step): string {
+  if (step.kind === "partition")
+    return `split ${step.component === "main" ? role.name : step.component} into ${String(STEP_PARTITIONS)} partitions`;
+  const place = step.kind === "add" ? step.component : "a separate component";
+  return `move ${step.moves.join(", ")} to ${place}${step.hold === true ? ", with hold" : ""}`;
+}
+
+/** Returns the role, handler or field at whose name a step is offered. */
+export function subjectOf(role: Role, { subject }: Step): { readonly nameSpan: Span } | undefined {
+  return subject === "" ? role : [...role.handlers, ...role.fields].find(({ name }) => name === subject);
 }
 
 /**
@@ -59,26 +86,12 @@ export function planSteps(
 function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean {
   const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
   return components.some(
-    ({ name, partitioning }) => name === step.component && (name !== "main" || partitioning !== undefined),
+    ({ name, partitioning }) => name === step.component && (step.kind !== "partition" || partitioning !== undefined),
   );
 }
 
 function isError({ severity }: Diagnostic): boolean {
   return severity === "error";
-}
-
-function steps(role: Role, handler: string | undefined, plan: RequestedPlan | undefined): readonly Step[] {
-  const components = plan?.components ?? [];
-  if (handler === undefined) {
-    if (components.some(({ name }) => name === "main")) return [];
-    return [{ title: `Plan: split ${role.name} into 3 partitions`, component: "main", request: "{ into: 3 }" }];
-  }
-  const isMoved = components.some(({ moves }) => moves?.some(({ text }) => text.trim() === handler) === true);
-  if (isMoved || role.handlers.length < 2) return [];
-  const taken = new Set(["main", ...components.map(({ name }) => name)]);
-  const component = taken.has(handler) ? `${handler}Component` : handler;
-  const request = `{ moves: [${JSON.stringify(handler)}] }`;
-  return [{ title: `Plan: move ${handler} to a separate component`, component, request }];
 }
 
 /** Compiles the project with the edits applied, creating the plan file in memory if it does not exist. */
@@ -88,13 +101,19 @@ function compiledWith<T>(open: OpenProject, edits: readonly Edit[], compile: (op
   return withTexts(open, new Map([[`${open.folder}/${PLAN_FILE}`, text]]), compile);
 }
 
-function editsFor(
-  open: OpenProject,
-  role: Role,
-  plan: RequestedPlan | undefined,
-  { component, request }: Step,
-): readonly Edit[] {
-  const entry = `${component}: ${request},`;
+function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined, step: Step): readonly Edit[] {
+  const moves = step.kind === "partition" ? "" : step.moves.map((move) => JSON.stringify(move)).join(", ");
+  const options =
+    step.kind === "partition"
+      ? `into: ${String(STEP_PARTITIONS)}`
+      : `moves: [${moves}]${step.hold === true ? ", hold: true" : ""}`;
+  const entry = `${step.component}: { ${options} },`;
+  const own = plan?.components.find(({ name }) => name === step.component);
+  if (own?.span !== undefined && open.plan !== undefined) {
+    const last = step.kind === "add" ? own.moves?.at(-1)?.span : undefined;
+    if (last !== undefined) return [{ span: endOfSpan(last), newText: `, ${moves}` }];
+    return addProperty(open, nodeAt(open, open.plan, own.span, Node.isObjectLiteralExpression), `${options},`);
+  }
   if (open.plan === undefined) {
     const start = { file: relativePath(open.root, `${open.folder}/${PLAN_FILE}`), ...BEGINNING };
     const from = `import { ${role.name} } from ${JSON.stringify(specifierOfRole(open, role))};`;
@@ -113,15 +132,25 @@ function planCall({ name }: Role, entry: string): string {
 
 /** Appends a component to a role's existing plan. */
 function addComponent(open: OpenProject, file: SourceFile, plan: RequestedPlan, entry: string): readonly Edit[] {
-  const call = file
-    .getDescendants()
-    .find((node) => Node.isCallExpression(node) && spanOf(node, open.root).start === plan.span.start);
-  const components = Node.isCallExpression(call) ? call.getArguments()[1] : undefined;
-  if (!Node.isObjectLiteralExpression(components)) return [];
-  const last = components.getProperties().at(-1);
-  if (last === undefined) return [{ span: spanOf(components, open.root), newText: `{ ${entry.slice(0, -1)} }` }];
+  return addProperty(open, nodeAt(open, file, plan.span, Node.isCallExpression)?.getArguments()[1], entry);
+}
+
+function nodeAt<T extends Node>(
+  { root }: OpenProject,
+  file: SourceFile,
+  { start }: Span,
+  is: (node: Node) => node is T,
+): T | undefined {
+  return file.getDescendants().find((node): node is T => is(node) && spanOf(node, root).start === start);
+}
+
+/** @param entry The text of a property, with a trailing comma. */
+function addProperty(open: OpenProject, object: Node | undefined, entry: string): readonly Edit[] {
+  if (!Node.isObjectLiteralExpression(object)) return [];
+  const last = object.getProperties().at(-1);
+  if (last === undefined) return [{ span: spanOf(object, open.root), newText: `{ ${entry.slice(0, -1)} }` }];
   const indent = " ".repeat(last.getStart() - last.getStartLinePos());
-  const separator = last.getStartLineNumber() === components.getStartLineNumber() ? " " : `\n${indent}`;
+  const separator = last.getStartLineNumber() === object.getStartLineNumber() ? " " : `\n${indent}`;
   return [{ span: endOf(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
 }
 
@@ -168,6 +197,9 @@ function specifierOfRole(open: OpenProject, role: Role): string {
 }
 
 function endOf(node: Node, root: string): Span {
-  const { end, endLine, endColumn, ...rest } = spanOf(node, root);
+  return endOfSpan(spanOf(node, root));
+}
+
+function endOfSpan({ end, endLine, endColumn, ...rest }: Span): Span {
   return { ...rest, start: end, end, line: endLine, column: endColumn, endLine, endColumn };
 }

@@ -7,6 +7,7 @@ import type { Connection, Diagnostic as LspDiagnostic } from "vscode-languageser
 import type { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Checked } from "../engine/assistant.ts";
 import { convertDiagnostic, uriOf } from "./convert.ts";
+import type { Settings } from "./settings.ts";
 
 /** A gap of this length between edits counts as a pause in typing. */
 const PAUSE_MILLISECONDS = 400;
@@ -17,7 +18,7 @@ export class Publisher {
   readonly #connection: Pick<Connection, "sendDiagnostics">;
   readonly #thread: AnalysisThread;
   readonly #onSettled: () => void;
-  readonly #showsTypeErrors: () => boolean;
+  readonly #settings: () => Settings;
   /** Maps each open document to its protocol's folder. */
   readonly #open = new Map<string, string>();
   readonly #stale = new Set<string>();
@@ -28,21 +29,23 @@ export class Publisher {
   #pause: NodeJS.Timeout | undefined;
   #isRunning = false;
   #warmUps = 0;
+  #edits = 0;
 
   constructor(
     connection: Pick<Connection, "sendDiagnostics">,
     thread: AnalysisThread,
     onSettled: () => void,
-    showsTypeErrors: () => boolean,
+    settings: () => Settings,
   ) {
     this.#connection = connection;
     this.#thread = thread;
     this.#onSettled = onSettled;
-    this.#showsTypeErrors = showsTypeErrors;
+    this.#settings = settings;
   }
 
   /** Records a document's new text. Undefined means that the document was closed. */
   async setText(file: string, text: string | undefined): Promise<void> {
+    this.#edits += 1;
     const affected = this.#thread.setText(file, text);
     const protocolOf = text === undefined ? undefined : this.#thread.call("protocolOf", file);
     for (const folder of await affected) this.#stale.add(folder);
@@ -56,7 +59,9 @@ export class Publisher {
   }
 
   async changedOnDisk(files: Parameters<AnalysisThread["changedOnDisk"]>[0]): Promise<void> {
-    for (const folder of await this.#thread.changedOnDisk(files)) this.#stale.add(folder);
+    const affected = await this.#thread.changedOnDisk(files);
+    if (affected.length > 0) this.#edits += 1;
+    for (const folder of affected) this.#stale.add(folder);
     await this.refresh();
   }
 
@@ -83,6 +88,7 @@ export class Publisher {
   }
 
   async #checkBuilt(): Promise<void> {
+    const edits = this.#edits;
     for (const folder of this.#unbuilt) {
       if (this.#stale.has(folder)) continue;
       const checked = await this.#thread.call("check", folder);
@@ -91,8 +97,14 @@ export class Publisher {
       this.#unbuilt.delete(folder);
       this.#publish(checked);
     }
+    for (const file of this.#settings().codeLenses ? [...this.#open.keys()] : []) await this.searchSteps(file, edits);
     this.#onSettled();
     await this.#warmUp();
+  }
+
+  /** Brings the lenses of a file up to date, unless an edit intervenes. Other requests are answered between the trials. */
+  async searchSteps(file: string, edits = this.#edits): Promise<void> {
+    while (edits === this.#edits) if ((await this.#thread.call("searchSteps", file)) !== true) return;
   }
 
   /** Warms up the JIT compiler while the editor is idle. An edit suspends this until the next pause. */
@@ -125,7 +137,7 @@ export class Publisher {
     for (const diagnostic of diagnostics) {
       // All of the protocol's documents were closed during the analysis.
       if (document === undefined) break;
-      if (diagnostic.code === "RVN100" && !this.#showsTypeErrors()) continue;
+      if (diagnostic.code === "RVN100" && !this.#settings().typeErrors) continue;
       const { file } = diagnostic.span;
       const place =
         statSync(file, { throwIfNoEntry: false })?.isFile() === true || this.#open.has(file) ? file : document;

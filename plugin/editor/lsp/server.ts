@@ -29,6 +29,9 @@ import { DEFAULT_SETTINGS, readSettings } from "./settings.ts";
 /** The kind of fix-all that editors can run on save. */
 const FIX_ALL = `${CodeActionKind.SourceFixAll}.riven`;
 
+/** Commands share one namespace in an editor, which may run a server for each of its folders. */
+const TAKE_STEP = `riven.takeStep.${String(process.pid)}`;
+
 export function serve(connection: Connection, version: string): void {
   const documents = new TextDocuments(TextDocument);
   const thread = new AnalysisThread((text) => {
@@ -43,7 +46,7 @@ export function serve(connection: Connection, version: string): void {
     if (codeLens?.refreshSupport === true) connection.sendRequest(CodeLensRefreshRequest.type).catch(ignore);
     if (inlayHint?.refreshSupport === true) connection.languages.inlayHint.refresh().catch(ignore);
   };
-  const publisher = new Publisher(connection, thread, refreshNotes, () => settings.typeErrors);
+  const publisher = new Publisher(connection, thread, refreshNotes, () => settings);
   const target: EditTarget = {
     get takesDocumentChanges() {
       return capabilities.workspace?.workspaceEdit?.documentChanges === true;
@@ -62,6 +65,7 @@ export function serve(connection: Connection, version: string): void {
         codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix, CodeActionKind.RefactorRewrite, FIX_ALL] },
         hoverProvider: true,
         codeLensProvider: {},
+        executeCommandProvider: { commands: [TAKE_STEP] },
         inlayHintProvider: true,
       },
     };
@@ -141,8 +145,19 @@ export function serve(connection: Connection, version: string): void {
 
   connection.onCodeLens(async ({ textDocument: { uri } }) => {
     const file = settings.codeLenses ? fileOf(uri) : undefined;
-    const notes = file === undefined ? undefined : await thread.call("lenses", file);
-    return (notes ?? []).map(({ span, text }) => ({ range: rangeOf(span), command: { title: text, command: "" } }));
+    if (file === undefined) return [];
+    // An editor that cannot be told about newer lenses has to wait for them.
+    if (capabilities.workspace?.codeLens?.refreshSupport !== true) await publisher.searchSteps(file);
+    return ((await thread.call("lenses", file)) ?? []).map(({ span, text: title, action }) => ({
+      range: rangeOf(span),
+      command: action === undefined ? { title, command: "" } : { title, command: TAKE_STEP, arguments: [file, action] },
+    }));
+  });
+
+  connection.onExecuteCommand(async ({ arguments: [file, action] = [] }) => {
+    const fix = await thread.call("takeStep", file as string, action as NonNullable<Note["action"]>);
+    if (fix === undefined) connection.window.showWarningMessage("Riven cannot prove this step for the current code.");
+    else await connection.workspace.applyEdit({ label: fix.title, edit: workspaceEditOf(fix.edits, target) });
   });
 
   connection.languages.inlayHint.on(async ({ textDocument: { uri } }) => {

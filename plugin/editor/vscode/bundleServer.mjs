@@ -21,7 +21,8 @@ export async function bundleServer(folder) {
     platform: "node",
     format: "cjs",
     target: "node20",
-    define: { "import.meta.url": "__filenameUrl" },
+    // `import.meta.resolve` is used only when the thread runs from source.
+    define: { "import.meta.url": "__filenameUrl", "import.meta.resolve": "undefined" },
     banner: { js: 'const __filenameUrl = require("node:url").pathToFileURL(__filename).href;' },
     logLevel: "warning",
   };

@@ -24,6 +24,16 @@ function choiceFor(folder) {
   };
 }
 
+/** Makes the link of a code open its local page in the Markdown preview, and not as source text. */
+function withRenderedPage(diagnostic) {
+  const { value, target } = diagnostic.code ?? {};
+  if (target?.scheme !== "file") return diagnostic;
+  const query = encodeURIComponent(JSON.stringify([target]));
+  return Object.assign(diagnostic, {
+    code: { value, target: vscode.Uri.parse(`command:markdown.showPreviewToSide?${query}`) },
+  });
+}
+
 async function start(folder) {
   const documents = documentsIn(folder);
   const files = documents.map(({ uri }) => uri.fsPath);
@@ -50,6 +60,7 @@ async function start(folder) {
         inlayHints: settings.get("inlayHints.enabled", true),
         typeErrors: settings.get("typeErrors.enabled", false),
       },
+      middleware: { handleDiagnostics: (uri, diagnostics, next) => next(uri, diagnostics.map(withRenderedPage)) },
       synchronize: { configurationSection: "riven" },
     },
   );

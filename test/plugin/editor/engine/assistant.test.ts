@@ -3,6 +3,7 @@ import { exampleFiles } from "../../../../tools/cli/init/example.ts";
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { Workspace } from "../lsp/editor.ts";
+import type { Note } from "../../../../plugin/editor/engine/notes.ts";
 
 const [VOTING = "", PLAN = ""] = exampleFiles(".ts").map(({ text }) => text);
 const LEADER_ONLY = PLAN.replace(/^ {2}plan\(Participant.*\n/m, "");
@@ -60,6 +61,45 @@ describe("a plan step", () => {
       ",\r\n  plan(Participant, {\r\n    main: { into: 3 },\r\n  })",
     ]);
   });
+});
+
+describe("a lens", () => {
+  const EMPTY =
+    'import { plan } from "riven";\nimport { Leader } from "./protocol.ts";\nexport default plan(Leader, {});\n';
+
+  function lenses(): readonly Note[] {
+    while (assistant.searchSteps(file));
+    return assistant.lenses(file);
+  }
+
+  it("takes its step, and then gives way to the next", () => {
+    let plan = EMPTY;
+    for (const text of ["move voted to", "split voted into", "move propose -> Participant.vote to"]) {
+      type(VOTING, plan);
+      const { action } = lenses().find((one) => one.text.startsWith(text)) ?? {};
+      for (const { span, newText } of (action && assistant.takeStep(file, action)?.edits) ?? [])
+        plan = plan.slice(0, span.start) + newText + plan.slice(span.end);
+      type(VOTING, plan);
+      expect(assistant.lenses(file).filter((one) => one.text.startsWith(text))).toEqual([]);
+    }
+    expect(plan).toContain(
+      '{ voted: { moves: ["voted"], into: 3 }, voteSender: { moves: ["propose -> Participant.vote"] } }',
+    );
+  });
+
+  it("stays until the next search, but its step is not taken once an edit has made it unsafe", () => {
+    type(VOTING, LEADER_ONLY);
+    const before = lenses().find(({ text }) => text.startsWith("split Participant"));
+    type(countVotes(VOTING).replace("from.voted", "if (this.seen > 1) from.voted"), LEADER_ONLY);
+    expect(assistant.lenses(file).map(({ text }) => text)).toContain(before?.text);
+    expect(before?.action && assistant.takeStep(file, before.action)).toBeUndefined();
+    expect(lenses().map(({ text }) => text)).not.toContain(before?.text);
+  });
+});
+
+it("marks the hints of a refused plan", () => {
+  type(countDecisions(VOTING).replace("this.decisions += 1;", "if (++this.decisions > 9) return;"), PLAN);
+  expect(assistant.hints(file).map(({ text }) => text)).toContain("collector × 3 (refused)");
 });
 
 describe.each([

@@ -65,14 +65,14 @@ describe("riven lsp", () => {
 
   it("shows hovers, lenses and hints, and creates a plan with a safe step", async () => {
     workspace.write("planned/protocol.ts", TIDY_BANK);
-    await editor.type("planned/protocol.ts");
+    await editor.settled(() => editor.type("planned/protocol.ts"));
     const textDocument = { uri: editor.uri("planned/protocol.ts") };
     const position = editor.position("planned/protocol.ts", "deposit");
     const hover = await editor.connection.sendRequest("textDocument/hover", { textDocument, position });
     expect(hover).toMatchObject({ contents: { kind: "markdown" } });
     expect(JSON.stringify(hover)).toContain("Can move to a separate component");
     const lenses = await editor.connection.sendRequest("textDocument/codeLens", { textDocument });
-    expect(JSON.stringify(lenses)).toContain("can move to a separate component");
+    expect(JSON.stringify(lenses)).toContain("move deposit to a separate component");
     const step = (await editor.actions("planned/protocol.ts", "deposit", "refactor")).find(({ title }) =>
       title.includes("move"),
     );

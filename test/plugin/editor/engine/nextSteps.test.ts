@@ -1,0 +1,59 @@
+import { join } from "node:path";
+import type { Component } from "../../../../plugin/model/component.ts";
+import type { Role } from "../../../../plugin/model/protocol.ts";
+import type { RequestedPlan } from "../../../../plugin/model/requestedPlan.ts";
+import { compile } from "../../../../plugin/pipeline.ts";
+import { tryNextSteps, type Step } from "../../../../plugin/editor/engine/nextSteps.ts";
+import { codeOf, toRequestedPlan, tryPlan, type ComponentRequest } from "../../../../plugin/planner/trial.ts";
+import { longOnly } from "../../../support/tier.ts";
+
+const SAMPLES = [
+  "voting",
+  "twopc",
+  ...longOnly("crdt-cart", "kvs", "lock-server", "order-pipeline", "paxos", "pbft", "raft", "saga", "twopc-locks"),
+];
+
+it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => {
+  const { protocol, plans, rewrite } = compile(join(process.cwd(), "samples", sample), { emit: false });
+  const describe = (components: readonly Component[]): readonly string[] =>
+    components.map((one) => `${codeOf(one, components)} ${String(one.partitioning !== undefined)}`).sort();
+
+  /** Takes steps whose moves belong to one component of the sample's plan, until none is left. */
+  function follow(role: Role, target: RequestedPlan): readonly ComponentRequest[] {
+    let requests: readonly ComponentRequest[] = [];
+    const goalOf = (moves: readonly string[] | undefined): RequestedPlan["components"][number] | undefined =>
+      target.components.find((one) =>
+        moves === undefined
+          ? one.moves === undefined
+          : moves.every((move) => one.moves?.some(({ text }) => text === move)),
+      );
+    const isMove = (step: Step): boolean => {
+      const goal = step.kind === "partition" ? undefined : goalOf(step.moves);
+      const begun = requests.find(({ moves }) => moves !== undefined && goalOf(moves) === goal);
+      return goal !== undefined && (step.kind === "add" ? begun?.name === step.component : begun === undefined);
+    };
+    const isSplit = ({ kind, component }: Step): boolean =>
+      kind === "partition" && goalOf(requests.find(({ name }) => name === component)?.moves)?.into !== undefined;
+    const next = (isWanted: (step: Step) => boolean): Step | undefined => {
+      const tried = [...tryNextSteps(protocol, role, toRequestedPlan(role, requests), isWanted)];
+      const size = (step: Step): number => (step.kind === "partition" ? 0 : step.moves.length);
+      return tried
+        .flatMap(({ step, component }) => (component === undefined ? [] : [step]))
+        .sort((a, b) => size(b) - size(a))[0];
+    };
+    for (let step = next(isMove) ?? next(isSplit); step !== undefined; step = next(isMove) ?? next(isSplit)) {
+      const name = step.component;
+      const old = requests.find((one) => one.name === name);
+      const change = step.kind === "partition" ? { into: 3 } : { moves: [...(old?.moves ?? []), ...step.moves] };
+      requests = [...requests.filter((one) => one !== old), { name, ...old, ...change }];
+    }
+    return requests;
+  }
+
+  expect(plans.length).toBeGreaterThan(0);
+  for (const plan of plans) {
+    const role = protocol.roles.find(({ name }) => name === plan.role);
+    const expected = rewrite.roles.find((one) => one.role === plan.role)?.components ?? [];
+    expect(role && describe(tryPlan(protocol, role, follow(role, plan)).components)).toEqual(describe(expected));
+  }
+});

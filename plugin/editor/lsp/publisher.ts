@@ -30,6 +30,8 @@ export class Publisher {
   #isRunning = false;
   #warmUps = 0;
   #edits = 0;
+  /** An edit of any file interrupts the search for lenses, and the next pause resumes it. */
+  #isSearching = false;
 
   constructor(
     connection: Pick<Connection, "sendDiagnostics">,
@@ -84,11 +86,13 @@ export class Publisher {
     } finally {
       this.#isRunning = false;
     }
-    if (this.#unbuilt.size > 0) this.#pause = setTimeout(() => void this.#checkBuilt(), PAUSE_MILLISECONDS);
+    if (this.#unbuilt.size > 0 || this.#isSearching)
+      this.#pause = setTimeout(() => void this.#checkBuilt(), PAUSE_MILLISECONDS);
   }
 
   async #checkBuilt(): Promise<void> {
     const edits = this.#edits;
+    this.#isSearching = true;
     for (const folder of this.#unbuilt) {
       if (this.#stale.has(folder)) continue;
       const checked = await this.#thread.call("check", folder);
@@ -98,6 +102,8 @@ export class Publisher {
       this.#publish(checked);
     }
     for (const file of this.#settings().codeLenses ? [...this.#open.keys()] : []) await this.searchSteps(file, edits);
+    if (edits !== this.#edits) return;
+    this.#isSearching = false;
     this.#onSettled();
     await this.#warmUp();
   }

@@ -21,6 +21,9 @@ It needs micromamba to install code-server, or an installation in CODE_SERVER_PR
 `;
 
 const EXTENSION = resolve("plugin/editor/vscode");
+/** On a busy machine, VS Code takes minutes to start. */
+const START_MILLISECONDS = 600_000;
+const STEP_MILLISECONDS = 70_000;
 
 /** Returns the steps, in order. Each waits for what the editor must show. */
 function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> } {
@@ -42,22 +45,22 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
     await page.keyboard.press("Enter");
   };
   return {
-    "a refusal is listed, and the hints say so": async () => {
+    "a finding is listed": async () => {
       await open("protocol.ts");
       await page.keyboard.press("Control+Shift+M");
-      await problems("others could change").first().waitFor();
-      await problems("cannot partition").first().waitFor();
-      await line("(refused)").waitFor();
-    },
-    "the hover leads with the refusal": async () => {
-      await word("voted").hover();
-      await hover("The plan for Leader is refused").waitFor();
+      await problems("is public").first().waitFor();
+      page.setDefaultTimeout(STEP_MILLISECONDS);
     },
     "a quick fix edits the protocol": async () => {
-      await page.keyboard.press("Escape");
       await word("decisions").click();
       await fix("Make `decisions` private");
-      await problems("others could change").first().waitFor({ state: "detached" });
+      await problems("is public").first().waitFor({ state: "detached" });
+    },
+    "a refusal is listed, and the hints and the hover say so": async () => {
+      await problems("cannot partition").first().waitFor();
+      await line("(refused)").waitFor();
+      await word("voted").hover();
+      await hover("The plan for Leader is refused").waitFor();
     },
     "a half-typed line keeps the findings, and its error appears once": async () => {
       await line("this.votes.delete").click();
@@ -115,11 +118,15 @@ async function run(screenshots: string): Promise<void> {
     });
     try {
       const page = await browser.newPage({ viewport: { width: 1500, height: 1200 } });
-      page.setDefaultTimeout(120_000);
+      page.setDefaultTimeout(START_MILLISECONDS);
       await page.goto(`${server.url}/?folder=${encodeURIComponent(join(scratch, "demo"))}`);
       for (const [i, [title, step]] of Object.entries(stepsOf(page)).entries()) {
-        await step().finally(() => page.screenshot({ path: join(screenshots, `${String(i + 1)}.png`) }));
-        process.stdout.write(`ok ${String(i + 1)}: ${title}\n`);
+        const failure = await step().then(() => undefined, String);
+        await page.screenshot({ path: join(screenshots, `${String(i + 1)}.png`) });
+        process.stdout.write(`${failure === undefined ? "PASS" : "FAIL"} ${String(i + 1)}: ${title}\n`);
+        if (failure === undefined) continue;
+        process.stdout.write(`${failure}\n`);
+        process.exitCode = 1;
       }
     } finally {
       await browser.close();

@@ -64,17 +64,14 @@ describe("a plan step", () => {
 });
 
 describe("a lens", () => {
-  const EMPTY =
-    'import { plan } from "riven";\nimport { Leader } from "./protocol.ts";\nexport default plan(Leader, {});\n';
-
   function lenses(): readonly Note[] {
     while (assistant.searchSteps(file));
     return assistant.lenses(file);
   }
 
   it("takes its step, and then gives way to the next", () => {
-    let plan = EMPTY;
-    for (const text of ["move voted to", "split voted into", "move propose -> Participant.vote to"]) {
+    let plan = PLAN.replace(/^ {2}plan\(Leader.*\n/m, "");
+    for (const text of ["move propose to", "split propose into", "move voted -> Client.decided to"]) {
       type(VOTING, plan);
       const { action } = lenses().find((one) => one.text.startsWith(text)) ?? {};
       for (const { span, newText } of (action && assistant.takeStep(file, action)?.edits) ?? [])
@@ -82,9 +79,8 @@ describe("a lens", () => {
       type(VOTING, plan);
       expect(assistant.lenses(file).filter((one) => one.text.startsWith(text))).toEqual([]);
     }
-    expect(plan).toContain(
-      '{ voted: { moves: ["voted"], into: 3 }, voteSender: { moves: ["propose -> Participant.vote"] } }',
-    );
+    expect(plan).toContain('propose: { moves: ["propose"], into: 3 },');
+    expect(plan).toContain('decidedSender: { moves: ["voted -> Client.decided"] },');
   });
 
   it("stays until the next search, but its step is not taken once an edit has made it unsafe", () => {

@@ -37,9 +37,13 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
     await page.locator(`.tab.active[data-resource-name="${file}"]`).waitFor();
   };
   const fix = async (title: string): Promise<void> => {
-    await page.keyboard.press("Control+.");
     const row = page.locator(".action-widget .monaco-list-row", { hasText: title });
-    await row.waitFor();
+    // VS Code cancels the request if the selection or the markers change before the response.
+    for (let i = 0; i < 5 && !(await row.isVisible()); i++) {
+      await page.keyboard.press("Escape");
+      await page.keyboard.press("Control+.");
+      await row.waitFor({ timeout: STEP_MILLISECONDS / 3 }).catch(() => undefined);
+    }
     for (let i = 0; i < 20 && !(await row.getAttribute("class"))?.includes("focused"); i++)
       await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");

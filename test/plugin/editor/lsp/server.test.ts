@@ -74,7 +74,7 @@ describe("riven lsp", () => {
     const lenses = await editor.connection.sendRequest("textDocument/codeLens", { textDocument });
     expect(JSON.stringify(lenses)).toContain("move deposit to a separate component");
     const step = (await editor.actions("planned/protocol.ts", "deposit", "refactor")).find(({ title }) =>
-      title.includes("move"),
+      title.includes("move deposit to"),
     );
     editor.apply(step?.edit ?? {});
     expect(workspace.read("planned/riven.plan.ts")).toContain(`deposit: { moves: ["deposit"] }`);

@@ -203,10 +203,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
       ? mapSubterms(term, () => fallback)
       : mapSubterms(term, assumed);
   };
-  const isElsewhere = ({ keys: written }: Cell): boolean =>
-    written.some(
-      (key, i) => key.kind === "literal" && keys[i]?.kind === "literal" && String(key.value) !== String(keys[i].value),
-    );
+  const isElsewhere = ({ keys: written }: Cell): boolean => written.some((key, i) => areDifferentNames(key, keys[i]));
   const isSafe = writes.every(({ handler, operation, cell, value }) =>
     operation === "increment"
       ? cell.keys.length > 1 && value?.kind === "literal" && Number.isFinite(value.value)
@@ -217,6 +214,10 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
             holdsNumber(handler, assumed(value), keys.slice(cell.keys.length)))),
   );
   return isSafe ? "number" : undefined;
+}
+
+function areDifferentNames(a: Term, b: Term | undefined): boolean {
+  return a.kind === "literal" && b?.kind === "literal" && typeof a.value === typeof b.value && a.value !== b.value;
 }
 
 const ORDERED: readonly Primitive[] = ["string", "number"];

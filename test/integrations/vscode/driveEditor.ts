@@ -49,7 +49,7 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
     await page.keyboard.press("Enter");
   };
   return {
-    "a finding is listed": async () => {
+    "a diagnostic is listed": async () => {
       await open("protocol.ts");
       await page.keyboard.press("Control+Shift+M");
       await problems("is public").first().waitFor();
@@ -66,7 +66,7 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
       await word("voted").hover();
       await hover("The plan for Leader is refused").waitFor();
     },
-    "a half-typed line keeps the findings, and its error appears once": async () => {
+    "a half-typed line keeps the diagnostics, and its error appears once": async () => {
       await line("this.votes.delete").click();
       await page.keyboard.press("End");
       await page.keyboard.insertText(" const n = ;");

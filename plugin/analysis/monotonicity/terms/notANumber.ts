@@ -66,7 +66,7 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
     const shape = shapeOf(term);
     return isNumeric(shape) && shape.optional !== true;
   }
-  if (key.kind !== "literal") return false;
+  if (key.kind !== "literal" || typeof key.value === "object") return false;
   const name = String(key.value);
   if (term.kind !== "record")
     return holdsNumber(handler, { kind: "pure", name: `.${name}`, args: [term], injective: false }, rest);

@@ -114,7 +114,8 @@ export function forcePartitioning(step: PartitioningStep): Partitioning {
 
 function partitionAsRequested(step: PartitioningStep): Partitioning {
   const keyOf = (name: string, handlerName: string): RoutingKey => {
-    const handler = findHandler(step.original, handlerName);
+    // A stateful forward also has the columns that it carries.
+    const handler = findHandler(step.role, name) ?? findHandler(step.original, handlerName);
     if (handler === undefined || step.by === undefined) return [];
     const requested =
       step.by.kind === "everywhere"

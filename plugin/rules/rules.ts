@@ -8,6 +8,7 @@ import { dependencies } from "./partitioning/dependencies.ts";
 import { functional } from "./decoupling/functional.ts";
 import { monotonic } from "./decoupling/monotonic.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
+import { orderedPartitioning } from "./partitioning/orderedPartitioning.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
@@ -27,7 +28,12 @@ export const decouplingRules: readonly DecouplingRule[] = [
 ];
 
 /** These rules are tried in order, and the first proof is used. */
-export const partitioningRules: readonly PartitioningRule[] = [coHashing, dependencies, partialPartitioning];
+export const partitioningRules: readonly PartitioningRule[] = [
+  orderedPartitioning,
+  coHashing,
+  dependencies,
+  partialPartitioning,
+];
 
 /** Every one of these rules must hold for the components of a plan. They are checked in this order. */
 export const compositionRules: readonly CompositionRule[] = [

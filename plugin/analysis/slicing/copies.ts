@@ -58,6 +58,7 @@ export function findMisusedCopy(
       ({ state = [] }) => state,
     );
     if (sources.length === 0 && isNeverChanged(context.role, effect)) continue;
+    if (!mayReach(region, effect.id, objects)) continue;
     const name = mentions(step);
     if (name !== undefined) return { kind: "stored-copy", name, effect, region };
   }
@@ -69,6 +70,19 @@ export function findMisusedCopy(
     if (isChanged) return { kind: "changed-copy", span, region };
   }
   return undefined;
+}
+
+/**
+ * Tests whether an object from outside can reach an effect. It cannot if some statement around the effect, possibly in a
+ * helper, gets nothing but primitives from its surroundings. Where `this` is not the node, it may be such an object itself.
+ */
+function mayReach(region: Region, effect: number, hoisted: readonly Span[]): boolean {
+  const getsPrimitives =
+    region.position?.isPinned === false &&
+    region.uses.flatMap(carriedValues).every(({ primitive }) => primitive) &&
+    !hoisted.some((span) => contains(region.span, span));
+  const inner = region.children.filter(({ effects }) => effects.includes(effect));
+  return !getsPrimitives && (inner.length === 0 || inner.some((child) => mayReach(child, effect, hoisted)));
 }
 
 /**

@@ -54,7 +54,8 @@ export function withForwardedColumns(handler: Handler, carried: Carried): Handle
 }
 
 function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean {
-  return primitive && term !== undefined && termsWithin(term).some(({ kind }) => kind === "read" || kind === "opaque");
+  const varies = ({ kind }: Term): boolean => kind === "read" || kind === "opaque" || kind === "element";
+  return primitive && term !== undefined && termsWithin(term).some(varies);
 }
 
 function termsIn({ body }: Handler): readonly Term[] {

@@ -15,7 +15,7 @@
  * - If C2 has direct inputs or timers, each activation forwards at most one fragment.
  * - A forwarded fragment cannot throw, unless it is its whole handler.
  * - A durable write is not separated from the messages or the other durable state of its activation, unless C1 holds its
- *   outputs and logs the forward (`composition/loggedForwards.ts`).
+ *   outputs and logs the forward (`composition/loggedForwards.ts`). Nor is it separated from them by being in another forward.
  * - No `@Fifo` order spans the components, and neither contains opaque code.
  *
  * Without `hold`, τ(a) is the instant at which a ran in C1. For a direct input or timer d of C2, τ(d) lies between the
@@ -59,7 +59,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
 import { statefulFragments, verdict, type DecouplingStep, type DecouplingRule, type OtherComponent } from "../rule.ts";
-import { refuseDurableBehindState } from "./refusals/separatedDurability.ts";
+import { refuseDividedRecord, refuseDurableBehindState } from "./refusals/separatedDurability.ts";
 import { refuseTwoSequences } from "./refusals/severalSenders.ts";
 import type { Split } from "../split.ts";
 import { prepareForwards } from "./splitCode.ts";
@@ -86,7 +86,7 @@ export const stateMachine: DecouplingRule = {
       return { kind: "refused", refusals: refuseTwoSequences(step, split, entered) };
     }
     const refusals = [
-      ...(hasOwnInputs(step) ? refuseSeveralFragments(step, split) : []),
+      ...(hasOwnInputs(step) ? refuseSeveralFragments : refuseDividedRecord)(step, split),
       ...(step.hold === undefined ? refuseStale(step, split, from) : []),
       ...refuseDurableBehindState(step, split),
     ];

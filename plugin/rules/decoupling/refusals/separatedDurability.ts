@@ -8,6 +8,7 @@ import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
 import { addHold, requestedAt, cannotMove, verbOf } from "../../wording.ts";
+import { mayBothRun, runsOnce } from "./splitRefusals.ts";
 
 /**
  * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream component
@@ -86,6 +87,33 @@ export function findVolatile(role: Role): string | undefined {
       ? [`\`${name}\` may leave a continuation behind`]
       : [];
   })[0];
+}
+
+/**
+ * Refuses a durable write or append in one of several fragments of an activation. The downstream component logs each fragment
+ * and releases its messages separately, so a crash could keep one and lose another.
+ */
+export function refuseDividedRecord(step: DecouplingStep, split: Split): readonly Diagnostic[] {
+  const found = split.slices.flatMap((slice) => {
+    const body = findHandler(step.role, slice.handler)?.body;
+    const durable = durableEffectOf(step, slice);
+    if (body === undefined || durable === undefined) return [];
+    const outlasts = (one: SplitSlice): boolean =>
+      body.effects.some(
+        (effect) => one.slice.effects.includes(effect.id) && (effect.kind === "send" || isDurable(step.role, effect)),
+      );
+    const isDivided =
+      !runsOnce(body.root, slice.slice.region) ||
+      split.slices.some((one) => one !== slice && mayBothRun(body, one, slice) && outlasts(one));
+    if (!isDivided) return [];
+    return refuse(split, slice, durable, {
+      summary: "a crash could keep half of an activation",
+      related: [],
+      note: `one activation of \`${slice.handler}\` forwards several times, and \`${split.receiver.component}\` would log each forward separately.`,
+      help: `make the moved statements of \`${slice.handler}\` adjacent, or give them a loop of their own, so that they form one forward.`,
+    });
+  });
+  return found.slice(0, 1);
 }
 
 /** Finds the first durable write or append in a slice. */

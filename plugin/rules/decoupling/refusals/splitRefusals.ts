@@ -89,7 +89,7 @@ export function refuseForgottenBetween(step: DecouplingStep, split: Split): read
 }
 
 /** Tests whether one activation may reach both slices. */
-function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
+export function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
   if (one.handler !== other.handler) return false;
   const guardsOf = ({ slice: { effects } }: SplitSlice): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);

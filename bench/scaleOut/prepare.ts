@@ -1,6 +1,6 @@
 /** Loads the modules of a suite entry, after building the sample if the entry overrides its plan. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { baseAndRewritten, type Contender } from "../../tools/bench/contenders.ts";
@@ -16,9 +16,8 @@ export async function prepare(entry: Entry, partitions: readonly number[]): Prom
   const folder = entry.plan === undefined ? join(repository, entry.folder) : build(entry, entry.plan);
   compileForRuns(folder);
   const own = join(folder, "bench.ts");
-  const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
-  const system = entry.modules ? here(entry.modules.system) : existsSync(own) ? own : join(folder, "run.ts");
-  const rewritten = entry.modules ? here(entry.modules.rewritten) : join(folder, "rewritten", "index.ts");
+  const system = existsSync(own) ? own : join(folder, "run.ts");
+  const rewritten = join(folder, "rewritten", "index.ts");
   return baseAndRewritten(
     { system: await importDefault<SystemDefinition>(system), path: system },
     { system: await importDefault<RewrittenSystem>(rewritten), path: rewritten },
@@ -31,7 +30,7 @@ export function removeGenerated(): void {
 }
 
 /** Builds a copy of the sample with the given plan, and returns its folder. */
-function build({ name, folder }: Entry, plan: string): string {
+function build({ name, folder, nodes }: Entry, plan: string): string {
   const copy = join(generated, name);
   removeGenerated();
   mkdirSync(copy, { recursive: true });
@@ -39,6 +38,8 @@ function build({ name, folder }: Entry, plan: string): string {
     copyFileSync(join(repository, folder, file), join(copy, file));
   }
   writeFileSync(join(copy, "riven.plan.ts"), plan);
+  const bench = join(copy, "bench.ts");
+  if (nodes !== undefined) writeFileSync(bench, readFileSync(bench, "utf8").replace(...nodes));
   execFileSync(process.execPath, ["--import", "tsx", "tools/cli/riven.ts", "build", copy, "--no-verify"], {
     cwd: repository,
   });

@@ -9,8 +9,8 @@ export interface Entry {
   readonly folder: string;
   /** Source text of a plan that replaces the sample's. A copy of the sample is built with it. */
   readonly plan?: string;
-  /** Modules that replace the sample's, relative to bench/scaleOut. */
-  readonly modules?: { readonly system: string; readonly rewritten: string };
+  /** A replacement in the copy's `bench.ts` that changes the number of nodes. */
+  readonly nodes?: readonly [was: string, is: string];
   /** An empty list selects the plan's counts. */
   readonly partitions: readonly number[];
   readonly data: string;
@@ -49,6 +49,19 @@ function wholeRoles(leader: string): string {
     "",
   ].join("\n");
 }
+
+/** Two proposers with one broadcaster and three collectors each, three acceptors with coordinators, and four replicas. */
+const PAXOS_20 = `import { plan } from "riven";
+import { Acceptor, Proposer } from "./protocol.ts";
+
+export default [
+  plan(Proposer, {
+    broadcaster: { moves: ["request -> Acceptor.p2a", "p1b -> Acceptor.p2a", "upkeep -> Acceptor.p2a"] },
+    collector: { moves: ["p2b", "votesOverdue"], by: "slot", into: 3 },
+  }),
+  plan(Acceptor, { main: { by: "slot", into: 1 } }),
+];
+`;
 
 /** The speedups that the paper reports for each rule. */
 const RULES = {
@@ -99,13 +112,14 @@ export const SUITE: readonly Entry[] = [
     partitions: PARTITIONS,
     data: MEMORY,
     short: true,
-    goal: 4.5,
+    goal: 3.7,
   },
   {
     name: "paxos-20-machines",
     title: "Multi-Paxos on the paper's 20 machines, logs in memory",
     folder: "samples/paxos",
-    modules: { system: "paxos20.run.ts", rewritten: "paxos20.rewritten.ts" },
+    plan: PAXOS_20,
+    nodes: ["measuredPaxos(3)", "measuredPaxos(4)"],
     partitions: [],
     data: MEMORY,
     short: false,

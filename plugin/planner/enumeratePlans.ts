@@ -173,7 +173,7 @@ function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): rea
       .replace(/[^a-zA-Z0-9]+(.?)/g, (_, next: string) => next.toUpperCase())
       .replace(/^[A-Z0-9]+/, (start) => start.toLowerCase());
   const handlers = moves.flatMap((move) => findHandler(role, move) ?? []);
-  const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? handlers[0];
+  const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? findHandler(role, moves[0] ?? "");
   if (handler !== undefined) {
     const isReply = protocol.roles
       .flatMap((one) => one.handlers.flatMap(({ body }) => body?.effects ?? []))

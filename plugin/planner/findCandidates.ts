@@ -2,7 +2,7 @@
  * The optimizer's second pass: finds the sets of moves that could each become a component. Only code and state that
  * most commands use can be worth moving, so the search starts from those.
  */
-import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
@@ -43,7 +43,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, befor
   // Handlers come before fields, because a plan that names handlers is easier to read.
   const first = [...hot.map(({ name }) => [name]), ...handlerSets(role, hot), ...sends, ...fields.map((one) => [one])];
   const attempt = trying(protocol, role, beforeTrial);
-  const direct = first.flatMap(attempt);
+  const direct = [...first, ...fields.flatMap((field) => downstreamOf(role, field))].flatMap(attempt);
   const extended = direct
     .flatMap(({ request, trial }) => extensionsOf(role, request.moves, trial.refusals))
     .flatMap(attempt);
@@ -84,6 +84,25 @@ export function handlerSets(role: Role, handlers: readonly Handler[]): readonly 
     ...usedFields(role, handlers).map((field) => usersOf([field])),
     ...handlers.map((handler) => closure([handler])),
   ].map((set) => set.map(({ name }) => name));
+}
+
+/**
+ * Returns the candidate of a field and all state that depends on it, with the timers and start handlers that use no other state.
+ * Data flows only into it, as from the log of a replica into its state machine. There is none if that is all of the state.
+ */
+function downstreamOf(role: Role, field: string): readonly (readonly string[])[] {
+  const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []).map(inferEffectFootprint);
+  const fields = new Set([field]);
+  for (const known of fields) {
+    for (const { reads, writes } of effects)
+      if (writes !== undefined && reads.some(({ cell }) => cell.field === known)) fields.add(writes.field);
+  }
+  const isInside = (some: readonly Handler[]): boolean => usedFields(role, some).every((one) => fields.has(one));
+  if (fields.size === 1 || isInside(role.handlers)) return [];
+  const own = role.handlers.filter(
+    (one) => one.trigger.kind !== "message" && usedFields(role, [one]).length > 0 && isInside([one]),
+  );
+  return [[...role.fields.filter(({ name }) => fields.has(name)), ...own].map(({ name }) => name)];
 }
 
 function usedFields(role: Role, handlers: readonly Handler[]): readonly string[] {

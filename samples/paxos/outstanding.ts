@@ -2,6 +2,9 @@
 import type { Peers } from "riven";
 import type { Operation, Proposer } from "./protocol.ts";
 
+/** The proposers of this sample, or of ../paxos-batched. */
+type Proposers = Peers<Pick<Proposer, "request">>;
+
 /** The number of redirects that a command follows immediately. After that it waits for the next operation. */
 const REDIRECTIONS = 8;
 
@@ -28,7 +31,7 @@ export class Outstanding {
   /** A high estimate of the operations issued while a command waits. It substitutes for a clock. */
   private usual: number | undefined;
 
-  issue(proposers: Peers<Proposer>, sequence: number, operation: Operation): void {
+  issue(proposers: Proposers, sequence: number, operation: Operation): void {
     this.issued = sequence;
     this.retry(proposers);
     this.commands.set(sequence, { operation, sentAt: sequence, redirections: 0 });
@@ -44,7 +47,7 @@ export class Outstanding {
   }
 
   /** @param leader The proposer to try instead, or undefined if it is unknown. */
-  redirect(proposers: Peers<Proposer>, sequence: number, leader: string | undefined): void {
+  redirect(proposers: Proposers, sequence: number, leader: string | undefined): void {
     const command = this.commands.get(sequence);
     if (command === undefined || command.redirections >= REDIRECTIONS) return;
     command.redirections += 1;
@@ -53,7 +56,7 @@ export class Outstanding {
   }
 
   /** Retries late commands. If no command is being answered, switches to another proposer. */
-  private retry(proposers: Peers<Proposer>): void {
+  private retry(proposers: Proposers): void {
     if (this.issued < this.nextLook) return;
     const usual = this.usual ?? this.commands.size;
     this.nextLook = this.issued + usual;
@@ -74,7 +77,7 @@ export class Outstanding {
     this.isServed = false;
   }
 
-  private send(proposers: Peers<Proposer>, sequence: number): void {
+  private send(proposers: Proposers, sequence: number): void {
     const command = this.commands.get(sequence);
     const proposer = proposers.ids[this.target];
     if (command === undefined || proposer === undefined) return;

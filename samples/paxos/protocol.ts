@@ -21,7 +21,7 @@ import {
 import { jitter } from "./jitter.ts";
 
 export type Operation =
-  | { readonly kind: "get"; readonly key: string }
+  | { readonly kind: "get"; readonly key: string; readonly value?: undefined }
   | { readonly kind: "put"; readonly key: string; readonly value: string }
   | { readonly kind: "append"; readonly key: string; readonly value: string };
 
@@ -43,6 +43,18 @@ export interface Proposal {
   readonly slot: number;
   readonly ballot: number;
   readonly value: Value;
+}
+
+/** A command that is next in the order of the log. It is a copy, so that execution does not read the log. */
+interface Step {
+  readonly slot: number;
+  readonly client: string;
+  readonly sequence: number;
+  readonly answered: number;
+  readonly kind: Operation["kind"];
+  readonly key: string;
+  /** Empty for `get`. */
+  readonly value: string;
 }
 
 /** A replica's deduplication state for one client. */
@@ -347,6 +359,10 @@ export class Acceptor {
   }
 }
 
+/**
+ * A replica orders the chosen values, and then executes them. The two halves share no field: ordering calls execution,
+ * and execution reports its snapshots in a message to the replica itself.
+ */
 @Role()
 export class Replica {
   private readonly self = self();
@@ -356,11 +372,15 @@ export class Replica {
 
   /** Chosen values that are unsaved or were saved recently. */
   private readonly log = new Map<number, Value>();
-  /** The first unexecuted slot. */
+  /** The first slot that has not been passed to execution. */
   private next = 0;
   /** The value of `next` at the last report. */
   private reported = 0;
+  /** The log has no lower slot. */
+  private oldest = 0;
 
+  /** The first unexecuted slot. After a restart or an installed snapshot, it is briefly ahead of `next`. */
+  private executed = 0;
   /** The first slot that the snapshot does not cover. Acceptors retain a slot until a majority has saved it. */
   @Durable() private saved = 0;
   /** The snapshot of the state machine and the client sessions. */
@@ -373,47 +393,72 @@ export class Replica {
   /** @param retained The number of saved commands that a replica retains for lagging peers. */
   constructor(private readonly retained: number) {}
 
-  @OnRecover() resume(): void {
-    this.next = this.saved;
-  }
-
   @On() commit(m: { slot: number; value: Value }): void {
     if (m.slot < this.next) return;
     this.log.set(m.slot, m.value);
-    this.advance();
+    if (m.slot > this.next) return;
+    const steps = this.takeReady();
+    this.executeAll(steps, this.next);
   }
 
-  @Every(1000) save(): void {
-    if (this.saved === this.next) return;
-    for (const [key, value] of this.written) this.store.set(key, value);
-    for (const [client, session] of this.active) this.sessions.set(client, copyOf(session));
-    this.written.clear();
-    this.active.clear();
-    this.saved = this.next;
-    for (const slot of this.log.keys()) {
-      if (slot < this.saved - this.retained) this.log.delete(slot);
+  /** The replica's own snapshot covers all lower slots, so ordering skips them and trims the log. */
+  @On() covered(m: { slot: number }): void {
+    if (m.slot - this.retained > this.oldest) {
+      this.oldest = m.slot - this.retained;
+      for (const slot of this.log.keys()) {
+        if (slot < this.oldest) this.log.delete(slot);
+      }
     }
+    if (m.slot <= this.next) return;
+    this.next = m.slot;
+    const steps = this.takeReady();
+    this.executeAll(steps, this.next);
   }
 
-  /**
-   * Reports the saved slot, so proposers can discard what a majority has saved. A replica that has stalled since the
-   * last report also asks its peers for missing commands. One that is merely slow does not, as that would add load.
-   */
-  @Every(200) report(): void {
+  /** Asks the peers for missing commands after a stall. A replica that is merely slow does not, as that would add load. */
+  @Every(200) catchUp(): void {
     const waits = this.reported === this.next;
     this.reported = this.next;
-    for (const proposer of this.proposers) proposer.savedBelow({ slot: this.saved });
     if (!waits) return;
     for (const replica of this.replicas.others) replica.reportedBelow({ slot: this.next });
   }
 
   @On() reportedBelow(m: { slot: number }, from: Ref<Replica>): void {
     if (m.slot >= this.reported) return;
-    const isKept = this.log.has(m.slot);
-    if (!isKept) from.install({ next: this.saved, store: this.store, sessions: this.sessions });
-    for (let slot = isKept ? m.slot : this.saved; slot < this.next; slot++) {
-      from.commit({ slot, value: this.log.get(slot) ?? null });
+    let start = this.next;
+    while (start > m.slot && this.log.has(start - 1)) start -= 1;
+    for (let slot = start; slot < this.next; slot++) from.commit({ slot, value: this.log.get(slot) ?? null });
+    if (start > m.slot) from.install({ next: this.saved, store: this.store, sessions: this.sessions });
+  }
+
+  /** Returns the commands from `next` up to the first gap, and moves `next` past them. */
+  private takeReady(): readonly Step[] {
+    const steps: Step[] = [];
+    for (let command = this.log.get(this.next); command !== undefined; command = this.log.get(this.next)) {
+      if (command !== null) steps.push(stepOf(this.next, command));
+      this.next += 1;
     }
+    return steps;
+  }
+
+  @OnRecover() resume(): void {
+    this.executed = this.saved;
+    this.replicas.at(this.self.id).covered({ slot: this.saved });
+  }
+
+  @Every(1000) save(): void {
+    if (this.saved === this.executed) return;
+    for (const [key, value] of this.written) this.store.set(key, value);
+    for (const [client, session] of this.active) this.sessions.set(client, copyOf(session));
+    this.written.clear();
+    this.active.clear();
+    this.saved = this.executed;
+  }
+
+  /** Reports the saved slot, so proposers can discard what a majority has saved. */
+  @Every(200) report(): void {
+    for (const proposer of this.proposers) proposer.savedBelow({ slot: this.saved });
+    this.replicas.at(this.self.id).covered({ slot: this.saved });
   }
 
   /** Installs another replica's snapshot in place of the commands that it covers. */
@@ -422,8 +467,8 @@ export class Replica {
     store: ReadonlyMap<string, string>;
     sessions: ReadonlyMap<string, Readonly<Session>>;
   }): void {
-    if (m.next <= this.next) return;
-    this.next = m.next;
+    if (m.next <= this.executed) return;
+    this.executed = m.next;
     this.saved = m.next;
     this.written.clear();
     this.store.clear();
@@ -431,29 +476,28 @@ export class Replica {
     this.active.clear();
     this.sessions.clear();
     for (const [client, session] of m.sessions) this.sessions.set(client, copyOf(session));
-    for (const slot of this.log.keys()) {
-      if (slot < m.next) this.log.delete(slot);
-    }
-    this.advance();
+    this.replicas.at(this.self.id).covered({ slot: m.next });
   }
 
-  private advance(): void {
-    for (let command = this.log.get(this.next); command !== undefined; command = this.log.get(this.next)) {
-      if (command !== null) this.execute(this.next, command);
-      this.next += 1;
+  /** Executes the remaining commands below the slot `end`, except those that the snapshot covers. */
+  private executeAll(steps: readonly Step[], end: number): void {
+    const start = this.executed;
+    for (const step of steps) {
+      if (step.slot >= start) this.execute(step);
     }
+    if (end > start) this.executed = end;
   }
 
   /**
    * Executes a command once. Replicas take turns to reply, by slot. Every replica replies to a duplicate, because the
    * replica responsible for the first reply may have failed.
    */
-  private execute(slot: number, command: Command): void {
-    const { client, sequence, answered } = command;
+  private execute(step: Step): void {
+    const { slot, client, sequence, answered } = step;
     const session = this.active.get(client) ?? this.activate(client);
     if (sequence < session.answered) return;
     const before = session.replies.get(sequence);
-    const value = before ?? this.apply(command.operation);
+    const value = before ?? this.apply(step);
     session.replies.set(sequence, value);
     if (answered > session.answered) this.forget(session, Math.ceil(answered));
     const isMine = this.replicas.ids[slot % this.replicas.size] === this.self.id;
@@ -480,11 +524,11 @@ export class Replica {
   }
 
   /** Returns the key's new value, or an empty string. An append that exceeds the length limit has no effect. */
-  private apply(operation: Operation): string {
-    if (operation.kind === "get") return this.read(operation.key);
-    const after = operation.kind === "put" ? operation.value : this.read(operation.key) + operation.value;
-    if (after.length > LONGEST_VALUE) return this.read(operation.key);
-    this.written.set(operation.key, after);
+  private apply({ kind, key, value }: Step): string {
+    if (kind === "get") return this.read(key);
+    const after = kind === "put" ? value : this.read(key) + value;
+    if (after.length > LONGEST_VALUE) return this.read(key);
+    this.written.set(key, after);
     return after;
   }
 
@@ -508,22 +552,27 @@ export class Replica {
   /** Replicas that have executed the same number of slots have the same state, even after a crash. */
   @Invariant() static equalLogsMakeEqualStates(nodes: Snapshot): boolean {
     const states = new Map<number, string>();
-    return nodes.all(Replica).every(({ next, saved, store, written, sessions, active }) => {
+    return nodes.all(Replica).every(({ executed, saved, store, written, sessions, active }) => {
       const replies = [...new Map([...sessions, ...active])].map(([client, session]) => [
         client,
         session.answered,
         ...session.replies,
       ]);
       const text = JSON.stringify([[...new Map([...store, ...written])].sort(), replies.sort()]);
-      const executed = Math.max(next, saved);
-      const known = states.get(executed) ?? text;
-      states.set(executed, known);
+      const slots = Math.max(executed, saved);
+      const known = states.get(slots) ?? text;
+      states.set(slots, known);
       return known === text;
     });
   }
 }
 
 const NO_SESSION: Session = { answered: 0, replies: new Map() };
+
+function stepOf(slot: number, { client, sequence, answered, operation }: Command): Step {
+  const { kind, key, value } = operation;
+  return { slot, client, sequence, answered, kind, key, value: value ?? "" };
+}
 
 function copyOf({ answered, replies }: Readonly<Session>): Session {
   return { answered, replies: new Map(replies) };

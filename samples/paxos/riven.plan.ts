@@ -1,5 +1,5 @@
 import { plan } from "riven";
-import { Acceptor, Proposer } from "./protocol.ts";
+import { Acceptor, Proposer, Replica } from "./protocol.ts";
 
 export default [
   plan(Proposer, {
@@ -10,4 +10,7 @@ export default [
     collector: { moves: ["p2b", "votesOverdue"], by: "slot", into: 3 },
   }),
   plan(Acceptor, { main: { by: "slot", into: 3 } }),
+  plan(Replica, {
+    executor: { moves: ["resume", "save", "report", "executed", "saved", "store", "sessions", "written", "active"] },
+  }),
 ];

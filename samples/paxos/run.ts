@@ -2,8 +2,9 @@
 import { peers, self } from "riven";
 import { instances, runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
 import { clientInvariants } from "./invariants.ts";
+import { operation } from "./operation.ts";
 import { Outstanding } from "./outstanding.ts";
-import { Acceptor, Client, Proposer, Replica, type Operation } from "./protocol.ts";
+import { Acceptor, Client, Proposer, Replica } from "./protocol.ts";
 
 /** An operation is a command. It completes when a replica has executed it. */
 class Writer extends Client {
@@ -27,25 +28,6 @@ class Writer extends Client {
 
   redirected(m: { sequence: number; leader?: string | undefined }): undefined {
     this.outstanding.redirect(this.proposers, m.sequence, m.leader);
-  }
-}
-
-/**
- * All clients append to and read one shared key, which changes periodically to bound the size of replies. They also put
- * values under separate keys and read them back shortly afterwards.
- */
-function operation(client: string, n: number): Operation {
-  const shared = `shared/${String(Math.floor(n / 100))}`;
-  const own = `${client}/${String(n - (n % 4))}`;
-  switch (n % 4) {
-    case 0:
-      return { kind: "put", key: own, value: own };
-    case 2:
-      return { kind: "get", key: shared };
-    case 3:
-      return { kind: "get", key: own };
-    default:
-      return { kind: "append", key: shared, value: `${client}:${String(n)};` };
   }
 }
 

@@ -17,6 +17,7 @@ export const SAMPLES = [
   "order-pipeline",
   "crdt-cart",
   "paxos",
+  "paxos-batched",
   "saga",
   "raft",
 ] as const;

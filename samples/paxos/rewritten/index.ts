@@ -5,11 +5,12 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
-import { Replica } from "../protocol.ts";
 import { AcceptorMain } from "./acceptor.main.ts";
 import { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 import { ProposerCollector } from "./proposer.collector.ts";
 import { ProposerMain } from "./proposer.main.ts";
+import { ReplicaExecutor } from "./replica.executor.ts";
+import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 
@@ -17,7 +18,7 @@ const rewritten: RewrittenSystem = {
   components: {
     Proposer: { main: ProposerMain, broadcaster: ProposerBroadcaster, collector: ProposerCollector },
     Acceptor: { main: AcceptorMain },
-    Replica: { main: Replica },
+    Replica: { main: ReplicaMain, executor: ReplicaExecutor },
   },
   routing,
   schema,

@@ -7,7 +7,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "ebc9c0abb2456c86",
+  messages: "08ef7e1846686a24",
   roles: {
     Proposer: {
       components: {
@@ -115,17 +115,45 @@ export const routing: RoutingTable = {
     },
     Replica: {
       components: {
-        main: { partitions: 1, partitioned: false, durable: ["saved", "store", "sessions"] },
+        main: {
+          partitions: 1,
+          partitioned: false,
+          state: {
+            log: "whole",
+            next: "whole",
+            reported: "whole",
+            oldest: "whole",
+          },
+        },
+        executor: {
+          partitions: 1,
+          partitioned: false,
+          durable: ["saved", "store", "sessions"],
+          state: {
+            executed: "whole",
+            saved: "whole",
+            store: "whole",
+            sessions: "whole",
+            written: "whole",
+            active: "whole",
+          },
+        },
       },
       handlers: {
         commit: { component: "main" },
+        covered: { component: "main" },
         reportedBelow: { component: "main" },
         install: { component: "main" },
+        updateActiveOnCommit: { component: "executor", internal: true, channel: "ordered" },
+        updateActiveOnCovered: { component: "executor", internal: true, channel: "ordered" },
+        sendInstall: { component: "executor", internal: true, channel: "ordered" },
+        updateExecutedOnInstall: { component: "executor", internal: true, channel: "ordered" },
       },
       timers: {
-        resume: { component: "main" },
-        save: { component: "main" },
-        report: { component: "main" },
+        catchUp: { component: "main" },
+        resume: { component: "executor" },
+        save: { component: "executor" },
+        report: { component: "executor" },
       },
     },
   },

@@ -68,7 +68,8 @@ export const schema: ProtocolSchema = {
                       "kind": "object",
                       "properties": [
                         {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                        {"name": "key", "schema": {"kind": "string"}}
+                        {"name": "key", "schema": {"kind": "string"}},
+                        {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                       ]
                     },
                     {
@@ -130,7 +131,8 @@ export const schema: ProtocolSchema = {
                                         "kind": "object",
                                         "properties": [
                                           {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                                          {"name": "key", "schema": {"kind": "string"}}
+                                          {"name": "key", "schema": {"kind": "string"}},
+                                          {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                                         ]
                                       },
                                       {
@@ -192,7 +194,8 @@ export const schema: ProtocolSchema = {
                                 "kind": "object",
                                 "properties": [
                                   {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                                  {"name": "key", "schema": {"kind": "string"}}
+                                  {"name": "key", "schema": {"kind": "string"}},
+                                  {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                                 ]
                               },
                               {
@@ -272,7 +275,8 @@ export const schema: ProtocolSchema = {
                                 "kind": "object",
                                 "properties": [
                                   {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                                  {"name": "key", "schema": {"kind": "string"}}
+                                  {"name": "key", "schema": {"kind": "string"}},
+                                  {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                                 ]
                               },
                               {
@@ -335,7 +339,8 @@ export const schema: ProtocolSchema = {
                                 "kind": "object",
                                 "properties": [
                                   {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                                  {"name": "key", "schema": {"kind": "string"}}
+                                  {"name": "key", "schema": {"kind": "string"}},
+                                  {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                                 ]
                               },
                               {
@@ -417,7 +422,8 @@ export const schema: ProtocolSchema = {
                                 "kind": "object",
                                 "properties": [
                                   {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
-                                  {"name": "key", "schema": {"kind": "string"}}
+                                  {"name": "key", "schema": {"kind": "string"}},
+                                  {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
                                 ]
                               },
                               {
@@ -439,6 +445,10 @@ export const schema: ProtocolSchema = {
             ]
           },
           "senders": ["Proposer", "Replica"]
+        },
+        "covered": {
+          "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
+          "senders": ["Replica"]
         },
         "reportedBelow": {
           "payload": {"kind": "object", "properties": [{"name": "slot", "schema": {"kind": "number"}}]},
@@ -469,8 +479,7 @@ export const schema: ProtocolSchema = {
               }
             ]
           },
-          "senders": ["Replica"],
-          "unproven": ["Replica"]
+          "senders": ["Replica"]
         }
       }
     }

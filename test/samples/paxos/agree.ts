@@ -24,7 +24,8 @@ export interface Explored {
   readonly seen: {
     readonly completed: number;
     readonly crashes: number;
-    /** The numbers of no-op slots and installed snapshots. */
+    /** The numbers of slots with several commands, of no-op slots and of installed snapshots. */
+    readonly batches: number;
     readonly holes: number;
     readonly installs: number;
   };
@@ -33,7 +34,7 @@ export interface Explored {
 export function agree(options: Exploration): Explored {
   const { system, rewritten, faults, seeds, firstSeed, operations, partitions } = options;
   const deployment = deploy(system, { clients: 2, ...(rewritten !== undefined && { rewritten, partitions }) });
-  const seen = { completed: 0, crashes: 0, holes: 0, installs: 0 };
+  const seen = { completed: 0, crashes: 0, batches: 0, holes: 0, installs: 0 };
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const run = simulate({ deployment, operations, scheduler: randomScheduler(seed), faults });
     const history = run.external.map(({ event }) => event);
@@ -45,9 +46,10 @@ export function agree(options: Exploration): Explored {
     );
     const wrong = [...broken, ...findDisagreements(run), ...run.problems, ...failures];
     if (wrong.length > 0) return { wrong: wrong.map((what) => `seed ${seed}: ${what}`), seen };
-    const { holes, installs } = countRarities(run);
+    const { batches, holes, installs } = countRarities(run);
     seen.completed += run.operations.completed;
     seen.crashes += run.faults.crashes;
+    seen.batches += batches;
     seen.holes += holes;
     seen.installs += installs;
   }

@@ -9,7 +9,7 @@ const folder = (name: string): string => join(process.cwd(), "samples", name);
 describe("samples/paxos", () => {
   const { rewrite } = compile(folder("paxos"));
 
-  it("is rewritten by the same rules as in the paper", () => {
+  it("is rewritten by the rules of the paper, and has an executor too", () => {
     const rules = rewrite.roles.flatMap(({ role, components }) =>
       components.map(({ name, proofs }) => [`${role}.${name}`, proofs.map(({ rule }) => rule)]),
     );
@@ -19,13 +19,14 @@ describe("samples/paxos", () => {
       "Proposer.collector": ["asymmetric decoupling", "dependencies"],
       "Acceptor.main": ["partial partitioning"],
       "Replica.main": [],
+      "Replica.executor": ["state machine decoupling"],
     });
   });
 
-  it.each([1, 3, 5])("takes 8 + 7n machines, with n = %d", async (partitions) => {
+  it.each([1, 3, 5])("takes 11 + 7n machines, with n = %d", async (partitions) => {
     const { system, rewritten } = await loadSample("paxos");
     const { instances } = deploy(system, { rewritten, clients: 1, partitions });
-    expect(instances.filter(({ role }) => role !== "Client")).toHaveLength(8 + 7 * partitions);
+    expect(instances.filter(({ role }) => role !== "Client")).toHaveLength(11 + 7 * partitions);
     const before = deploy(system, { clients: 1 }).instances.filter(({ role }) => role !== "Client");
     expect(before).toHaveLength(8);
   });

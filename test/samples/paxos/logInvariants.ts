@@ -30,11 +30,12 @@ export function findDisagreementsAmong(messages: readonly Sent[], acceptors: num
   ];
 }
 
-/** Counts the installed snapshots and no-op slots. */
-export function countRarities(run: SimulatedRun): { readonly installs: number; readonly holes: number } {
+/** Counts the installed snapshots, the no-op slots and the slots with several commands. */
+export function countRarities(run: SimulatedRun): { readonly [what in "installs" | "holes" | "batches"]: number } {
   const messages = run.activations.flatMap(({ fragments }) => fragments.flatMap(({ sent }) => sent));
   return {
     installs: messages.filter(({ handler }) => handler === "install").length,
+    batches: proposals(messages, "commit").filter(({ value }) => [value].flat().length > 1).length,
     holes: proposals(messages, "commit").filter(({ value }) => value === null).length,
   };
 }
@@ -87,13 +88,13 @@ function severalValues(what: string, values: Values): readonly string[] {
 function wrongReplicas(run: SimulatedRun, committed: Values): readonly string[] {
   const replicas = [...run.durable].filter(([{ role }]) => role === "Replica");
   return replicas.flatMap(([{ id }, parts]) => {
-    const fields = parts[0]?.fields;
+    const fields = parts.find((one) => one.fields.has("saved"))?.fields;
     const saved = fields?.get("saved") as number;
     const store = fields?.get("store") as ReadonlyMap<string, string>;
     const log = Array.from({ length: saved }, (_, slot) => [...(committed.get(String(slot)) ?? [])][0]);
     const hole = log.indexOf(undefined);
     if (hole >= 0) return [`${id} has executed slot ${hole}, which was never committed`];
-    const expected = JSON.stringify(execute(log.map((value) => JSON.parse(value ?? "null") as Value)));
+    const expected = JSON.stringify(execute(log.flatMap((value) => JSON.parse(value ?? "null") as Value | Command[])));
     const found = JSON.stringify(Object.fromEntries([...store].sort()));
     return expected === found ? [] : [`${id} has ${found} after ${saved} slots, and should have ${expected}`];
   });

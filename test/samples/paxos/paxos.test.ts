@@ -4,6 +4,7 @@
  * version.
  */
 import { verifySystem } from "../../../tools/verify/index.ts";
+import { paxos as batched } from "../../../samples/paxos-batched/run.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { agree } from "./agree.ts";
@@ -41,4 +42,12 @@ describe.each(SYSTEMS)("%d acceptors; with faults: %s", (_, faults, system) => {
     expect(verdict).toBe("refines");
     expect(coverage.completedOperations).toBeGreaterThan(COMPLETED * VERIFIED_RUNS);
   });
+});
+
+it.each([false, true])("reaches agreement with batches; with faults: %s", (faults) => {
+  const system = batched({ proposers: 3, acceptors: 3, replicas: 3, retained: 1 });
+  const options = { system, rewritten: undefined, faults, seeds: 20, firstSeed: 41, operations: 5, partitions: 1 };
+  const { wrong, seen } = agree(options);
+  expect(wrong).toEqual([]);
+  expect(seen.batches).toBeGreaterThan(0);
 });

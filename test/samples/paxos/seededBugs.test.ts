@@ -58,7 +58,7 @@ function attackWith(buggy: typeof paxos, seeds: number): readonly string[] {
 async function seedBug(name: string, patches: readonly Patch[]): Promise<typeof paxos> {
   const copy = join(folder, name.replaceAll(" ", "-"));
   mkdirSync(copy, { recursive: true });
-  for (const file of ["invariants.ts", "jitter.ts", "outstanding.ts", "run.ts"]) {
+  for (const file of ["invariants.ts", "jitter.ts", "operation.ts", "outstanding.ts", "run.ts"]) {
     cpSync(join(process.cwd(), "samples/paxos", file), join(copy, file));
   }
   let source = readFileSync(join(process.cwd(), "samples/paxos/protocol.ts"), "utf8");

@@ -1,0 +1,42 @@
+/** The batched benchmark: clients put 16-byte values under a few keys, so the state is bounded. */
+import { peers, self } from "riven";
+import { runWhenExecuted, system } from "riven/runtime";
+import { Outstanding } from "../paxos/outstanding.ts";
+import { Client, Proposer } from "./protocol.ts";
+import { paxos } from "./run.ts";
+
+/** Per client. */
+const KEYS = 100;
+const VALUE = "sixteen bytes...";
+
+/** A saturated leader is occasionally silent, and that must not trigger an election. */
+const PATIENCE = 3000;
+
+class Putter extends Client {
+  private readonly self = self();
+  private readonly proposers = peers(() => Proposer);
+  private readonly outstanding = new Outstanding();
+
+  request(n: number): string {
+    const key = `${this.self.id}/${String(n % KEYS)}`;
+    this.outstanding.issue(this.proposers, n, { kind: "put", key, value: VALUE });
+    return String(n);
+  }
+
+  replied(m: { sequence: number }): string {
+    this.outstanding.answered(m.sequence);
+    return String(m.sequence);
+  }
+
+  refused(m: { sequence: number }): string {
+    return this.replied(m);
+  }
+
+  redirected(m: { sequence: number; leader?: string | undefined }): undefined {
+    this.outstanding.redirect(this.proposers, m.sequence, m.leader);
+  }
+}
+
+const size = { proposers: 2, acceptors: 3, replicas: 3, patience: PATIENCE };
+
+export default runWhenExecuted(import.meta.url, system({ ...paxos(size), clients: { driver: Putter } }));

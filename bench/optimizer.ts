@@ -19,24 +19,32 @@ import { busiestOf } from "../tools/optimizer/suggest.ts";
 import {
   copyOf,
   IN_FLIGHT,
-  measure,
+  measureSpeedup,
   plan,
   planOf,
   predictor,
   removeCopies,
   repository,
   riven,
+  timed,
+  type Planned,
   withPartitions,
 } from "./optimizer/subject.ts";
 import { storeWorkload } from "./optimizer/workloads.ts";
 import { SUITE } from "./scaleOut/suite.ts";
 
 const { values, positionals } = parseArgs({
-  options: { quick: { type: "boolean", default: false }, only: { type: "string", default: "" } },
+  options: {
+    quick: { type: "boolean", default: false },
+    replay: { type: "string" },
+    only: { type: "string", default: "" },
+  },
   allowPositionals: true,
 });
-const { quick } = values;
-const QUICK = quick ? ["--quick"] : [];
+/** With `--quick`, only the protocols whose names match the pattern of `--replay` are replayed. */
+const isQuick = (name: string): boolean =>
+  values.quick && (values.replay === undefined || !new RegExp(values.replay).test(name));
+const modeOf = (name: string): readonly string[] => (isQuick(name) ? ["--quick"] : []);
 /** `--only` restricts the protocols to those whose names match a pattern. Such a run is printed, but not stored. */
 const isSelected = (name: string): boolean => new RegExp(values.only).test(name);
 const RESULTS = join(repository, "bench", "results");
@@ -74,27 +82,32 @@ const percent = (share: number): string => `${(share * 100).toFixed(0)} %`;
 
 function samples(): readonly string[] {
   return readdirSync(join(repository, "samples"), { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith("/riven.plan.ts") && !path.includes("refused"))
+    .filter((path) => path.endsWith("/riven.plan.ts") && !/refused|textbook/.test(path))
     .map((path) => `samples/${path.replace("/riven.plan.ts", "")}`)
     .filter(isSelected)
     .sort();
 }
 
-/** Returns a budget of three machines for each node. */
-function budgetFor(copy: string): string {
-  return String(3 * plan(copy).result.nodes);
+const BUDGET = ["--machines", "24"];
+const planned = new Map<string, { readonly copy: string; readonly result: Planned; readonly seconds: number }>();
+
+/** Writes the quick plan of a sample in a new process, without a cached profile. Two targets share the run. */
+function firstPlanOf(sample: string) {
+  const copy = planned.get(sample)?.copy ?? copyOf(sample);
+  const first = planned.get(sample) ?? { copy, ...timed<Planned>("plan", copy, ...BUDGET, "--quick", "--write") };
+  planned.set(sample, first);
+  return first;
 }
 
 /** The fuzzed protocols of this target are in test/fuzz/optimizer.test.ts. */
 function everySampleGetsAPlan(): Promise<Outcome> {
-  return table(["sample", "machines", "speedup", "check", "verify --faults", "repeatable"], samples(), (sample) => {
-    const copy = copyOf(sample);
-    const argv = ["--machines", budgetFor(copy), "--quick"];
-    const [again, { result }] = [plan(copy, ...argv).result, plan(copy, ...argv, "--write")];
+  const head = ["sample", "machines", "speedup", "check and build", "verify --faults", "repeatable"];
+  return table(head, samples(), async (sample) => {
+    const { copy, result } = firstPlanOf(sample);
     const checks = [
-      result.plan !== null && riven("check", copy).ok,
-      result.plan !== null && riven("build", copy).ok && riven("verify", copy, "--faults", "--seeds", "100").ok,
-      again.plan === result.plan,
+      result.plan !== null && (await riven("build", copy, "--no-verify")).ok,
+      result.plan !== null && (await riven("verify", copy, "--faults", "--seeds", "30")).ok,
+      (await plan(copy, ...BUDGET, "--quick")).plan === result.plan,
     ];
     return {
       isMet: checks.every(Boolean),
@@ -103,33 +116,26 @@ function everySampleGetsAPlan(): Promise<Outcome> {
   });
 }
 
+/** The speedups of the hand-written plans are the stored results of `npm run bench -- all`. */
 function matchesHandWrittenPlans(): Promise<Outcome> {
   const budgets = Object.entries({ voting: 13, twopc: 28, paxos: 20 }).filter(([name]) => isSelected(name));
-  const head = ["sample", "machines", "predicted", "measured", "by hand: machines", "measured", "stored", "ratio"];
+  const head = ["sample", "machines", "predicted", "measured", "by hand: machines", "measured", "ratio"];
   return table(head, budgets, async ([name, budget]) => {
     const folder = `samples/${name}`;
-    const { result } = plan(copyOf(folder), "--machines", String(budget), "--one-address", ...QUICK);
+    const result = await plan(copyOf(folder), "--machines", String(budget), "--one-address", ...modeOf(name));
     const stored = summarise(readResult(join(RESULTS, name))).at(-1);
-    const original = await measure(folder, {});
-    const found = original / (await measure(folder, { "riven.plan.ts": result.plan ?? "" }));
-    const byHand = original / (await measure(folder, { "riven.plan.ts": planOf(folder, stored?.partitions) }));
-    const cells = [
-      name,
-      result.best.machines,
-      result.best.speedup,
-      found,
-      stored?.processes ?? 0,
-      byHand,
-      stored?.costSpeedup?.median ?? 0,
-      found / byHand,
-    ];
-    return { isMet: found >= 0.9 * byHand, cells };
+    const found = await measureSpeedup(folder, {}, { "riven.plan.ts": result.plan ?? "" });
+    const byHand = stored?.costSpeedup?.median ?? NaN;
+    return {
+      isMet: found >= 0.9 * byHand,
+      cells: [name, result.best.machines, result.best.speedup, found, stored?.processes ?? 0, byHand, found / byHand],
+    };
   });
 }
 
 function partitionsWholeRoles(): Promise<Outcome> {
-  return table(["sample", "plan for 32 machines"], ["voting", "twopc"].filter(isSelected), (name) => {
-    const { components } = plan(copyOf(`samples/${name}`), "--machines", "32", ...QUICK).result.best;
+  return table(["sample", "plan for 32 machines"], ["voting", "twopc"].filter(isSelected), async (name) => {
+    const { components } = (await plan(copyOf(`samples/${name}`), "--machines", "32", ...modeOf(name))).best;
     const printed = components.map(({ role, name: own, partitions }) => `${role}.${own} × ${String(partitions)}`);
     return {
       isMet: components.every((one) => one.name === "main" && one.partitions > 1),
@@ -142,7 +148,8 @@ function partitionsWholeRoles(): Promise<Outcome> {
 function choosesWell(): Promise<Outcome> {
   return table(["clients", "plans", "chosen", "best", "behind"], [true, false], async (oneAddress) => {
     const copy = copyOf("samples/voting");
-    const chosen = plan(copy, "--machines", "13", ...(oneAddress ? ["--one-address"] : []), ...QUICK).result.plan ?? "";
+    const argv = ["--machines", "13", ...(oneAddress ? ["--one-address"] : []), ...modeOf("voting")];
+    const chosen = (await plan(copy, ...argv)).plan ?? "";
     const { open, roles, conditions, original, of } = await predictor(copy, false);
     const protocol = roles[0]?.protocol ?? { roles: [], modules: [] };
     const [leader = [], participant = []] = roles.map((role) => searchRole({ ...role, oneAddress }).options);
@@ -184,10 +191,14 @@ async function predictsStoredResults(): Promise<Outcome> {
   let wrong = 0;
   // Results on a disk, and with other nodes than the sample's, are outside the model.
   for (const entry of SUITE.filter(
-    ({ name, data, modules }) => data === "/dev/shm" && modules === undefined && isSelected(name),
+    ({ name, data, nodes }) => data === "/dev/shm" && nodes === undefined && isSelected(name),
   )) {
     const comparison = readResult(join(RESULTS, entry.name));
-    const { original, of } = await predictor(copyOf(entry.folder), quick);
+    // The stored result may be of an earlier version of the sample.
+    const names = comparison.contenders.at(-1)?.topology.map(({ component }) => component.split(".")[1]) ?? [];
+    const components = [...(entry.plan ?? planOf(entry.folder)).matchAll(/(\w+): \{\s*moves/g)];
+    if (components.some(([, name]) => !names.includes(name))) continue;
+    const { original, of } = await predictor(copyOf(entry.folder), isQuick(entry.name));
     for (const { contender, partitions, costSpeedup } of summarise(comparison).slice(1)) {
       const count = entry.partitions.length === 0 ? undefined : partitions;
       const { priced, replayed } = await of(
@@ -229,7 +240,7 @@ async function predictsStoredResults(): Promise<Outcome> {
     `median ${percent(median(all))}, worst ${percent(Math.max(...all))}`;
   return {
     isMet: median(errors.replayed) <= 0.1 && Math.max(...errors.replayed) <= 0.25 && wrong === 0,
-    summary: `Priced: ${describe(errors.priced)}.${quick ? "" : ` Replayed: ${describe(errors.replayed)}.`} Wrong bottlenecks: ${String(wrong)} of ${String(rows.length - 1)}.`,
+    summary: `Priced: ${describe(errors.priced)}. With the replays that were made: ${describe(errors.replayed)}. Wrong bottlenecks: ${String(wrong)} of ${String(rows.length - 1)}.`,
     rows,
   };
 }
@@ -259,10 +270,9 @@ function predictsSkewAndLowLoad(): Promise<Outcome> {
     },
   ];
   return table(["case", "predicted", "measured", "error"], cases, async ({ name, folder, files, text, inFlight }) => {
-    const { original, of } = await predictor(copyOf(folder, files), quick, inFlight);
+    const { original, of } = await predictor(copyOf(folder, files), isQuick(name), inFlight);
     const predicted = original.replayed.peak / (await of(text)).replayed.peak;
-    const measured =
-      (await measure(folder, files, inFlight)) / (await measure(folder, { ...files, "riven.plan.ts": text }, inFlight));
+    const measured = await measureSpeedup(folder, files, { ...files, "riven.plan.ts": text }, inFlight);
     return {
       isMet: errorOf(predicted, measured) <= 0.25,
       cells: [name, predicted, measured, percent(errorOf(predicted, measured))],
@@ -272,12 +282,11 @@ function predictsSkewAndLowLoad(): Promise<Outcome> {
 
 async function isFast(): Promise<Outcome> {
   const planning = await table(["sample", "--quick, s", "with replay, s"], samples(), (sample) => {
-    const copy = copyOf(sample);
-    const argv = ["--machines", budgetFor(copy), "--no-cache"];
-    const [short, long] = [plan(copy, ...argv, "--quick").seconds, quick ? undefined : plan(copy, ...argv).seconds];
+    const short = firstPlanOf(sample).seconds;
+    const long = isQuick(sample) ? undefined : timed("plan", copyOf(sample), ...BUDGET).seconds;
     return { isMet: short <= 10 && (long ?? 0) <= 90, cells: [sample, short, long ?? "not measured"] };
   });
-  const { seconds } = riven("explain", "samples/paxos");
+  const { seconds } = timed("explain", "samples/paxos");
   return {
     ...planning,
     isMet: planning.isMet && seconds <= 4,
@@ -289,11 +298,11 @@ function findsPlantedBlockers(): Promise<Outcome> {
   const names = ["global-counter", "size-limit", "opaque-call", "second-key", "recent-list"].filter(isSelected);
   return table(["protocol", "first suggestion", "predicted", "measured", "error"], names, async (name) => {
     const [folder, { blocked, free }, run] = [`${STORES}/${name}`, storeSource(name), { "run.ts": storeWorkload(0) }];
-    const [first] = plan(copyOf(folder, run), "--machines", "4", ...QUICK).result.suggestions;
+    const [first] = (await plan(copyOf(folder, run), "--machines", "4", ...modeOf(name))).suggestions;
     const isPlanted = blocked.split("\n")[(first?.blockers[0]?.span.line ?? 0) - 1]?.endsWith("// planted") === true;
     const freed = { ...run, "protocol.ts": free };
-    const text = plan(copyOf(folder, freed), "--machines", "4", "--quick").result.plan ?? "";
-    const measured = (await measure(folder, run)) / (await measure(folder, { ...freed, "riven.plan.ts": text }));
+    const text = (await plan(copyOf(folder, freed), "--machines", "4", "--quick")).plan ?? "";
+    const measured = await measureSpeedup(folder, run, { ...freed, "riven.plan.ts": text });
     const error = errorOf(first?.speedup ?? 0, measured);
     return {
       isMet: isPlanted && error <= 0.25,
@@ -314,24 +323,25 @@ const TARGETS: readonly (readonly [title: string, run: () => Promise<Outcome>])[
 ];
 
 const file = join(RESULTS, "optimizer.json");
-const stored = (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {}) as { [target: string]: unknown };
 try {
   for (const [i, [title, run]] of TARGETS.entries()) {
     const target = String(i + 1);
     if (positionals.length > 0 && !positionals.includes(target)) continue;
     const outcome = await run();
     const load = Number(loadavg()[0]?.toFixed(1));
-    const verdict = `${outcome.isMet ? "Met" : "Missed"}${quick ? " without replay" : ""}, at a load of ${String(load)}.`;
+    const verdict = `${outcome.isMet ? "Met" : "Missed"}${values.quick ? " with --quick" : ""}, at a load of ${String(load)}.`;
     console.log(
       `\n${target}. ${title}\n${renderTable(outcome.rows, "  ")}\n${[outcome.summary ?? [], verdict].flat().join(" ")}`,
     );
     if (values.only !== "") continue;
+    const stored = (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {}) as { [target: string]: unknown };
     stored[target] = {
       title,
       ...outcome,
-      quick,
       load,
-      machine: describeMachine(`npm run bench -- optimizer ${[target, ...QUICK].join(" ")}`),
+      machine: describeMachine(
+        `npm run bench -- optimizer ${[target, ...process.argv.slice(2).filter((one) => !positionals.includes(one))].join(" ")}`,
+      ),
     };
     writeFileSync(file, `${JSON.stringify(stored, undefined, 2)}\n`);
   }

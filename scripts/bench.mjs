@@ -41,7 +41,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [BUILD],
       command: tsx("bench/editorLatency.ts"),
     },
-    etcd: { about: "etcd on the same machine, for reference; needs the etcd program", command: tsx("bench/etcd.ts") },
+    etcd: {
+      about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",
+      command: tsx("bench/etcd.ts"),
+    },
     "model-checking": { about: "speed and memory of the model checker", command: tsx("bench/modelChecking.ts") },
     hop: { about: "a forward over each kind of channel", command: tsx("bench/channelHop.ts") },
     leader: {
@@ -60,6 +63,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     ownership: { about: "cost of the run-time ownership check", command: tsx("bench/ownershipCost.ts") },
     paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
     routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },
+    speed: {
+      about: "CPU time per command of Multi-Paxos and PBFT, side by side; takes ordering, batched or pbft",
+      command: tsx("bench/speed.ts"),
+    },
     verification: { about: "speed of the simulator and the verifier", command: tsx("bench/verification.ts") },
   },
 );

@@ -1,6 +1,6 @@
 /** A copy of a protocol on which the benchmark predicts, plans and measures. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
@@ -11,7 +11,8 @@ import {
   type Prediction,
 } from "../../plugin/internal.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
-import { launch } from "../../tools/cluster/supervisor/launch.ts";
+import { main } from "../../tools/cli/main.ts";
+import { RunningSystem } from "../../tools/cluster/supervisor/runningSystem.ts";
 import { evaluate, type Allocation, type Conditions } from "../../tools/optimizer/allocate.ts";
 import { confirming, unconfirmed, type Measured } from "../../tools/optimizer/confirm.ts";
 import { priceExisting, profiledRoles } from "../../tools/optimizer/optimize.ts";
@@ -20,23 +21,24 @@ import { optionOf } from "../../tools/optimizer/search.ts";
 
 export const repository = fileURLToPath(new URL("../../", import.meta.url));
 /** Lies inside the repository, so that the copies can import the package by name. */
-export const generated = join(repository, "bench", "generated");
+const generated = join(repository, "bench", "generated", `optimizer-${String(process.pid)}`);
 
 export const IN_FLIGHT = 2048;
 const CLIENTS = 64;
-const WINDOW = { warmUpSeconds: 4, seconds: 4 };
+const WINDOW_SECONDS = 4;
+/** Each process compiles its code separately, and they all share this machine. */
+const WARM_UP_SECONDS = { least: 3, perProcess: 0.6 };
 
 let copies = 0;
 
 /** Copies a protocol without its plan and its output. Each copy has a new path, because Node caches modules by path. */
 export function copyOf(folder: string, files: { readonly [name: string]: string } = {}): string {
-  const parent = join(generated, `optimizer-${String(copies++)}`);
-  const source = join(repository, folder);
-  // The variants of a sample share modules in the folder above them.
-  const isVariant = /^samples\/[^/]+\/./.test(folder);
+  const parent = join(generated, String(copies++));
+  // Samples share modules.
+  const isSample = folder.startsWith("samples/");
   const filter = (path: string): boolean => !["rewritten", "refused", "riven.plan.ts"].includes(basename(path));
-  cpSync(isVariant ? join(source, "..") : source, parent, { recursive: true, filter });
-  const copy = isVariant ? join(parent, basename(source)) : parent;
+  cpSync(join(repository, isSample ? "samples" : folder), parent, { recursive: true, filter });
+  const copy = isSample ? join(parent, folder.slice("samples/".length)) : parent;
   for (const [name, text] of Object.entries(files)) writeFileSync(join(copy, name), text);
   return copy;
 }
@@ -53,16 +55,43 @@ export function withPartitions(plan: string, partitions: number | undefined): st
   return partitions === undefined ? plan : plan.replace(/into: \d+/g, `into: ${String(partitions)}`);
 }
 
-export interface Command<Result> {
+export type Planned = Prediction & { readonly plan: string | null };
+
+interface Report<Result> {
   readonly ok: boolean;
   readonly result: Result;
-  /** The CPU time of the command and of its children, without that of loading the command line from source. */
-  readonly seconds: number;
+}
+
+function readReport<Result>(argv: readonly string[], json: string): Report<Result> {
+  const { error, ...report } = JSON.parse(json) as Report<Result> & { readonly error: string | null };
+  if (error !== null) throw new Error(`riven ${argv.join(" ")}: ${error}`);
+  return report;
+}
+
+/** Runs a command in this process. */
+export async function riven<Result = unknown>(...argv: readonly string[]): Promise<Report<Result>> {
+  let json = "";
+  await main([...argv, "--json"], {
+    out: (text) => (json += text),
+    err: () => undefined,
+    cwd: repository,
+    colour: false,
+    interactive: false,
+    version: (JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { version: string }).version,
+    importModule: (file) => import(pathToFileURL(file).href),
+    interrupted: () => new Promise(() => undefined),
+  });
+  return readReport(argv, json);
+}
+
+export async function plan(folder: string, ...argv: readonly string[]): Promise<Planned> {
+  return (await riven<Planned>("plan", folder, ...argv)).result;
 }
 
 let startup: number | undefined;
 
-export function riven<Result = unknown>(...argv: readonly string[]): Command<Result> {
+/** Runs a command in a new process, and returns its CPU time with its children's, less that of loading it from source. */
+export function timed<Result = unknown>(...argv: readonly string[]): Report<Result> & { readonly seconds: number } {
   const run = (args: readonly string[]) => {
     const before = childSeconds();
     const options = { cwd: repository, encoding: "utf8", maxBuffer: Infinity } as const;
@@ -71,22 +100,13 @@ export function riven<Result = unknown>(...argv: readonly string[]): Command<Res
   };
   startup ??= Math.min(run(["--version"]).seconds, run(["--version"]).seconds);
   const { stdout, seconds } = run([...argv, "--json"]);
-  const { ok, result, error } = JSON.parse(stdout) as { ok: boolean; result: Result; error: string | null };
-  if (error !== null) throw new Error(`riven ${argv.join(" ")}: ${error}`);
-  return { ok, result, seconds: seconds - startup };
+  return { ...readReport<Result>(argv, stdout), seconds: seconds - startup };
 }
 
 /** Reads the CPU time of all children that have ended, which Linux counts in hundredths of a second. */
 function childSeconds(): number {
   const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)?.split(" ") ?? [];
   return (Number(fields[13]) + Number(fields[14])) / 100;
-}
-
-export function plan(
-  folder: string,
-  ...argv: readonly string[]
-): Command<Prediction & { readonly plan: string | null }> {
-  return riven("plan", folder, ...argv);
 }
 
 /** Profiles a protocol, and returns the means to predict the cost of any plan. */
@@ -128,32 +148,52 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
   };
 }
 
-/** Runs a protocol as real processes, and returns the busiest one's CPU time per command in microseconds. */
-export async function measure(
+type Files = { readonly [name: string]: string };
+
+/**
+ * Runs two versions of a protocol as real processes, at the same time, so that the machine's changing speed affects both.
+ *
+ * @returns The ratio of their busiest processes' CPU times per command.
+ */
+export async function measureSpeedup(
   folder: string,
-  files: { readonly [name: string]: string },
+  before: Files,
+  after: Files,
   inFlight = IN_FLIGHT,
 ): Promise<number> {
-  const copy = copyOf(folder, files);
-  const isPlanned = "riven.plan.ts" in files;
-  if (isPlanned && !riven("build", copy, "--no-verify").ok) throw new Error(`${copy} cannot be built.`);
   const load = async <T>(path: string): Promise<T> =>
     ((await import(pathToFileURL(path).href)) as { default: T }).default;
-  const modulePath = join(copy, existsSync(join(copy, "bench.ts")) ? "bench.ts" : "run.ts");
-  const rewrittenPath = isPlanned ? join(copy, "rewritten", "index.ts") : undefined;
-  const data = join("/dev/shm", `riven-optimizer-${String(process.pid)}`);
+  const data = mkdtempSync("/dev/shm/riven-optimizer-");
+  const systems: RunningSystem[] = [];
   try {
-    const { busiest } = await launch(await load<SystemDefinition>(modulePath), {
-      ...WINDOW,
-      modulePath,
-      rewrittenPath,
-      rewritten: rewrittenPath === undefined ? undefined : await load<RewrittenSystem>(rewrittenPath),
-      clients: CLIENTS,
-      inflight: inFlight / CLIENTS,
-      data,
-    });
-    return busiest.cpuMicrosecondsPerCommand;
+    for (const files of [before, after]) {
+      const copy = copyOf(folder, files);
+      const rewrittenPath = "riven.plan.ts" in files ? join(copy, "rewritten", "index.ts") : undefined;
+      if (rewrittenPath !== undefined && !(await riven("build", copy, "--no-verify")).ok)
+        throw new Error(`${copy} cannot be built.`);
+      const modulePath = join(copy, existsSync(join(copy, "bench.ts")) ? "bench.ts" : "run.ts");
+      const running = await RunningSystem.start(await load<SystemDefinition>(modulePath), {
+        ...{ modulePath, rewrittenPath, clients: CLIENTS, inflight: 1, data: join(data, String(systems.length)) },
+        rewritten: rewrittenPath === undefined ? undefined : await load<RewrittenSystem>(rewrittenPath),
+      });
+      running.load({ kind: "closed", inflight: 0 });
+      systems.push(running);
+    }
+    const [original, rewritten] = systems as [RunningSystem, RunningSystem];
+    rewritten.load({ kind: "closed", inflight: inFlight });
+    await rewritten.elapse(WARM_UP_SECONDS.perProcess * rewritten.processes.length);
+    original.load({ kind: "closed", inflight: inFlight });
+    const [slow = NaN, fast = NaN] = await Promise.all(
+      systems.map(async (running) => {
+        await running.elapse(WARM_UP_SECONDS.least);
+        running.beginWindow();
+        await running.elapse(WINDOW_SECONDS);
+        return (await running.endWindow()).busiest.cpuMicrosecondsPerCommand;
+      }),
+    );
+    return slow / fast;
   } finally {
-    rmSync(data, { recursive: true, force: true });
+    await Promise.all(systems.map((running) => running.stop()));
+    rmSync(data, { recursive: true });
   }
 }

@@ -129,7 +129,7 @@ export class ChildProgram {
       name: plan.name,
       cluster: RUN_CLUSTER,
       contract: contractOf(deployment, RUN_CLUSTER),
-      security: new Credentials(tls, RUN_CLUSTER),
+      security: tls === undefined ? ("insecure-loopback" as const) : new Credentials(tls, RUN_CLUSTER),
       instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),
       onChange: () => this.#answer(),
     };

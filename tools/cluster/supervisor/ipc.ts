@@ -55,8 +55,8 @@ export type ToChild =
       readonly run: RunPlan;
       readonly process: ProcessPlan;
       readonly processes: readonly ProcessAddress[];
-      /** The directory of the process's TLS files. */
-      readonly tls: string;
+      /** The directory of the process's TLS files, or undefined for plain TCP. */
+      readonly tls: string | undefined;
     }
   | { readonly kind: "place"; readonly processes: readonly ProcessAddress[] }
   /** Asks for an answer once the process is connected to every listening process, or once it is running. */

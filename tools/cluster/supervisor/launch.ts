@@ -27,6 +27,8 @@ export interface LaunchOptions extends RunOptions {
    * @defaultValue Any free ports.
    */
   readonly basePort?: number | undefined;
+  /** Omits TLS, to measure its cost. Any local process can then take part in the run. */
+  readonly plainTcp?: boolean | undefined;
   /** Replaces the built-in clients with a relay on this port, or on any free port if 0. See docs/reference/relay.md. */
   readonly relayPort?: number | undefined;
   /** Runs during the measured window, to kill and restart processes. The window stays open until it resolves. */

@@ -125,7 +125,7 @@ export class RunningSystem {
         ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
       ];
       running.#program = await writeProgram(modules, options.tsconfig, dirname(modulePath));
-      await running.#certify();
+      if (options.plainTcp !== true) await running.#certify();
       await running.#begin([...running.#plans.values()]);
       await running.#await("running", running.#group.members);
       running.#phase = "running";
@@ -280,7 +280,7 @@ export class RunningSystem {
           run: this.#run,
           process: plan,
           processes,
-          tls: this.#tlsOf(plan),
+          tls: this.#options.plainTcp === true ? undefined : this.#tlsOf(plan),
         } as const;
         for (const { port, hasVolatileState } of await this.#group.exchange("listening", () => initialize, [child])) {
           this.#ports.set(plan.name, port);

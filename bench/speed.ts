@@ -23,7 +23,7 @@ const PBFT = { folder: "samples/pbft", inFlight: 64, warmUpSeconds: 3 };
 const COMPARISONS: { readonly [name: string]: readonly Contender[] } = {
   ordering: [
     { ...PAXOS, ...UNCOMPILED, name: "as written" },
-    BEFORE,
+    { ...PAXOS, name: "as written, before the replica was divided", commit: "a34da7a5" },
     { ...PAXOS, ...UNCOMPILED, name: "rewritten", rewritten: "bench/speed/paxos.rewritten.ts", warmUpSeconds: 22 },
   ],
   batched: [BEFORE, { ...BATCHED, name: "batched" }, { ...BATCHED, name: "batched, TLS", tls: true }],

@@ -180,9 +180,10 @@ export async function measureSpeedup(
       systems.push(running);
     }
     const [original, rewritten] = systems as [RunningSystem, RunningSystem];
-    rewritten.load({ kind: "closed", inflight: inFlight });
+    // A cold system cannot complete the full load before its commands are retransmitted.
+    rewritten.load({ kind: "closed", inflight: Math.ceil(inFlight / 8) });
     await rewritten.elapse(WARM_UP_SECONDS.perProcess * rewritten.processes.length);
-    original.load({ kind: "closed", inflight: inFlight });
+    for (const running of systems) running.load({ kind: "closed", inflight: inFlight });
     const [slow = NaN, fast = NaN] = await Promise.all(
       systems.map(async (running) => {
         await running.elapse(WARM_UP_SECONDS.least);

@@ -15,37 +15,58 @@ export interface Launch {
   /** The module of the rewritten system, or undefined for the protocol as written. */
   readonly rewritten?: string;
   readonly tls?: boolean;
+  /** The most commands in flight. */
   readonly inFlight: number;
   readonly data: string;
 }
 
-const CLIENTS = 64;
-const SETTLING_SECONDS = 1;
+export interface Request {
+  readonly seconds: number;
+  readonly isWarmUp: boolean;
+}
 
-const load = async <T>(path: string): Promise<T> => (await import(pathToFileURL(resolve(path)).href)) as T;
+const CLIENTS = 64;
+const FIRST_LOAD = 64;
+const STEP_SECONDS = 0.7;
+const LATENCY_SECONDS = 0.4;
+
+const importFile = async <T>(path: string): Promise<T> => (await import(pathToFileURL(resolve(path)).href)) as T;
 const { folder, rewritten, tls, inFlight, data } = JSON.parse(process.argv[2] ?? "") as Launch;
 const supervisor = existsSync("runtime/supervisor") ? "runtime/supervisor" : "tools/cluster/supervisor";
-const { RunningSystem } = await load<typeof Supervisor>(`${supervisor}/runningSystem.ts`);
+const { RunningSystem } = await importFile<typeof Supervisor>(`${supervisor}/runningSystem.ts`);
 const modulePath = resolve(folder, existsSync(resolve(folder, "bench.ts")) ? "bench.ts" : "run.ts");
-const running = await RunningSystem.start((await load<{ default: SystemDefinition }>(modulePath)).default, {
+const running = await RunningSystem.start((await importFile<{ default: SystemDefinition }>(modulePath)).default, {
   ...(rewritten !== undefined && {
     rewrittenPath: resolve(rewritten),
-    rewritten: (await load<{ default: RewrittenSystem }>(rewritten)).default,
+    rewritten: (await importFile<{ default: RewrittenSystem }>(rewritten)).default,
   }),
   ...{ modulePath, data, clients: CLIENTS, inflight: 1, plainTcp: tls !== true },
 });
 
-async function measure(seconds: number): Promise<RunResult> {
-  running.load({ kind: "closed", inflight: inFlight });
-  await running.elapse(SETTLING_SECONDS);
+let load = Math.min(FIRST_LOAD, inFlight);
+
+async function windowOf(seconds: number): Promise<RunResult> {
   running.beginWindow();
   await running.elapse(seconds);
-  const result = await running.endWindow();
+  return running.endWindow();
+}
+
+/** Limits the load to what completes in time. Later commands would be retransmitted, and the system would never recover. */
+async function adapt(): Promise<void> {
+  running.load({ kind: "closed", inflight: load });
+  const { commandsPerSecond } = await windowOf(STEP_SECONDS);
+  load = Math.round(Math.min(inFlight, 2 * load, Math.max(FIRST_LOAD, load / 2, commandsPerSecond * LATENCY_SECONDS)));
+}
+
+async function measure({ seconds, isWarmUp }: Request): Promise<RunResult> {
+  for (let step = 0; step < (isWarmUp ? seconds / STEP_SECONDS : 1); step++) await adapt();
+  const result = await windowOf(isWarmUp ? STEP_SECONDS : seconds);
   running.load({ kind: "closed", inflight: 0 });
+  await running.elapse(LATENCY_SECONDS);
   return result;
 }
 
-process.on("message", (seconds: number) => void measure(seconds).then((result) => process.send?.(result)));
+process.on("message", (request: Request) => void measure(request).then((result) => process.send?.(result)));
 process.once("disconnect", () => void running.stop());
 running.load({ kind: "closed", inflight: 0 });
 process.send?.("ready");

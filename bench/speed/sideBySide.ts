@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { temporaryDirectory } from "../../runtime/index.ts";
 import { median } from "../../tools/bench/statistics.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
-import type { Launch } from "./contender.ts";
+import type { Launch, Request } from "./contender.ts";
 
 export interface Contender extends Omit<Launch, "data"> {
   readonly name: string;
@@ -41,11 +41,11 @@ export async function sideBySide(contenders: readonly Contender[], rounds: numbe
       const child = start(contender, join(scratch.path, String(i)), join(data, String(i)));
       children.push(child);
       await answerOf(child);
-      await windowOf(child, contender.warmUpSeconds);
+      await windowOf(child, { seconds: contender.warmUpSeconds, isWarmUp: true });
     }
     for (let round = 1; round <= rounds; round++) {
       for (const [i, child] of children.entries()) {
-        const window = await windowOf(child, seconds);
+        const window = await windowOf(child, { seconds, isWarmUp: false });
         const { name, cpuMicrosecondsPerCommand } = window.busiest;
         windows[i]?.push(window);
         const cost = `${name}, ${cpuMicrosecondsPerCommand.toFixed(1)} µs at ${window.commandsPerSecond.toFixed(0)}/s`;
@@ -85,8 +85,8 @@ function answerOf(child: ChildProcess): Promise<unknown> {
   });
 }
 
-function windowOf(child: ChildProcess, seconds: number): Promise<RunResult> {
-  child.send(seconds);
+function windowOf(child: ChildProcess, request: Request): Promise<RunResult> {
+  child.send(request);
   return answerOf(child) as Promise<RunResult>;
 }
 

@@ -62,6 +62,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     ownership: { about: "cost of the run-time ownership check", command: tsx("bench/ownershipCost.ts") },
     paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
+    replay: {
+      about: "CPU time per command of each component, replayed alone; takes paxos, paxos-batched or pbft",
+      command: tsx("bench/replay.ts"),
+    },
     routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },
     speed: {
       about: "CPU time per command of Multi-Paxos and PBFT, side by side; takes ordering, batched or pbft",

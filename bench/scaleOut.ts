@@ -30,7 +30,7 @@ const CPU_SHARE = 0.06;
 
 const RESULTS = mode === "all" ? "./results" : "../riven-bench";
 /** Standalone benchmarks that a full run includes. */
-const CONTEXT = ["messageCost.ts", "handWrittenPaxos.ts", "leaderChange.ts", "etcd.ts"];
+const CONTEXT = ["messageCost.ts", "handWrittenPaxos.ts", "leaderChange.ts", "etcd/main.ts"];
 
 function unknownNames(): readonly string[] {
   return names.filter((name) => !SUITE.some((entry) => entry.name === name));

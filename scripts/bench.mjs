@@ -43,7 +43,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     etcd: {
       about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",
-      command: tsx("bench/etcd.ts"),
+      command: tsx("bench/etcd/main.ts"),
     },
     "model-checking": { about: "speed and memory of the model checker", command: tsx("bench/modelChecking.ts") },
     hop: { about: "a forward over each kind of channel", command: tsx("bench/channelHop.ts") },
@@ -58,18 +58,19 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     optimizer: {
       about: "the optimizer's targets: its plans, its errors and its time; takes target numbers and --quick",
-      command: tsx("bench/optimizer.ts"),
+      command: tsx("bench/optimizer/main.ts"),
     },
     ownership: { about: "cost of the run-time ownership check", command: tsx("bench/ownershipCost.ts") },
     paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
     replay: {
-      about: "CPU time per command of each component, replayed alone; takes paxos, paxos-batched or pbft",
-      command: tsx("bench/replay.ts"),
+      about:
+        "CPU time per command of each component, replayed alone; takes samples/paxos, samples/paxos-batched or samples/pbft",
+      command: tsx("bench/optimizer/replay.ts"),
     },
     routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },
     speed: {
       about: "CPU time per command of Multi-Paxos and PBFT, side by side; takes ordering, batched or pbft",
-      command: tsx("bench/speed.ts"),
+      command: tsx("bench/speed/main.ts"),
     },
     verification: { about: "speed of the simulator and the verifier", command: tsx("bench/verification.ts") },
   },

@@ -5,9 +5,9 @@
  */
 import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
-import { describeMachine } from "../tools/bench/machine.ts";
-import { median } from "../tools/bench/statistics.ts";
-import { sideBySide, type Contender } from "./speed/sideBySide.ts";
+import { describeMachine } from "../../tools/bench/machine.ts";
+import { median } from "../../tools/bench/statistics.ts";
+import { sideBySide, type Contender } from "./sideBySide.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 3);

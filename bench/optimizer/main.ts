@@ -6,16 +6,16 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { renderTable } from "../plugin/diagnostics/index.ts";
-import { planFile } from "../plugin/internal.ts";
-import { describeMachine } from "../tools/bench/machine.ts";
-import { readResult } from "../tools/bench/resultFiles.ts";
-import { median } from "../tools/bench/statistics.ts";
-import { medianWindow, summarise } from "../tools/bench/summary.ts";
-import { allocate, type Allocation } from "../tools/optimizer/allocate.ts";
-import { plannedRoles } from "../tools/optimizer/describeAllocation.ts";
-import { searchRole } from "../tools/optimizer/search.ts";
-import { busiestOf } from "../tools/optimizer/suggest.ts";
+import { renderTable } from "../../plugin/diagnostics/index.ts";
+import { planFile } from "../../plugin/internal.ts";
+import { describeMachine } from "../../tools/bench/machine.ts";
+import { readResult } from "../../tools/bench/resultFiles.ts";
+import { median } from "../../tools/bench/statistics.ts";
+import { medianWindow, summarise } from "../../tools/bench/summary.ts";
+import { allocate, type Allocation } from "../../tools/optimizer/allocate.ts";
+import { plannedRoles } from "../../tools/optimizer/describeAllocation.ts";
+import { searchRole } from "../../tools/optimizer/search.ts";
+import { busiestOf } from "../../tools/optimizer/suggest.ts";
 import {
   copyOf,
   IN_FLIGHT,
@@ -29,9 +29,9 @@ import {
   timed,
   type Planned,
   withPartitions,
-} from "./optimizer/subject.ts";
-import { storeWorkload } from "./optimizer/workloads.ts";
-import { SUITE } from "./scaleOut/suite.ts";
+} from "./subject.ts";
+import { storeWorkload } from "./workloads.ts";
+import { SUITE } from "../scaleOut/suite.ts";
 
 const { values, positionals } = parseArgs({
   options: {

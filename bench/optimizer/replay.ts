@@ -1,13 +1,13 @@
 /**
- * `npm run bench -- replay [paxos] [paxos-batched] [pbft]` records a sample as written and with its plan, and replays each
+ * `npm run bench -- replay [samples/paxos] [samples/paxos-batched] [samples/pbft]` records a sample as written and with its plan, and replays each
  * busy component alone. It writes bench/results/replay-<sample>.json. Only one process runs at a time, so the figures survive a
  * machine that is too busy for `speed`. They are estimates: the hosts are measured, but sockets and files are priced.
  */
 import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
-import { describeMachine } from "../tools/bench/machine.ts";
-import type { Measured } from "../tools/optimizer/confirm.ts";
-import { copyOf, planOf, predictor, removeCopies } from "./optimizer/subject.ts";
+import { describeMachine } from "../../tools/bench/machine.ts";
+import type { Measured } from "../../tools/optimizer/confirm.ts";
+import { copyOf, planOf, predictor, removeCopies } from "./subject.ts";
 
 /** The number of partitions, or undefined for those of the plan. */
 const SAMPLES = { paxos: 5, "paxos-batched": 1, pbft: undefined };
@@ -19,7 +19,7 @@ const costsOf = ({ processes }: Measured): object =>
 const selected = process.argv.slice(2);
 try {
   for (const [name, partitions] of Object.entries(SAMPLES)) {
-    if (selected.length > 0 && !selected.includes(name)) continue;
+    if (selected.length > 0 && !selected.includes(`samples/${name}`)) continue;
     const { original, of } = await predictor(copyOf(`samples/${name}`), false);
     const { priced, replayed } = await of(planOf(`samples/${name}`, partitions));
     const result = {
@@ -33,7 +33,7 @@ try {
     };
     const stored = {
       benchmark: name,
-      ...describeMachine(`npm run bench -- replay ${name}`),
+      ...describeMachine(`npm run bench -- replay samples/${name}`),
       load: loadavg()[0],
       ...result,
     };

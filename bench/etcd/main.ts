@@ -9,12 +9,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { measureCpu } from "../tools/bench/cpuTime.ts";
-import { describeMachine } from "../tools/bench/machine.ts";
-import { median } from "../tools/bench/statistics.ts";
-import { startEtcd, versionOfEtcd } from "./etcd/members.ts";
-import { startPaxos } from "./etcd/paxos.ts";
-import { KEYS, type Store } from "./etcd/store.ts";
+import { measureCpu } from "../../tools/bench/cpuTime.ts";
+import { describeMachine } from "../../tools/bench/machine.ts";
+import { median } from "../../tools/bench/statistics.ts";
+import { startEtcd, versionOfEtcd } from "./members.ts";
+import { startPaxos } from "./paxos.ts";
+import { KEYS, type Store } from "./store.ts";
 
 const DATA = process.env["BENCH_DATA"] ?? tmpdir();
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);
@@ -89,5 +89,5 @@ const rows = IN_FLIGHT.flatMap((inFlight) =>
 );
 const machine = describeMachine("npm run bench -- etcd");
 const result = { benchmark: "durable puts", version, ...machine, load: loadavg()[0], data: DATA, rows, windows };
-writeFileSync(new URL("./results/etcd.json", import.meta.url), `${JSON.stringify(result, null, 2)}\n`);
+writeFileSync(new URL("../results/etcd.json", import.meta.url), `${JSON.stringify(result, null, 2)}\n`);
 console.table(rows);

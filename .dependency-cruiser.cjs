@@ -175,10 +175,16 @@ module.exports = {
     forbid("product-without-tests", "Only tests import tests.", { pathNot: "^test/" }, { path: "^test/" }),
     forbid(
       "samples-use-the-package",
-      "A sample is user code: it imports the package's entry points and its own files.",
-      { path: "^samples/([^/]+)/" },
+      "A sample is user code: it imports the package's entry points and its own files. A variant may import its original's.",
+      { path: "^samples/([^/]+?)(?:-batched/|/)" },
       {
-        pathNot: ["^samples/$1/", ...exactly(publicEntries), "^[a-z_]+(/promises)?$", "^node_modules/@nestjs/common/"],
+        pathNot: [
+          "^samples/$1/",
+          "^samples/$1-batched/",
+          ...exactly(publicEntries),
+          "^[a-z_]+(/promises)?$",
+          "^node_modules/@nestjs/common/",
+        ],
       },
     ),
     forbid(

@@ -179,7 +179,7 @@ export async function measureSpeedup(
       running.load({ kind: "closed", inflight: 0 });
       systems.push(running);
     }
-    const [original, rewritten] = systems as [RunningSystem, RunningSystem];
+    const rewritten = systems[1] as RunningSystem;
     // A cold system cannot complete the full load before its commands are retransmitted.
     rewritten.load({ kind: "closed", inflight: Math.ceil(inFlight / 8) });
     await rewritten.elapse(WARM_UP_SECONDS.perProcess * rewritten.processes.length);

@@ -165,7 +165,7 @@ describe("state machine decoupling", () => {
 }`;
     const applied = split(shop, `plan(Shop, { ledger: { moves: ["log"], by: "id", into: 2 } })`);
     const { rules, forwards } = accepted(applied, "Shop", "ledger");
-    expect(rules).toEqual(["state machine decoupling", "co-hashing"]);
+    expect(rules).toEqual(["state machine decoupling", "ordered partitioning"]);
     expect(forwards).toMatchObject([{ handler: "buy", channel: "ordered" }]);
   });
 

@@ -69,7 +69,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     routing: { about: "cost of choosing the partition of a message", command: tsx("bench/routingCost.ts") },
     speed: {
-      about: "CPU time per command of Multi-Paxos and PBFT, side by side; takes ordering, batched or pbft",
+      about: "CPU time per command of Multi-Paxos and PBFT, side by side; takes ordering, compiled, batched or pbft",
       command: tsx("bench/speed/main.ts"),
     },
     verification: { about: "speed of the simulator and the verifier", command: tsx("bench/verification.ts") },

@@ -7,6 +7,7 @@ import { connect, initCluster, nodeOfProcess } from "../../runtime/index.ts";
 import batched from "../../samples/paxos-batched/bench.ts";
 import { Client, Proposer } from "../../samples/paxos-batched/protocol.ts";
 import rewritten from "../../samples/paxos-batched/rewritten/index.ts";
+import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import { createBundle } from "../../tools/deploy/bundle.ts";
 import { issueCertificates } from "../../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../../tools/deploy/planCluster.ts";
@@ -18,6 +19,7 @@ const ATTEMPTS = 150;
 export async function startPaxos(cwd: string): Promise<Store> {
   const system = { ...batched, schema: rewritten.schema };
   const cluster = planCluster({ system }, { target: "local", port: FIRST_PORT });
+  compileForRuns("samples/paxos-batched");
   const { text } = await createBundle({
     modulePath: resolve("samples/paxos-batched/bench.ts"),
     rewrittenPath: resolve("samples/paxos-batched/rewritten/index.ts"),

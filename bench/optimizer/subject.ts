@@ -11,6 +11,7 @@ import {
   type Prediction,
 } from "../../plugin/internal.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
+import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import { main } from "../../tools/cli/main.ts";
 import { RunningSystem } from "../../tools/cluster/supervisor/runningSystem.ts";
 import { evaluate, type Allocation, type Conditions } from "../../tools/optimizer/allocate.ts";
@@ -171,6 +172,7 @@ export async function measureSpeedup(
       const rewrittenPath = "riven.plan.ts" in files ? join(copy, "rewritten", "index.ts") : undefined;
       if (rewrittenPath !== undefined && !(await riven("build", copy, "--no-verify")).ok)
         throw new Error(`${copy} cannot be built.`);
+      if (rewrittenPath === undefined) compileForRuns(copy);
       const modulePath = join(copy, existsSync(join(copy, "bench.ts")) ? "bench.ts" : "run.ts");
       const running = await RunningSystem.start(await load<SystemDefinition>(modulePath), {
         ...{ modulePath, rewrittenPath, clients: CLIENTS, inflight: 1, data: join(data, String(systems.length)) },

@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
+import type * as Compiler from "../../tools/build/compileForRuns.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
 import type * as Supervisor from "../../tools/cluster/supervisor/runningSystem.ts";
 
@@ -25,6 +26,7 @@ export interface Request {
   readonly isWarmUp: boolean;
 }
 
+const COMPILER = "tools/build/compileForRuns.ts";
 const CLIENTS = 64;
 const FIRST_LOAD = 64;
 const STEP_SECONDS = 0.7;
@@ -35,6 +37,7 @@ const { folder, rewritten, tls, inFlight, data } = JSON.parse(process.argv[2] ??
 const supervisor = existsSync("runtime/supervisor") ? "runtime/supervisor" : "tools/cluster/supervisor";
 const { RunningSystem } = await importFile<typeof Supervisor>(`${supervisor}/runningSystem.ts`);
 const modulePath = resolve(folder, existsSync(resolve(folder, "bench.ts")) ? "bench.ts" : "run.ts");
+if (existsSync(COMPILER)) (await importFile<typeof Compiler>(COMPILER)).compileForRuns(folder);
 const running = await RunningSystem.start((await importFile<{ default: SystemDefinition }>(modulePath)).default, {
   ...(rewritten !== undefined && {
     rewrittenPath: resolve(rewritten),

@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- speed [ordering] [batched] [pbft]` compares systems by the CPU time per command of their busiest process,
+ * `npm run bench -- speed [ordering] [compiled] [batched] [pbft]` compares systems by the CPU time per command of their busiest process,
  * and writes bench/results/speed-<name>.json. It needs no CPU limits, and so tolerates a busy machine. The Multi-Paxos
  * comparisons need the repository's history.
  */
@@ -26,6 +26,7 @@ const COMPARISONS: { readonly [name: string]: readonly Contender[] } = {
     { ...PAXOS, name: "as written, before the replica was divided", commit: "a34da7a5" },
     { ...PAXOS, ...UNCOMPILED, name: "rewritten", rewritten: "bench/speed/paxos.rewritten.ts", warmUpSeconds: 22 },
   ],
+  compiled: [BEFORE, { ...PAXOS, name: "as written, compiled", warmUpSeconds: 14 }],
   batched: [BEFORE, { ...BATCHED, name: "batched" }, { ...BATCHED, name: "batched, TLS", tls: true }],
   pbft: [
     { ...PBFT, name: "as written" },

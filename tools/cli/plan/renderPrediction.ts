@@ -103,11 +103,11 @@ function renderSuggestion(
 ): string {
   const place = (span: Span): string => printPlace({ ...span, file: name(span.file) });
   const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
-  const remedy =
+  const lead =
     blockers.length === 1 ? "One thing prevents it:" : `These ${String(blockers.length)} things prevent it together:`;
   return [
     wrap(
-      `${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${remedy}`,
+      `${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${lead}`,
       "",
       "  ",
     ),

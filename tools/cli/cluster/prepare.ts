@@ -83,7 +83,7 @@ async function plan(folder: string, options: PlanCommandOptions, context: Contex
     const rows = file.processes.map(({ name, address }) => [name, address, describeRestart(name, nodes)]);
     const summary = `Wrote ${options.cluster}: ${count(nodes.length, "node")} in ${String(rows.length)} ${rows.length === 1 ? "process" : "processes"}.`;
     return {
-      text: `${renderTable([["process", "address", "after a crash"], ...rows])}\n\n${summary}`,
+      text: `${renderTable([["process", "address", "after a crash"], ...rows], "", 3)}\n\n${summary}`,
       result: { written: options.cluster, cluster: file, nodes },
     };
   });

@@ -78,7 +78,9 @@ function printHandler({ name, trigger, body }: Handler, tree: ProtocolTree): str
     case "message": {
       const known = ["Client", ...tree.roles.map((role) => role.name)];
       const senders = trigger.senders.filter((sender) => known.includes(sender));
-      const from = /\bfrom\b/.test(block) ? `, from: Ref<${senders.length === 0 ? "never" : senders.join(" | ")}>` : "";
+      // A handler that a server sends to accepts clients only if it names them.
+      const namesSenders = /\bfrom\b/.test(block) || (senders.length > 1 && senders.includes("Client"));
+      const from = namesSenders ? `, from: Ref<${senders.length === 0 ? "never" : senders.join(" | ")}>` : "";
       const { fifo, assumption } = trigger;
       const determines = assumption === undefined ? "" : `@Determines("${assumption.from}", "${assumption.to}") `;
       const markers = `${fifo === true ? "@Fifo() " : ""}${determines}`;

@@ -12,6 +12,7 @@ import { copyOf, planOf, predictor, removeCopies } from "./subject.ts";
 /** The number of partitions, or undefined for those of the plan. */
 const SAMPLES = { paxos: 5, "paxos-batched": 1, pbft: undefined };
 
+const isCompiled = process.env["RIVEN_COMPILE"] !== "0";
 const rounded = (value: number): number => Number(value.toPrecision(3));
 const costsOf = ({ processes }: Measured): object =>
   Object.fromEntries(processes.map(({ load, name, microseconds }) => [`${load.role}.${name}`, rounded(microseconds)]));
@@ -23,6 +24,7 @@ try {
     const { original, of } = await predictor(copyOf(`samples/${name}`), false);
     const { priced, replayed } = await of(planOf(`samples/${name}`, partitions));
     const result = {
+      isCompiled,
       machines: replayed.machines,
       speedup: rounded(original.replayed.peak / replayed.peak),
       range: [original.replayed.range[0] / replayed.range[1], original.replayed.range[1] / replayed.range[0]].map(
@@ -33,11 +35,14 @@ try {
     };
     const stored = {
       benchmark: name,
-      ...describeMachine(`npm run bench -- replay samples/${name}`),
+      ...describeMachine(`${isCompiled ? "" : "RIVEN_COMPILE=0 "}npm run bench -- replay samples/${name}`),
       load: loadavg()[0],
       ...result,
     };
-    writeFileSync(`bench/results/replay-${name}.json`, `${JSON.stringify(stored, undefined, 2)}\n`);
+    writeFileSync(
+      `bench/results/replay-${name}${isCompiled ? "" : "-uncompiled"}.json`,
+      `${JSON.stringify(stored, undefined, 2)}\n`,
+    );
     console.log(name, result);
   }
 } finally {

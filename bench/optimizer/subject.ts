@@ -3,20 +3,14 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import {
-  compileProject,
-  compileWithPlan,
-  openProject,
-  type CompileResult,
-  type Prediction,
-} from "../../plugin/internal.ts";
+import { compileWithPlan, openProject, type CompileResult, type Prediction } from "../../plugin/internal.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import { main } from "../../tools/cli/main.ts";
 import { RunningSystem } from "../../tools/cluster/supervisor/runningSystem.ts";
 import { evaluate, type Allocation, type Conditions } from "../../tools/optimizer/allocate.ts";
 import { confirming, unconfirmed, type Measured } from "../../tools/optimizer/confirm.ts";
-import { priceExisting, profiledRoles } from "../../tools/optimizer/optimize.ts";
+import { priceExisting, profiledRoles, withoutPlan } from "../../tools/optimizer/optimize.ts";
 import { profile, programOf } from "../../tools/optimizer/profile.ts";
 import { optionOf } from "../../tools/optimizer/search.ts";
 
@@ -115,15 +109,15 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
   const opened = openProject(folder);
   if (opened.diagnostics !== undefined) throw new Error(`${folder} cannot be opened.`);
   const open = opened.project;
-  const unplanned = compileProject(open, { emit: false });
+  const unplanned = withoutPlan(open);
   const program = programOf(open, unplanned.protocol, CLIENTS);
   const taken = await profile({ ...program, folder, version: "", usesCache: false });
   const conditions: Conditions = { calibration: taken.calibration, inFlight, hops: taken.hops };
   const roles = profiledRoles(unplanned.protocol, taken, false);
-  const replay = confirming({ ...program, profile: taken, inFlight, progress: () => undefined });
+  const replay = confirming({ ...program, open, profile: taken, inFlight, progress: () => undefined });
   const predict = async (
     priced: Allocation,
-    compiled?: CompileResult,
+    compiled: CompileResult,
   ): Promise<{ priced: Measured; replayed: Measured }> => ({
     priced: unconfirmed(priced, taken),
     replayed: quick ? unconfirmed(priced, taken) : await replay(priced, () => compiled),
@@ -136,7 +130,7 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
     open,
     roles,
     conditions,
-    original: await predict(evaluate(whole, conditions)),
+    original: await predict(evaluate(whole, conditions), unplanned),
     of: (text: string) => {
       const compiled = compileWithPlan(
         open,

@@ -1,9 +1,10 @@
 /**
  * The sixth pass: builds a plan, records its components under the workload, and replays each alone in a fresh process. The
- * replay replaces the priced work of the hosts. The transport and its flushes remain priced.
+ * replay runs compiled code, as a deployment does, and replaces the priced work of the hosts. The transport and its flushes remain priced.
  */
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { type CompileResult, outputIndex } from "../../plugin/internal.ts";
+import { type CompileResult, hotPathOf, type OpenProject, outputIndex } from "../../plugin/internal.ts";
 import { median } from "../bench/statistics.ts";
 import type { Allocation, Conditions, Process } from "./allocate.ts";
 import type { Profile } from "./measure/measurements.ts";
@@ -23,6 +24,7 @@ export interface Measured extends Allocation {
 }
 
 export interface Confirmation extends Omit<ProgramOptions, "rewritten"> {
+  readonly open: OpenProject;
   readonly profile: Profile;
   readonly inFlight: number;
   readonly progress: (component: string) => void;
@@ -37,7 +39,7 @@ type Windows = readonly number[];
  */
 export function confirming(
   options: Confirmation,
-): (allocation: Allocation, build: () => CompileResult | undefined) => Promise<Measured> {
+): (allocation: Allocation, build: () => CompileResult) => Promise<Measured> {
   const known = new Map<ComponentLoad, Map<string, Windows>>();
   const idOf = ({ name, partitions }: Process): string => `${name} ${String(partitions)}`;
   const windowsOf = (process: Process): Windows | undefined => known.get(process.load)?.get(idOf(process));
@@ -58,13 +60,18 @@ export function confirming(
 
 function replayAll(
   processes: readonly Process[],
-  compiled: CompileResult | undefined,
+  compiled: CompileResult,
   options: Confirmation,
 ): Promise<readonly Windows[]> {
   const { workload, profile, inFlight, progress } = options;
-  const overlay = Object.fromEntries(compiled?.files.map(({ path, text }) => [join(compiled.root, path), text]) ?? []);
-  const rewrittenModule = compiled && outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
-  const rewritten = rewrittenModule === undefined ? undefined : { overlay, module: rewrittenModule };
+  const overlay = Object.fromEntries(compiled.files.map(({ path, text }) => [join(compiled.root, path), text]));
+  const rewrittenModule =
+    compiled.plans.length === 0 ? undefined : outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
+  const hotPath = process.env["RIVEN_COMPILE"] === "0" ? [] : hotPathOf(options.open, compiled).modules;
+  for (const { path, isGenerated, text } of hotPath) {
+    if (text !== undefined) overlay[isGenerated ? path : realpathSync(path)] = text;
+  }
+  const rewritten = { overlay, module: rewrittenModule };
   const affordable = Math.round(RECORDING_MICROSECONDS / profile.totalMicroseconds);
   const load = { commands: Math.max(COMMANDS.least, Math.min(COMMANDS.most, affordable)), inFlight };
   return withMeasuringProgram({ ...options, rewritten }, async ({ directory, run }) => {

@@ -93,12 +93,18 @@ export async function optimize(request: Request): Promise<Optimized> {
   const options = roles.map((one) => one.options);
   const caveats = [...caveatsOf(roles, profile)];
   let subject = "";
-  const replay = confirming({ ...program, profile, inFlight, progress: (step) => progress(`${subject}: ${step} ...`) });
+  const replay = confirming({
+    ...program,
+    open,
+    profile,
+    inFlight,
+    progress: (step) => progress(`${subject}: ${step} ...`),
+  });
   const measure: Measure = async (name, allocation, build) => {
     subject = name;
     return quick ? unconfirmed(allocation, profile) : replay(allocation, build);
   };
-  const original = await measure("the original", unchanged(options, listed), () => undefined);
+  const original = await measure("the original", unchanged(options, listed), () => withoutPlan(open));
   const measured = await measureFinalists({ request, options, budget, listed, original, measure, caveats });
   const winner = rank([...measured, original], ({ peak }) => peak)[0] ?? original;
   const best = describeAllocation(winner, original);
@@ -140,7 +146,7 @@ export async function optimize(request: Request): Promise<Optimized> {
   return { prediction, file: winner === original ? undefined : planFile(open, protocol, text) };
 }
 
-type Measure = (name: string, allocation: Allocation, build: () => CompileResult | undefined) => Promise<Measured>;
+type Measure = (name: string, allocation: Allocation, build: () => CompileResult) => Promise<Measured>;
 
 interface Final {
   readonly request: Request;
@@ -188,6 +194,10 @@ async function measureFinalists({
       break;
   }
   return measured;
+}
+
+export function withoutPlan(open: OpenProject): CompileResult {
+  return compileProject({ ...open, plan: undefined }, { typeCheckOutput: false });
 }
 
 export function profiledRoles(

@@ -19,8 +19,9 @@ const TIMEOUT_MINUTES = 10;
 export interface ProgramOptions {
   readonly workload: Workload;
   readonly tsconfig: string | undefined;
-  /** The generated files by absolute path, and the one that exports the rewritten system. */
-  readonly rewritten?: { readonly overlay: { readonly [path: string]: string }; readonly module: string } | undefined;
+  /** The generated and the compiled files by absolute path, and the one that exports the rewritten system, if any. */
+  readonly rewritten?:
+    { readonly overlay: { readonly [path: string]: string }; readonly module: string | undefined } | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

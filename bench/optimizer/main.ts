@@ -65,7 +65,14 @@ async function table<T>(
 ): Promise<Outcome> {
   const rows: Row[] = [];
   for (const item of items) {
-    rows.push(await row(item));
+    try {
+      rows.push(await row(item));
+    } catch (error) {
+      rows.push({
+        isMet: false,
+        cells: [JSON.stringify(item).slice(0, 40), String(error).replace(repository, "").slice(0, 200)],
+      });
+    }
     process.stderr.write(
       `${String(rows.length)} of ${String(items.length)}: ${rows.at(-1)?.cells.map(print).join("  ") ?? ""}\n`,
     );

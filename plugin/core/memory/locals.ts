@@ -145,8 +145,12 @@ export function lookup(
       case "append": {
         const { least, isExact } = positions[i] ?? { least: 0, isExact: false };
         if (name === undefined) add(entry.value, undefined);
+        // An append that a loop repeats may fill any later index too.
         else if (INDEX.test(name))
-          add(entry.value, isExact ? Number(name) === least : Number(name) < least ? false : undefined);
+          add(
+            entry.value,
+            isExact && loops.length === 0 ? Number(name) === least : Number(name) < least ? false : undefined,
+          );
         break;
       }
       case "spread": {

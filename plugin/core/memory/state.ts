@@ -136,7 +136,13 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
       ? run.terms.read(cell, undefined, true)
       : readCell(run, cell, type, span, detached);
   const isKnown =
-    aspect === "value" && (result.bits & NULLISH) !== 0 && aliased.length === 0 && isPresent(run, path, type, term);
+    aspect === "value" &&
+    (result.bits & NULLISH) !== 0 &&
+    aliased.length === 0 &&
+    detached === undefined &&
+    // A typed array ignores a write beyond its end.
+    container.objects.every(({ kind }) => kind !== "bytes") &&
+    isPresent(run, path, type, term);
   const event = isKnown ? run.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
   if (event?.kind === "read") event.assumed = true;
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };

@@ -6,6 +6,7 @@ import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { nameOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, view } from "./bytes.ts";
@@ -199,6 +200,9 @@ function callPrimitive(
         run.constant(operation === "isIterable" ? isIterable(one) : kindOf(one) === "map" || kindOf(one) === "set"),
       );
     case "error": {
+      // The own properties below stand for the inherited defaults too, so they would hide those of a subclass.
+      if (prototype !== undefined && definesAny(run, prototype, ["message", "cause"]))
+        return unanalysed(run, "an error class that defines `message` or `cause`", allArguments(args));
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
       define(
         run,
@@ -216,6 +220,22 @@ function callPrimitive(
     default:
       return callRiven(run, name, operation, receiver, args);
   }
+}
+
+/** Tests whether a prototype of the program, or one that it inherits from, may have one of these properties. */
+function definesAny(run: Activation, prototype: Value, names: readonly string[]): boolean {
+  const leaves = leavesOf(run.terms, prototype);
+  const chain = new Set(leaves.flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [])));
+  for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
+  return (
+    [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
+    leaves.some((leaf) => {
+      if (leaf.kind !== "local") return false;
+      const { log, prototype: base } = leaf.object;
+      const isOwn = log.some((entry) => entry.kind === "put" && names.includes(nameOf(entry.key) ?? ""));
+      return isOwn || (typeof base === "object" && definesAny(run, base, names));
+    })
+  );
 }
 
 function hole(run: Activation): Value {

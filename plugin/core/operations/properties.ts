@@ -396,6 +396,14 @@ function put(
     const staysHidden = one.object.log.some(
       (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === name,
     );
+    // Private names are identified by their declarations, but each evaluation of a class creates its own.
+    if (
+      hidden === true &&
+      staysHidden &&
+      name?.startsWith("#") === true &&
+      !leavesOf(run.terms, value).some(isAccessor)
+    )
+      return unanalysed(run, "a private name of a class that is evaluated twice", [one, value]);
     run.mutate(one.object, { kind: "put", key, value, ...((hidden ?? staysHidden) && { hidden: true }) });
     return run.undefined;
   }

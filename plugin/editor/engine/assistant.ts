@@ -183,7 +183,8 @@ export class Assistant {
       this.#engine.open(folder),
       result.diagnostics,
       result,
-      (edited) => compileProject(edited, this.#options()).diagnostics,
+      // Like the displayed diagnostics, this check emits nothing, so it also works where the package is not installed.
+      (edited) => compileProject(edited, { ...this.#options(), emit: false }).diagnostics,
       (diagnostic) => requested.includes(diagnostic),
     );
     result.diagnostics.forEach((diagnostic, i) => {

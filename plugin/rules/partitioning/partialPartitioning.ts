@@ -192,7 +192,10 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
       refuseReplication(step, division, blocker),
     ),
     ...divided.map((blocker) => refuseDivision(step, division, blocker)),
-    ...distinctSeals(seals).map((blocker) => refuseSealing(step, blocker)),
+    // Initial entries also hide the types of the columns by which a list is sorted.
+    ...distinctSeals(divided.some(({ kind }) => kind === "initial-entries") ? [] : seals).map((blocker) =>
+      refuseSealing(step, blocker),
+    ),
   ];
   const handlers = Object.fromEntries(
     everywhere.map(({ handler: { name, body }, sends }) => [

@@ -113,6 +113,8 @@ const keys: Alternatives = {
       "[@k, @k].at(-1)!",
       "[@k, @k].reverse()[0]!",
       "[@k].map(($x) => @k<x:k>)[0]!",
+      "[@k, @k].map(($x) => @k<x:k>)[1] ?? @k",
+      "[...new Set([@k, @k])][1] ?? @k",
     ],
     ...[
       "({ key: @k }).key",

@@ -73,6 +73,8 @@ export interface CompileOptions {
    * @defaultValue true
    */
   readonly emit?: boolean;
+  /** The editor extension brings its own compiler, so it also analyses projects in which `riven` is not installed. @internal */
+  readonly allowsMissingPackage?: boolean;
   /**
    * Type-checks the generated components and validates them against their proofs, which is the slowest pass.
    *
@@ -297,11 +299,16 @@ function emit(
       files = restored;
       errors = check();
     }
-    return { files: errors.length === 0 ? files : [], diagnostics: errors.map(describeEmittedError) };
+    const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
+    return { files: errors.length === 0 ? files : [], diagnostics: reported.map(describeEmittedError) };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
     return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
   }
+}
+
+function isMissingPackage({ code, message }: EmittedError): boolean {
+  return code === 2307 && message.includes("'riven/runtime'");
 }
 
 function describeEmittedError({ code, message, original, emitted }: EmittedError): Diagnostic {

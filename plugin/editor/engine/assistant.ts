@@ -175,7 +175,7 @@ export class Assistant {
   }
 
   #options(): CompileOptions {
-    return { beforePass: this.#stopWhenObsolete };
+    return { beforePass: this.#stopWhenObsolete, allowsMissingPackage: true };
   }
 
   #tryFixes(folder: string, result: CompileResult, requested: readonly Diagnostic[]): void {
@@ -183,8 +183,7 @@ export class Assistant {
       this.#engine.open(folder),
       result.diagnostics,
       result,
-      // Like the displayed diagnostics, this check emits nothing, so it also works where the package is not installed.
-      (edited) => compileProject(edited, { ...this.#options(), emit: false }).diagnostics,
+      (edited) => compileProject(edited, this.#options()).diagnostics,
       (diagnostic) => requested.includes(diagnostic),
     );
     result.diagnostics.forEach((diagnostic, i) => {

@@ -24,6 +24,7 @@ const EXTENSION = resolve("plugin/editor/vscode");
 /** On a busy machine, VS Code takes minutes to start. */
 const START_MILLISECONDS = 600_000;
 const STEP_MILLISECONDS = 70_000;
+const HALF_TYPED = " const n = ;";
 
 /** Returns the steps, in order. Each waits for what the editor must show. */
 function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> } {
@@ -69,14 +70,14 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
     "a half-typed line keeps the diagnostics, and its error appears once": async () => {
       await line("this.votes.delete").click();
       await page.keyboard.press("End");
-      await page.keyboard.insertText(" const n = ;");
+      await page.keyboard.insertText(HALF_TYPED);
       await problems("Expression expected").waitFor();
       await lens("split Participant").waitFor();
       assert.equal(await problems("RVN100").count(), 0);
       assert.equal(await problems("cannot partition").count(), 2);
     },
     "the plan is underlined, and has a quick fix": async () => {
-      await page.keyboard.press("Control+Z");
+      for (let i = 0; i < HALF_TYPED.length; i++) await page.keyboard.press("Backspace");
       await problems("Expression expected").waitFor({ state: "detached" });
       await problems("cannot partition").last().dblclick();
       await page.locator('.tab.active[data-resource-name="riven.plan.ts"]').waitFor();

@@ -2,6 +2,7 @@
 import type { Definitions, Schema } from "../../decorators/schema.ts";
 import { digest, tableVersion } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
+import { placementOf } from "../system/placement.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
 import { serverInstances } from "./deployCluster.ts";
 import { replyHandler, resumptionOf } from "../wire/reservedHandlers.ts";
@@ -30,6 +31,7 @@ export function contractOf(deployment: Deployment, code: string): Contract {
   const listedClients = [...roles.values()].filter(({ external, isOpen }) => external && !isOpen);
   const routing = digest([
     tableVersion({ roles: table.roles }),
+    placementOf(deployment),
     serverInstances(deployment).map(printInstance),
     listedClients.flatMap(({ nodes }) => nodes.map(printLogical)),
     handlers.map(({ name, senders }) => [name, ...senders.toSorted()].join()).sort(),

@@ -37,6 +37,11 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
     const text = now === undefined ? undefined : compareComponents(component, before, now);
     if (text !== undefined) problems.push({ kind: "misplaced", text, component });
   }
+  const hasMoved = stored.placement !== undefined && stored.placement !== expected.placement;
+  if (hasMoved && problems.length === 0 && holdsOneProcess(directory)) {
+    const [component = ""] = Object.keys(stored.components);
+    problems.push({ kind: "misplaced", text: "a function that a routing key calls has changed", component });
+  }
   const fieldsByLog = new Map<string, ReadonlyMap<string, unknown>>();
   for (const path of stored.logs) {
     const instance = addressOfLog(path);

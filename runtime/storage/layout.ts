@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Definitions, RoleSchema } from "../../decorators/schema.ts";
 import type { DeployedComponent, DeployedRole, Deployment } from "../system/deployment.ts";
+import { placementOf } from "../system/placement.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
@@ -32,6 +33,8 @@ export interface Layout {
   readonly types: Readonly<
     Record<string, { readonly fields: RoleSchema["durable"]; readonly definitions: Definitions }>
   >;
+  /** The result of `placementOf`. Only a process of a cluster compares it, because it cannot see the entries of the others. */
+  readonly placement?: string | undefined;
   /** The digests of the migrations that have been applied. */
   readonly migrations: readonly string[];
 }
@@ -83,6 +86,7 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
     marks: stored?.marks ?? {},
     starting: stored?.starting ?? true,
     types: { ...stored?.types, ...Object.fromEntries(types) },
+    placement: placementOf(deployment),
     migrations: stored?.migrations ?? [],
   };
 }

@@ -270,7 +270,8 @@ export function scatter(file: ClusterFile, from: string, to: string): Promise<nu
     for (const { name, instances } of file.processes) {
       const logs = logsOf(layout, instances);
       copyLogs(from, join(to, name), logs);
-      writeLayout(diskFiles, join(to, name), restrict(layout, logs));
+      // The new key functions are recorded at the next start. riven repartition has checked the entries against them.
+      writeLayout(diskFiles, join(to, name), { ...restrict(layout, logs), placement: undefined });
       writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, incarnation, admitted: true });
     }
     return layout.logs.length;

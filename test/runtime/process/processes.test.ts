@@ -6,6 +6,8 @@ import { NotSent, start, type Client } from "riven/runtime";
 import { parseAddress, requireProcess } from "../../../runtime/cluster/clusterFile.ts";
 import { contractOf } from "../../../runtime/cluster/contract.ts";
 import { deployMembership } from "../../../runtime/cluster/deployCluster.ts";
+import { inspectData } from "../../../runtime/durability/inspectData.ts";
+import { readLayout } from "../../../runtime/storage/layout.ts";
 import { initCluster, queryCluster, replaceProcesses } from "../../../runtime/process/operator.ts";
 import * as counter from "../../../samples/counter-service/counter/protocol.ts";
 import counterRewrite from "../../../samples/counter-service/counter/rewritten/index.ts";
@@ -240,6 +242,16 @@ it("moves an instance to a new process, and then reshards, without losing a coun
 
   await cluster.stop("counters", "extra");
   const [data, gathered] = [join(cluster.root, "data"), join(cluster.root, "gathered")];
+  const counters = counterRewrite.routing.roles["Counters"];
+  const main = { ...counters?.components["main"], owners: { counts: ([key]: [string]) => key.toUpperCase() } };
+  const routing = { ...counterRewrite.routing, roles: { Counters: { ...counters, components: { main } } } };
+  const rekeyed = deployMembership(
+    { ...program, rewritten: { ...counterRewrite, routing } as typeof counterRewrite },
+    cluster.file,
+  );
+  const stored = readLayout(cluster.dataOf("extra"));
+  expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored)[0]?.text).toMatch("a routing key calls");
+  expect(contractOf(rekeyed, "").routing).not.toBe(contractOf(deployMembership(program, cluster.file), "").routing);
   const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");

@@ -141,9 +141,22 @@ export class Editor {
 
   /** Applies a change, and waits until the server has published all resulting diagnostics. */
   async settled(change: () => Promise<void>): Promise<void> {
-    const before = this.#timesSettled;
     await change();
+    // The server rejects this at once, so a refresh for an earlier edit arrives before the response.
+    await this.connection.sendRequest("riven/unknown").catch(() => undefined);
+    const before = this.#timesSettled;
     await this.until(() => this.#timesSettled > before);
+  }
+
+  /** Returns the first lenses that a file has. Like an editor, it asks again after each refresh. */
+  async lenses(path: string): Promise<readonly unknown[]> {
+    for (;;) {
+      const before = this.#timesSettled;
+      const textDocument = { uri: this.uri(path) };
+      const lenses = await this.connection.sendRequest<readonly unknown[]>("textDocument/codeLens", { textDocument });
+      if (lenses.length > 0) return lenses;
+      await this.until(() => this.#timesSettled > before);
+    }
   }
 
   diagnostics(path: string): readonly Diagnostic[] {

@@ -71,7 +71,7 @@ describe("riven lsp", () => {
     const hover = await editor.connection.sendRequest("textDocument/hover", { textDocument, position });
     expect(hover).toMatchObject({ contents: { kind: "markdown" } });
     expect(JSON.stringify(hover)).toContain("Can move to a separate component");
-    const lenses = await editor.connection.sendRequest("textDocument/codeLens", { textDocument });
+    const lenses = await editor.lenses("planned/protocol.ts");
     expect(JSON.stringify(lenses)).toContain("move deposit to a separate component");
     const step = (await editor.actions("planned/protocol.ts", "deposit", "refactor")).find(({ title }) =>
       title.includes("move deposit to"),

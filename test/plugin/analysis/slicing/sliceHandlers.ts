@@ -10,7 +10,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
   ],
   [
     "this.shared(m.id); for (const o of this.open) { this.votes.get(o)?.add(from.id); } const x1 = from.id;",
-    ["for (const o of this.open) { this.votes.get(o)?.add(from.id); } <- open = this.open", "helper"],
+    ["this.done.add(id); <- id", "for (const o of this.open) { this.votes.get(o)?.add(from.id); } <- open = this.open"],
   ],
   [
     "const x = (m.list === m.list ? m.id : from.id); const n1 = this.next; this.log.set(m.n, { value: m.id, acks: m.list });",
@@ -74,7 +74,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
     "if (this.open.has(m.id)) { for (const p of this.members) { if (this.next + this.box.part.n > 1) return; } } else { from.decided({ id: m.list.map((x) => x + String(this.epoch)).join(), n: m.n + this.votes.size }); if (this.done.has(from.id)) return; } this.shared(String(m.n));",
     [
       "from.decided({ id: m.list.map((x) => x + String(this.epoch)).join(), n: m.n + this.votes.size }); <- m.list.n <- epoch = m.list.map((x) => x + String(this.epoch)).join()",
-      "helper",
+      "this.done.add(id); <- id",
     ],
   ],
   [

@@ -17,11 +17,11 @@ it.each([
   [
     "an exception in a shared helper",
     inHelper("Number(BigInt(id))"),
-    "RVN208",
-    "a helper may throw",
-    "pass it as a parameter",
+    "RVN209",
+    "`again` runs the same",
+    "for `again` too",
   ],
-  ["a state read in a shared helper", inHelper("this.n"), "RVN208", "a helper reads state", "pass it as a parameter"],
+  ["a state read in a shared helper", inHelper("this.n"), "RVN209", "`again` runs the same", "for `again` too"],
   [
     "a value that is not serializable",
     `@On() go(m: { id: string }): void {

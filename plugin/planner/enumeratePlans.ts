@@ -12,7 +12,7 @@ import { describeFragments } from "./describeFragments.ts";
 import { calledByClients, type Candidate, type Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 
-/** What the search knows about the workload. */
+/** The facts about the workload that guide the search. */
 export interface Guide {
   readonly heat: Heat;
   /** Returns the share of a handler's messages that have the most frequent value of a column, from 0 to 1. */

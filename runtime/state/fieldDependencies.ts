@@ -17,7 +17,7 @@ export class FieldDependencies {
   #count = 0;
   #activation = 1;
   #latest = 0;
-  /** What the activation of a compiled instance has done with containers. */
+  /** The uses of containers in the activation of a compiled instance. */
   #containerField: FieldSlot | undefined;
   #usesSeveral = false;
   #stores = false;

@@ -360,7 +360,7 @@ interface Generic {
   /** The receiver, then the arguments. Each is the one value that all calls pass, or a set of values. */
   readonly operands: (Value | Widened)[];
   readonly result: Widened;
-  /** What the function throws. A `try` around any of the calls needs a type for it. */
+  /** The values that the function throws. A `try` around any of the calls needs their types. */
   readonly thrown: Widened;
   throwsAt: Span | undefined;
   isRunning: boolean;

@@ -1,5 +1,5 @@
 /**
- * What compiled code may use of the language's library. Nothing else may appear in it, because any other function could
+ * The library members that compiled code may use. It may use no others, because any other function could
  * change a container without logging it.
  */
 

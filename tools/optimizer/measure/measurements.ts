@@ -69,7 +69,7 @@ export interface Profile {
 
 /** The speed of this machine, in microseconds of CPU time. */
 export interface Calibration {
-  /** What a host spends on sending or on receiving one small message. */
+  /** The cost to a host of sending or of receiving one small message. */
   readonly message: number;
   /** One write to a socket, with the wake-up and the read that it causes. */
   readonly flush: number;

@@ -82,6 +82,14 @@ describe("the watchdog", () => {
     expect(verify(finish, finish).verdict).toBe("refines");
   });
 
+  it("does not take a pause that does not recur, such as a garbage collection, for a runaway", () => {
+    // The first pause ends the attempt without a guard, and the second ends one activation.
+    let pauses = 2;
+    const pausing: Work = (from) => (pauses-- > 0 ? spin : finish)(from);
+    expect(verify(finish, pausing)).toMatchObject({ verdict: "refines", caveats: [] });
+    expect(pauses).toBeLessThan(0);
+  });
+
   it("reports a counterexample when only the rewritten handler does not end", () => {
     const { violations, caveats } = verify(finish, spin);
     expect(caveats).toEqual([]);

@@ -6,13 +6,14 @@
  * its verdict.
  */
 import { Script } from "node:vm";
+import { isDeepStrictEqual } from "node:util";
 import { isNativeError } from "node:util/types";
 import { type Guard, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
 import { restoringTraps } from "./hostCalls.ts";
 
 /** The time that one activation may take, in milliseconds. */
 const ACTIVATION_LIMIT = 400;
-const MAX_STRETCH = 10;
+const MAX_ATTEMPTS = 6;
 
 /** Replaces the result of an activation that the watchdog has terminated. */
 class RunawayError extends Error {
@@ -83,8 +84,8 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
 }
 
 /**
- * Calls the deterministic function `run`, and calls it again under a guard if it takes long. In the second attempt, an
- * activation that exceeds 400 ms fails with an error that {@link isRunaway} recognises.
+ * Calls the deterministic function `run`, and calls it again under a guard if it takes long. An activation that then exceeds
+ * 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
  *
  * @example
  * const run = withWatchdog(() => simulate({ deployment, operations: 4, scheduler: randomScheduler(seed) }));
@@ -93,32 +94,49 @@ export function withWatchdog<T>(run: () => T): T {
   const quick = within(ACTIVATION_LIMIT, run);
   if (quick !== undefined) return quick.value;
   resetAmbient();
-  // The timer measures real time. If other processes took the CPU, the attempt proves nothing and is repeated with more time.
-  for (let stretch = 1; ; stretch *= 3) {
-    const attempt = { isStarved: false };
+  let previous: Attempt | undefined;
+  for (let count = 1, stretch = 1; ; count++) {
+    const attempt: Attempt = { terminated: [], isStarved: false };
+    const isFinal = (): boolean => count === MAX_ATTEMPTS || isConclusive(attempt, previous);
     current = createGuard(stretch, attempt);
     try {
       const value = run();
-      if (!attempt.isStarved || stretch > MAX_STRETCH) return value;
+      if (isFinal()) return value;
     } catch (error) {
       // An error in a constructor ends the whole run.
-      if (!attempt.isStarved || stretch > MAX_STRETCH) throw error;
+      if (isFinal()) throw error;
     } finally {
       current = undefined;
     }
+    if (attempt.isStarved) stretch *= 2;
+    previous = attempt;
   }
 }
 
-function createGuard(stretch: number, attempt: { isStarved: boolean }): Guard {
-  let limit = ACTIVATION_LIMIT;
+interface Attempt {
+  /** The positions in the run of the activations that the watchdog has terminated. */
+  readonly terminated: number[];
+  /** True if other processes took most of the time of a terminated activation. */
+  isStarved: boolean;
+}
+
+/** A garbage collection can exceed the limit in any activation, but only a runaway exceeds it in the same activation twice. */
+function isConclusive({ terminated, isStarved }: Attempt, previous: Attempt | undefined): boolean {
+  return terminated.length === 0 || (!isStarved && isDeepStrictEqual(terminated, previous?.terminated));
+}
+
+function createGuard(stretch: number, attempt: Attempt): Guard {
+  let activations = 0;
   return (activation) => {
+    // The original is replayed afterwards. It counts as bounded only if it is clearly faster than what was terminated.
+    const limit = attempt.terminated.length === 0 ? ACTIVATION_LIMIT : ACTIVATION_LIMIT / 8;
+    const position = activations++;
     const before = cpuUsage();
     const result = within(stretch * limit, activation);
     if (result !== undefined) return result.value;
     const { user, system } = cpuUsage(before);
     if ((user + system) / 1000 < limit / 2) attempt.isStarved = true;
-    // The original is replayed afterwards. It counts as bounded only if it is clearly faster than what was just ended.
-    limit = ACTIVATION_LIMIT / 8;
+    attempt.terminated.push(position);
     throw new RunawayError();
   };
 }

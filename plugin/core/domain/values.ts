@@ -120,9 +120,20 @@ export type Entry = { readonly conjuncts: readonly Conjunct[] } & (
   /** Copies the properties that a heap object had when its term was read. */
   | { readonly kind: "spread"; readonly source: Data; readonly except: readonly string[] }
   /** Any entry may have moved or gone, and `values` may have been added under `keys`, in a way that `by` determines. */
-  | { readonly kind: "scramble"; readonly keys: Type; readonly values: readonly Value[]; readonly by: Term }
+  | ({ readonly kind: "scramble"; readonly keys: Type; readonly by: Term } & Additions)
   | { readonly kind: "sort"; readonly by: Term | undefined }
 );
+
+/** Values that are added to a collection. */
+export interface Additions {
+  readonly values: readonly Value[];
+  /** The loop whose iterations the values stand for; see `many`. Undefined only if each of them is a single value. */
+  readonly loop: Iteration | undefined;
+}
+
+export function single(...values: readonly Value[]): Additions {
+  return { values, loop: undefined };
+}
 
 export function bitsOf(value: Value): number {
   switch (value.kind) {
@@ -154,6 +165,7 @@ export function valuesOf(entry: Entry): readonly Value[] {
 }
 
 /** Lists the finished loops that have repeated an entry. */
-export function loopsOf({ conjuncts }: Entry): readonly Iteration[] {
-  return conjuncts.flatMap(({ iteration }) => (iteration?.closed === true ? [iteration] : []));
+export function loopsOf(entry: Entry): readonly Iteration[] {
+  const loops = entry.conjuncts.flatMap(({ iteration }) => (iteration?.closed === true ? [iteration] : []));
+  return entry.kind === "scramble" && entry.loop !== undefined ? [...loops, entry.loop] : loops;
 }

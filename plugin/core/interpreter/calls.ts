@@ -8,7 +8,7 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
-import { NULLISH, primitive, union, type Type } from "../domain/types.ts";
+import { ARRAY, NULLISH, primitive, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { ModelRow, Row } from "../library/row.ts";
@@ -153,7 +153,9 @@ function callModel(
   models.set(name, closure);
   const result = enter(run, inline, closure, receiver, args);
   const operands = [receiver, ...allArguments(args)];
-  const isOpaque = result.kind === "local" && result.object.log.some(({ kind }) => kind !== "append");
+  // The term names the method of an array, which another receiver may have borrowed.
+  const isOpaque =
+    bitsOf(receiver) === ARRAY && result.kind === "local" && result.object.log.some(({ kind }) => kind !== "append");
   if (term !== undefined && isOpaque && !("spread" in args) && operands.every((operand) => isImmutable(run, operand))) {
     result.object.whole = {
       term: run.terms.pure(

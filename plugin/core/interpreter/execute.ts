@@ -53,6 +53,13 @@ const MAX_STEPS = 400_000;
 const MAX_EVENTS = 25_000;
 const MAX_UNROLLED = 64;
 
+let observer: ((run: Activation, instruction: Instruction, result: Value | undefined) => void) | undefined;
+
+/** Lets the fuzzer compare the result of each instruction with that of a real execution. An unused result is not described. */
+export function observeResults(observe: typeof observer): void {
+  observer = observe;
+}
+
 /** Runs the body of a function in place of its call. */
 export const inline: Inline = (run, closure, receiver, args, target) => {
   const { awaits } = run;
@@ -153,6 +160,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   if (value === undefined || !("to" in instruction) || !run.reachable) return;
   // Without any value, no execution gets here. A later pass may find one.
   if (bitsOf(value) === 0) run.reachable = false;
+  observer?.(run, instruction, isUnused(frame, instruction.to) ? undefined : value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
   if (run.traces && isExpression && instruction.op !== "const")
@@ -227,8 +235,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       return defineClass(run, value(instruction.constructs), value(instruction.prototype), optional(instruction.base));
     case "call": {
       const args = given(run, frame, instruction.args);
-      const usage = usesOf(frame.code).get(instruction.to);
-      run.discards = usage === undefined || (usage === "returned" && frame.discards);
+      run.discards = isUnused(frame, instruction.to);
       run.awaits = instruction.awaited === true;
       const result = call(
         run,
@@ -442,6 +449,11 @@ function snapshot(run: Activation, value: Value): Snapshot {
     isSender,
     locals: isPrimitive(value) ? new Set() : contentsOf(run, value).locals,
   };
+}
+
+function isUnused({ code, discards }: Frame, temp: Temp): boolean {
+  const usage = usesOf(code).get(temp);
+  return usage === undefined || (usage === "returned" && discards);
 }
 
 const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();

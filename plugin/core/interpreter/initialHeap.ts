@@ -6,7 +6,7 @@ import { declaredType } from "../domain/declaredTypes.ts";
 import { isWritten, type HeapObject, type Origin } from "../domain/heap.ts";
 import { isUnstable } from "../domain/terms.ts";
 import { primitive, UNDEFINED, union } from "../domain/types.ts";
-import { isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
@@ -145,7 +145,7 @@ export function constructRole(
           spread: dispatch(
             own,
             arrayOf(own, listed, "arguments"),
-            (array) => (moveElements(own, array, [rest], [], false), array),
+            (array) => (moveElements(own, array, [], single(rest)), array),
           ),
         }
       : listed;

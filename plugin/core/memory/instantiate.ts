@@ -7,7 +7,7 @@ import { subterms, type Term } from "../../model/term.ts";
 import { mapLeaves } from "../domain/choices.ts";
 import type { Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import type { Data, Entry, Local, Reference, Value } from "../domain/values.ts";
+import type { Additions, Data, Entry, Local, Reference, Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 
 export interface Renaming {
@@ -115,7 +115,7 @@ export function renaming(
       case "spread":
         return { ...one, conjuncts, source: data(one.source) };
       case "scramble":
-        return { ...one, conjuncts, values: one.values.map(value), by: term(one.by) };
+        return { ...one, conjuncts, values: one.values.map(value), loop: scope(one.loop), by: term(one.by) };
       case "sort":
         return { ...one, conjuncts, by: one.by && term(one.by) };
     }
@@ -154,6 +154,29 @@ export function copyRead(run: Activation, read: Extract<Term, { readonly kind: "
       copyOf: original.copyOf ?? original.access,
     });
   return term;
+}
+
+/**
+ * Describes any number of values by samples. The samples are created inside a loop of their own, so each value that is later
+ * taken from them gets new names, and what is known about one says nothing about another.
+ */
+export function many(run: Activation, sample: () => readonly Value[]): Additions {
+  const parent = run.scope;
+  const loop: Iteration = {
+    number: run.loops++,
+    parent,
+    element: undefined,
+    fixed: true,
+    ofArray: false,
+    stopped: undefined,
+    guardedAt: undefined,
+    closed: false,
+  };
+  run.terms.scope = loop;
+  const values = sample();
+  run.terms.scope = parent;
+  loop.closed = true;
+  return { values, loop };
 }
 
 /** Returns the value that an entry has stored in some iteration of the loops that repeated it. */

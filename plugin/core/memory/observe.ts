@@ -150,9 +150,17 @@ function copiedArray([only, other]: readonly Entry[]): Term | undefined {
   const [loop, further] = only?.conjuncts.map(({ iteration }) => iteration) ?? [];
   const isCopy = only?.kind === "append" && other === undefined && only.conjuncts.length === 1 && further === undefined;
   if (!isCopy || loop?.ofArray !== true || loop.stopped !== undefined || !loop.closed) return undefined;
-  return only.value.kind === "data" && only.value.term === loop.element && only.value.place === undefined
+  const { value } = only;
+  return value.kind === "data" && value.term === loop.element && value.place === undefined && !mayChange(value)
     ? loop.element.of
     : undefined;
+}
+
+/** Tests whether the content of a value may differ from the one that its term denotes. */
+function mayChange({ objects }: Type): boolean {
+  return [...reachable(objects)].some(
+    ({ written, drawn, escape }) => written.size > 0 || (drawn ?? escape) !== undefined,
+  );
 }
 
 /** Describes a record whose property names are constant, and are present on every path. */
@@ -173,9 +181,7 @@ function describeRecord(
   }
   // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
   const current = spreads.map((source) => {
-    const changing = nested(run, source).filter(({ objects }) =>
-      [...reachable(objects)].some(({ written, drawn, escape }) => written.size > 0 || (drawn ?? escape) !== undefined),
-    );
+    const changing = nested(run, source).filter(mayChange);
     return changing.length === 0
       ? source.term
       : run.terms.opaque("a shallow copy", [source.term, ...changing.map(termOf)]);

@@ -83,7 +83,7 @@ function unstable(run: Activation): Type {
   return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
 }
 
-function visitData({ run, mode, loops = [] }: Walk, value: Data, path: readonly Term[] | undefined): Type {
+function visitData({ run, mode, loops = [], draw }: Walk, value: Data, path: readonly Term[] | undefined): Type {
   const type = { bits: value.bits, objects: value.objects };
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) losePlaces(run, value);
@@ -95,7 +95,8 @@ function visitData({ run, mode, loops = [] }: Walk, value: Data, path: readonly 
   }
   const isRepeated =
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
-  if (run.phase === "handler" || isRepeated) share(run, type);
+  // Only the log of a local object proves that no other entry holds the value.
+  if (run.phase === "handler" || isRepeated || draw === undefined) share(run, type);
   for (const object of value.objects) run.published.add(object);
   return type;
 }
@@ -196,6 +197,8 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     if (member !== undefined) return pointerTo(member);
     const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops], draw };
     const type = visit(inner, value, isPrimitive(value) || path === undefined ? undefined : [...path, own]);
+    // A summary does not say how often it holds an object. A handler shares all of it by storing it.
+    if (walk.mode === "copy" && run.phase !== "handler") share(run, type);
     return run.phase !== "handler" && layoutOf([entry]).some(isUnstable) ? union(type, unstable(run)) : type;
   };
   entries.forEach((entry, i) => {

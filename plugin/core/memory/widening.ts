@@ -13,6 +13,7 @@ import {
   type Value,
 } from "../domain/values.ts";
 import type { Activation, Event } from "./activation.ts";
+import { many } from "./instantiate.ts";
 import { mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { partsOf, summarise } from "./publish.ts";
 
@@ -171,12 +172,10 @@ export class Carried {
       }
       if (others === undefined) continue;
       const holes = others.hasHoles ? [run.data(run.undefined.term, primitive(ABSENT))] : [];
-      run.mutate(object, {
-        kind: "scramble",
-        keys: others.keys,
-        values: [others.values.value(run, unknown, scope), ...holes],
-        by: unknown(),
-      });
+      const by = unknown();
+      const some = (): Term => run.terms.opaque("some element", [by]);
+      const added = many(run, () => [others.values.value(run, some, scope), ...holes]);
+      run.mutate(object, { kind: "scramble", keys: others.keys, by, ...added });
     }
   }
 }

@@ -24,7 +24,7 @@ export function restFrom(run: Activation, args: Given, index: number): Value {
   const rest = allocate(run, "array", "rest");
   forEach(run, args.spread, {}, (item) => append(run, rest, item));
   return dispatch(run, rest, (array) => {
-    moveElements(run, array, [], [], false);
+    moveElements(run, array, []);
     return array;
   });
 }

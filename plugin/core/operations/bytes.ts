@@ -28,7 +28,7 @@ export function callDigest(
       (one) => {
         if (kindOf(one) !== "instance") return unanalysed(run, `\`${name}\` on an object of another kind`, [one]);
         const key = run.constant("content");
-        if (one.kind === "data") moveElements(run, one, [], [term], false);
+        if (one.kind === "data") moveElements(run, one, [term]);
         else if (step === "finish") run.mutate(one.object, { kind: "remove", key });
         else run.mutate(one.object, { kind: "put", key, value: run.data(term, primitive(STRING)) });
         return one;

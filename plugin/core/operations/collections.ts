@@ -2,17 +2,18 @@
 import type { Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import { ABSENT, BIGINT, BOOLEAN, FALSY, NOTHING, NUMBER, primitive, TRUTHY, union } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, single, type Data, type Value } from "../domain/values.ts";
 import type { RearrangeRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { many } from "../memory/instantiate.ts";
 import { liveEntries, lookup } from "../memory/locals.ts";
 import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { currentRead, query, update } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
-import { forEach, sample, withSource } from "./iteration.ts";
+import { forEach, sample, withSource, type Source } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
 import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
@@ -93,7 +94,8 @@ export function deleteEntry(run: Activation, collection: Case, key: Data): Value
 
 export function clear(run: Activation, collection: Case): void {
   if (collection.kind === "data") update(run, collection, { operation: "clear" });
-  else run.mutate(collection.object, { kind: "scramble", keys: NOTHING, values: [], by: run.terms.literal(undefined) });
+  else
+    run.mutate(collection.object, { kind: "scramble", keys: NOTHING, by: run.terms.literal(undefined), ...single() });
 }
 
 export function push(run: Activation, array: Case, args: Given): Value {
@@ -129,17 +131,14 @@ export function push(run: Activation, array: Case, args: Given): Value {
   );
 }
 
-/** Returns any element of an array, and the terms that decide which elements it has. */
-function anyElement(
+/** Lists the sources of a loop over an array, and the terms that decide which elements it has. */
+function sourcesOf(
   run: Activation,
-  array: Case,
-  inputs: readonly Term[],
-): { readonly element: Value; readonly inputs: readonly Term[] } {
-  let result = { element: run.never as Value, inputs };
-  withSource(run, array, run.span, (source) => {
-    result = { element: sample(run, source, inputs), inputs: [...inputs, source.over.term, ...source.inputs] };
-  });
-  return result;
+  array: Value,
+): { readonly sources: readonly Source[]; readonly inputs: readonly Term[] } {
+  const sources: Source[] = [];
+  withSource(run, array, run.span, (source) => sources.push(source));
+  return { sources, inputs: sources.flatMap((source) => [source.over.term, ...source.inputs]) };
 }
 
 export function rearrange(run: Activation, row: RearrangeRow, array: Case, args: Given): Value {
@@ -153,15 +152,13 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
   ) {
     return unanalysed(run, "an array method on a value that is not an array", [array, ...allArguments(args)]);
   }
-  const any = "spread" in args ? dispatch(run, args.spread, (all) => anyElement(run, all, []).element) : undefined;
-  const inserted =
+  const spread = "spread" in args && row.inserts !== undefined ? sourcesOf(run, args.spread).sources : [];
+  const listed =
     "spread" in args
-      ? row.inserts === undefined
-        ? []
-        : [any ?? run.never]
+      ? []
       : args.length === 0 && row.repeats === true && inserts === 0
         ? [run.undefined]
-        : args.filter((_, i) => isInserted(i));
+        : args.filter((_, i) => isInserted(i)).map((value) => run.refine(value));
   const others =
     "spread" in args
       ? [peek(run, args.spread)]
@@ -171,14 +168,17 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
   const mayFail =
     row.copies === true || "spread" in args || args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
   if (mayFail) run.mayThrow("this method throws for some arguments");
-  const { element, inputs } = anyElement(run, array, others);
-  moveElements(
-    run,
-    array,
-    inserted.map((value) => run.refine(value)),
-    inputs,
-    row.repeats === true || "spread" in args,
-  );
+  const own = sourcesOf(run, array);
+  const inputs = [...others, ...own.inputs];
+  const samples = (sources: readonly Source[]): readonly Value[] =>
+    sources.map((source) => sample(run, source, others));
+  const element = row.result === "element" ? samples(own.sources) : [];
+  const removed = row.result === "removed" ? many(run, () => samples(own.sources)) : single();
+  // A method that repeats and inserts nothing copies the array's own elements.
+  const copied = row.repeats === true && row.inserts === undefined ? own.sources : [];
+  const repeats = row.repeats === true || "spread" in args;
+  const added = repeats ? many(run, () => [...listed, ...samples([...spread, ...copied])]) : single(...listed);
+  moveElements(run, array, inputs, added);
   switch (row.result) {
     case "receiver":
       return array;
@@ -187,11 +187,11 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
     case "number":
       return run.data(terms.opaque("a length", inputs), primitive(NUMBER));
     case "element":
-      return run.anyOf([element, run.undefined], inputs);
+      return run.anyOf([...element, run.undefined], inputs);
     case "removed":
-      return dispatch(run, allocate(run, "array", "removed"), (removed) => {
-        moveElements(run, removed, bitsOf(element) === 0 ? [] : [element], inputs, false);
-        return removed;
+      return dispatch(run, allocate(run, "array", "removed"), (list) => {
+        moveElements(run, list, inputs, removed);
+        return list;
       });
   }
 }
@@ -207,6 +207,8 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
     const { over } = source;
     inputs = [over.term, ...source.inputs];
     repeat(run, { target: {}, span: run.span, over: { ...over, isOwnRead: false } }, (element = over.term) => {
+      // Whether two elements are compared at all depends on the others.
+      run.assume(terms.opaque("a pair that is compared", [element, over.term]), false);
       const [first, second] = [source.enter(element), source.enter(terms.element(run.loops++, over.term))];
       const result = dispatch(run, compare, (one) =>
         isPrimitive(one)
@@ -228,7 +230,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
         (event.kind === "mutate" && event.object.born < mark.born),
     );
   if (acts) run.inexact("a comparison function with side effects");
-  if (array.kind === "data") moveElements(run, array, [], inputs, false);
+  if (array.kind === "data") moveElements(run, array, inputs);
   else if (array.object.log.length > 0) {
     checkWritable(run, array.object);
     run.mutate(array.object, { kind: "sort", by });

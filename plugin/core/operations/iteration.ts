@@ -160,9 +160,10 @@ function checkUnchanged(
 /** Calls `use` with the source of a loop, on the paths on which the collection may have elements. */
 export function withSource(run: Activation, iterable: Value, span: Span, use: (source: Source) => void): void {
   const cursor = cursorOf(iterable);
+  let isReused = false;
   if (cursor !== undefined && iterable.kind === "local") {
     const why = "an iterator that is used more than once";
-    const isReused = cursor.used === true || iterable.object.scope !== run.scope;
+    isReused = cursor.used === true || iterable.object.scope !== run.scope;
     cursor.used = true;
     // No term describes the position, so it could hide an input of the initialisation.
     if (isReused && run.phase !== "handler") return use(unknownSource(run, run.giveUp(why)));
@@ -178,7 +179,8 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     only?.kind === "data"
       ? new Set(only.objects.map(({ kind, handle }) => handle ?? kind)).size + Math.sign(only.bits)
       : 1;
-  if (other === undefined && kinds <= 1) {
+  // A used iterator yields only some of the elements, so the collection's term does not describe the loop.
+  if (other === undefined && kinds <= 1 && !isReused) {
     dispatch(run, collection, (one) => {
       if (cursorOf(one) !== undefined) withSource(run, one, span, use);
       else {

@@ -1,7 +1,7 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import type { ObjectKind } from "../domain/heap.ts";
-import { ABSENT, NULL, OBJECT, primitive, STRING } from "../domain/types.ts";
+import { NULL, OBJECT, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -26,7 +26,7 @@ import {
   toText,
   unanalysed,
 } from "./operators.ts";
-import { define, has, isError, kindOf, load, moveElements } from "./properties.ts";
+import { define, has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
@@ -145,7 +145,7 @@ function callPrimitive(
       return cursorOf(arg(0))?.position?.() ?? run.never;
     case "align":
       if (cursorOf(arg(1))?.skipped !== true) return run.undefined;
-      return on(["array"], true, (array) => moveElements(run, array, [hole(run)], [], false), arg(0));
+      return on(["array"], true, (array) => moveElements(run, array, [], holes(run)), arg(0));
     case "next": {
       const result = allocate(run, "record", "step");
       for (const [property, value] of Object.entries(collections.next(run, receiver)))
@@ -167,7 +167,7 @@ function callPrimitive(
       const isLength = term.kind === "literal" && typeof term.value === "number" && term.value >>> 0 === term.value;
       if (!isLength) run.mayThrow("creating an array throws for some lengths");
       const array = allocate(run, "array");
-      on(["array"], true, (one) => moveElements(run, one, [hole(run)], [term], false), array);
+      on(["array"], true, (one) => moveElements(run, one, [term], holes(run)), array);
       return array;
     }
     case "define":
@@ -236,10 +236,6 @@ function definesAny(run: Activation, prototype: Value, names: readonly string[])
       return isOwn || (typeof base === "object" && definesAny(run, base, names));
     })
   );
-}
-
-function hole(run: Activation): Value {
-  return run.data(run.undefined.term, primitive(ABSENT));
 }
 
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */

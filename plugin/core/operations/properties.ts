@@ -18,13 +18,23 @@ import {
   union,
   type Type,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  single,
+  valuesOf,
+  type Additions,
+  type Data,
+  type Local,
+  type Value,
+} from "../domain/values.ts";
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
-import { escape, publish, share } from "../memory/publish.ts";
+import { escape, publish } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, libraryMember, libraryValue } from "./objects.ts";
 import { boolean, isRolePrototype, noteClassTest, objectsOf, operand, toText, unanalysed } from "./operators.ts";
@@ -51,7 +61,11 @@ function isIndexed(one: Case): boolean {
 function propertyKey(run: Activation, container: Case, given: Value): Data {
   const key = operand(run, given);
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
-  if (key.term.kind === "literal") return isNumber ? key : run.constant(nameOf(key));
+  const name = nameOf(key);
+  // A computed index may be negative or fractional, so such a constant may name the same property as any computed one.
+  if (name !== undefined && isIndexed(container) && String(Number(name)) === name && !INDEX.test(name))
+    return run.data(run.terms.opaque("a number that is no index", []), primitive(NUMBER));
+  if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   if (kindOf(container) !== "record")
     return unanalysed(run, "a computed property name on a value that is not a record", [container]);
@@ -190,7 +204,7 @@ function find(run: Activation, one: Case, key: Data): Value {
     const own = first.callee.name;
     if (isSink(one)) return name === "then" ? run.undefined : libraryValue(run, SINK);
     return name !== undefined && ["call", "apply", "bind"].includes(name)
-      ? (inherited(run, first.prototype, key) ?? run.undefined)
+      ? (inherited(run, one, key) ?? run.undefined)
       : libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
   }
   if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");
@@ -213,7 +227,7 @@ function find(run: Activation, one: Case, key: Data): Value {
   const type = hasProperties
     ? objects.map((object) => run.heap.lookup(object, name)).reduce(union, NOTHING)
     : primitive(ABSENT);
-  const base = type.bits & ABSENT ? inherited(run, first.prototype, key) : undefined;
+  const base = type.bits & ABSENT ? inherited(run, one, key) : undefined;
   if (isEmpty(present(type)) && (base !== undefined || one.place === undefined)) {
     const cause = objects.map((object) => escapeOf(object, name)).find((one) => one !== undefined);
     inspect(run, objects, name);
@@ -286,7 +300,7 @@ function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Valu
 
 function findInLocal(run: Activation, object: Local, key: Data): Value {
   const name = nameOf(key);
-  const absent = (): Value => inherited(run, object.prototype, key) ?? run.undefined;
+  const absent = (): Value => inherited(run, { kind: "local", object }, key) ?? run.undefined;
   if (object.kind === "array" && name === "length") return lengthOf(run, object);
   const hasProperties =
     object.kind === "array"
@@ -319,16 +333,22 @@ export function lengthOf(run: Activation, object: Local): Data {
     : run.data(sizeTerm(run, peek(run, { kind: "local", object }), "length"), primitive(NUMBER));
 }
 
+function prototypeOf(one: Case): Local["prototype"] | Type {
+  return one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+}
+
 /** Finds a property on a prototype. A computed key is assumed to miss the members of the library's classes. */
-function inherited(run: Activation, prototype: Local["prototype"] | Type, key: Data): Value | undefined {
-  const name = nameOf(key);
+function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
+  const [name, prototype] = [nameOf(key), prototypeOf(heir)];
   if (prototype === undefined) return undefined;
   if (typeof prototype === "string")
     return name === undefined || INDEX.test(name) ? undefined : libraryMember(run, prototype, name);
-  const value =
-    "kind" in prototype
-      ? prototype
-      : run.data(run.terms.pure(`prototype ${prototype.objects.map(({ id }) => id).join()}`, []), prototype);
+  // The objects of one allocation site may have different classes.
+  const termOf = ({ objects: [only, other] }: Type): Term =>
+    other === undefined
+      ? run.terms.pure(`prototype ${String(only?.id)}`, [])
+      : run.terms.opaque("the class of an object", [peek(run, heir)]);
+  const value = "kind" in prototype ? prototype : run.data(termOf(prototype), prototype);
   if (name === "constructor" && isRolePrototype(run, objectsOf(run, value)))
     return run.giveUp("the class of the role itself, whose components are other classes");
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
@@ -338,7 +358,6 @@ function inherited(run: Activation, prototype: Local["prototype"] | Type, key: D
 
 /** Finds the accessors that a store to a key may meet. */
 function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
-  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
   const mayHaveOwn =
     one.kind === "local"
       ? one.object.log.some((entry) =>
@@ -349,8 +368,8 @@ function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
         );
   const found = mayHaveOwn
     ? find(run, one, key)
-    : typeof prototype === "object"
-      ? inherited(run, prototype, key)
+    : typeof prototypeOf(one) === "object"
+      ? inherited(run, one, key)
       : undefined;
   return found !== undefined && leavesOf(run.terms, found).some((leaf) => isAccessor(leaf)) ? found : undefined;
 }
@@ -465,42 +484,32 @@ function setLength(run: Activation, array: Case, value: Value): Value {
   const { term } = operand(run, value);
   const isCleared = term === run.terms.literal(0);
   if (!isCleared) run.mayThrow("`length` throws for a value that is no length");
-  moveElements(run, array, isCleared ? [] : [run.data(run.undefined.term, primitive(ABSENT))], [term], false);
+  moveElements(run, array, [term], isCleared ? single() : holes(run));
   return run.undefined;
 }
 
-/** Lets the elements of an array move or disappear, and adds `inserted`, in a way that `inputs` and the array determine. */
-export function moveElements(
-  run: Activation,
-  array: Case,
-  inserted: readonly Value[],
-  inputs: readonly Term[],
-  repeats: boolean,
-): void {
+export function holes(run: Activation): Additions {
+  return single(run.data(run.undefined.term, primitive(ABSENT)));
+}
+
+/** Lets the elements of an array move or disappear, and adds others, in a way that `inputs` and the array determine. */
+export function moveElements(run: Activation, array: Case, inputs: readonly Term[], added = single()): void {
   const { terms, heap } = run;
   if (array.kind === "local") {
     const { object } = array;
     checkWritable(run, object);
-    // An object at several positions has several paths once the array is stored.
-    const copies = repeats
-      ? [...inserted, ...(inserted.length === 0 ? object.log.flatMap(valuesOf) : inserted)]
-      : inserted;
-    run.mutate(object, {
-      kind: "scramble",
-      keys: primitive(NUMBER),
-      values: copies,
-      by: terms.opaque("a rearrangement", [...inputs, ...layoutOf(object.log)]),
-    });
-    return;
+    const by = terms.opaque("a rearrangement", [...inputs, ...layoutOf(object.log)]);
+    return run.mutate(object, { kind: "scramble", keys: primitive(NUMBER), by, ...added });
   }
-  const by = terms.opaque("a rearrangement", [...inputs, ...inserted.map((value) => peek(run, value))]);
-  const added = inserted.map((value) =>
+  const repeats = added.loop !== undefined;
+  const values = added.values.map((value) => pick(run, added.loop ? [added.loop] : [], value, inputs));
+  const by = terms.opaque("a rearrangement", [...inputs, ...values.map((value) => peek(run, value))]);
+  const types = values.map((value) =>
     publish(run, value, array.place && [...array.place.path, terms.opaque("some index", [by])], repeats),
   );
   for (const object of writable(run, array)) {
-    const all = present(heap.lookup(object, undefined));
-    if (repeats && inserted.length === 0) share(run, all);
-    if (object.kind === "array") heap.add(object, undefined, added.reduce(union, all));
+    if (object.kind === "array")
+      heap.add(object, undefined, types.reduce(union, present(heap.lookup(object, undefined))));
     for (const name of object.properties.keys()) heap.add(object, name, primitive(ABSENT));
   }
   update(run, array, { operation: "clear", term: by });
@@ -535,10 +544,9 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     if (kind === undefined && !own) return run.fail("`in` throws for a primitive");
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
-    const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
     if (isError(one)) return unanalysed(run, "a test for a property of an error", [one]);
-    if (!own && typeof prototype === "object") return unanalysed(run, "`in` on an instance of a class", [one]);
-    if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, prototype, name) !== undefined))
+    if (!own && typeof prototypeOf(one) === "object") return unanalysed(run, "`in` on an instance of a class", [one]);
+    if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, one, name) !== undefined))
       return run.constant(true);
     if (one.kind === "local")
       return lookup(

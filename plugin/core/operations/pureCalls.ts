@@ -23,6 +23,7 @@ import { between } from "../library/operands.ts";
 import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
+import { many } from "../memory/instantiate.ts";
 import { liveEntries } from "../memory/locals.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
@@ -127,7 +128,8 @@ export function resultOf(run: Activation, results: readonly Result[], term: Term
   if (only !== "strings" || other !== undefined)
     return run.data(term, results.map((result) => typeOf(run, result)).reduce(union, NOTHING));
   return dispatch(run, allocate(run, "array", "strings"), (array) => {
-    moveElements(run, array, [run.data(run.terms.opaque("some element", [term]), primitive(STRING))], [term], false);
+    const texts = many(run, () => [run.data(run.terms.opaque("some element", [term]), primitive(STRING))]);
+    moveElements(run, array, [term], texts);
     if (array.kind === "local") array.object.whole = { term, length: array.object.log.length };
     return array;
   });

@@ -208,5 +208,11 @@ export const COLUMNS: Readonly<Record<string, readonly [type: string, ...values:
   names: ["names: string[]", '["b", "a"]', "[]", '["c"]'],
   numbers: ["numbers: number[]", "[1, 2]", "[]", "[3, 0, 1]"],
   bytes: ["bytes: Uint8Array", "new Uint8Array([97, 1])"],
+  entries: [
+    "entries: Entry[]",
+    '[{ name: "b", count: 1, tags: [] }, { name: "a", count: 2, tags: ["c"] }, { name: "c", count: 0, tags: [], note: "a" }]',
+    "[]",
+    '[{ name: "a", count: 3, tags: [] }]',
+  ],
   entry: ["entry: Entry", '{ name: "b", count: 1, tags: ["a"] }', '{ name: "a", count: 2, tags: [], note: "c" }'],
 };

@@ -11,7 +11,7 @@ import {
   type Production,
   type Sort,
 } from "./production.ts";
-import { STATEMENTS } from "./statements.ts";
+import { PROBES, STATEMENTS } from "./statements.ts";
 
 /** A production with its holes filled, or a variable. A variable is an index, so a subtree is valid in any scope. */
 export type Derivation =
@@ -99,7 +99,9 @@ function generateSketch(random: fc.Random): Sketch {
   const below = (limit: number): number => random.nextInt(0, limit - 1);
   const pick = <T>(all: readonly T[]): T => all[below(all.length)] as T;
   const chosen = [pick(COLLECTIONS), pick(LATTICES), pick(COLLECTIONS), pick(COLLECTIONS)].slice(below(4));
-  const rarity = pick([1, 3, 3, 8]);
+  // A probing program tests the values of deep expressions, and not the accesses to the state.
+  const isProbing = process.env["PROBE"] !== undefined || below(3) === 0;
+  const rarity = isProbing ? 24 : pick([1, 3, 3, 8]);
   const weights: Record<Group, number> = {
     leaf: 4,
     common: 10,
@@ -124,21 +126,26 @@ function generateSketch(random: fc.Random): Sketch {
       const production = pick([...groups].find(([group]) => (rest -= weightOf(group)) < 0)?.[1] ?? []);
       if (production.template === ";" || !fits(production, scope)) continue;
       if (!production.containers.every((container) => chosen.includes(container))) continue;
-      const statements = production.holes.filter((hole) => hole.sort === "S").length;
-      const children = production.holes.map((hole): Derivation => {
-        if (hole.isVariable) return { sort: hole.sort, variable: below(4) };
-        const share = hole.sort === "S" ? (size - 1) / statements : sort === "S" ? 1 + below(3) : size - 1;
-        return derive(hole.sort, enter(scope, hole, ""), share);
-      });
-      return { sort, production, children };
+      return fill(sort, production, scope, size);
     }
     return simplest(sort);
   };
+  const fill = (sort: string, production: Production, scope: Scope, size: number): Derivation => {
+    const statements = production.holes.filter((hole) => hole.sort === "S").length;
+    const children = production.holes.map((hole): Derivation => {
+      if (hole.isVariable) return { sort: hole.sort, variable: below(4) };
+      const share = hole.sort === "S" ? (size - 1) / statements : sort === "S" ? 1 + below(3) : size - 1;
+      return derive(hole.sort, enter(scope, hole, ""), share);
+    });
+    return { sort, production, children };
+  };
   return {
-    handlers: Array.from({ length: pick([2, 2, 3]) }, () => derive("S", HANDLER_SCOPE, pick([4, 7, 10, 14]))),
+    handlers: isProbing
+      ? Array.from({ length: 4 }, () => fill("S", parseProduction(pick(PROBES)), HANDLER_SCOPE, 6))
+      : Array.from({ length: pick([2, 2, 3]) }, () => derive("S", HANDLER_SCOPE, pick([4, 7, 10, 14]))),
     variant: pick([0, 1 + below(1000)]),
     isObserved: below(3) > 0,
-    messages: Array.from({ length: 10 }, () => below(2 ** 30)),
+    messages: Array.from({ length: isProbing ? 20 : 10 }, () => below(2 ** 30)),
   };
 }
 

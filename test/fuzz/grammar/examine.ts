@@ -1,4 +1,4 @@
-/** Applies the three checks to programs, and shrinks those that fail. */
+/** Applies the four checks to programs, and shrinks those that fail. */
 import fc from "fast-check";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
@@ -8,13 +8,14 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
 import { checkFootprints } from "./checkFootprints.ts";
 import { checkPartitions } from "./checkPartitions.ts";
+import { checkValues, describing } from "./checkValues.ts";
 import { continues } from "./continuations.ts";
 import { sketches } from "./derivation.ts";
 import { inInterpreter, Instance, inV8, observe, printOutcome, type Engine, type Observed } from "./instance.ts";
 import { fileOf, printMessage, printProgram, type FuzzedProgram } from "./printProgram.ts";
 import type { Count, Fault } from "./report.ts";
 
-export const CHECKS = ["desugaring", "footprints", "partitions"] as const;
+export const CHECKS = ["desugaring", "values", "footprints", "partitions"] as const;
 
 export interface Options {
   readonly checks: readonly (typeof CHECKS)[number][];
@@ -50,17 +51,23 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       const run = observe(engine, program);
       count("programs");
       count("activations", run.length);
-      if (checks.includes("desugaring") && !continues(program.source)) {
-        const ir = desugarProgram(compiled, [file.compilerNode], open.root);
-        const fault = checkDesugaring(program, inInterpreter(program, ir, intercept && { intercept }), run);
+      const ir = desugarProgram(compiled, [file.compilerNode], open.root);
+      const interpret = (options: RunOptions): Engine =>
+        inInterpreter(program, ir, { ...options, ...(intercept && { intercept }) });
+      const isSynchronous = !continues(program.source);
+      if (checks.includes("desugaring") && isSynchronous) {
+        const fault = checkDesugaring(program, interpret({}), run);
         if (fault !== undefined || checks.length === 1) return fault;
       }
-      if (continues(program.source)) count("programs with continuations");
-      const read = readProtocol({ ...open, sources: [file] });
+      if (!isSynchronous) count("programs with continuations");
+      const { result: read, descriptions } = describing(() => readProtocol({ ...open, sources: [file] }));
       const protocol = { ...read, roles: read.roles.map((role) => (role.external ? role : distort(role))) };
       const role = protocol.roles.find(({ external }) => !external) as Role;
       countPrecision(role, count);
       return (
+        (checks.includes("values") && isSynchronous
+          ? checkValues(role, descriptions, program, interpret, run, count)
+          : undefined) ??
         (checks.includes("footprints") ? checkFootprints(role, program, engine, run, count) : undefined) ??
         (checks.includes("partitions")
           ? checkPartitions(dropSinks(protocol, []), program, engine, run, count)

@@ -69,7 +69,7 @@ function main(): number {
       const fault = withTimeLimit(() => examine(program, { checks }, add));
       if (fault === undefined) continue;
       failures.push({ seed: Number(program.name), size: program.source.length, fault });
-      console.log(`FAILED seed ${program.name}: ${fault.kind}`);
+      console.log(`FAILED seed ${program.name}: ${fault.kind}: ${fault.details.split("\n", 1).join().slice(0, 400)}`);
     }
     close();
     if ((done + BATCH) % 1000 === 0)

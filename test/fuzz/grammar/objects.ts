@@ -145,6 +145,10 @@ function arrays(list: string, item: string, type: string): Required<Pick<Alterna
         "@A.with(@i, @a)",
       ],
       ...[
+        "(([, ...$y]) => $y)(@A)",
+        "(($y) => ($y.unshift(...@A), $y))([...@A])",
+        "(($y) => ($y.next(), [...$y]))(@A.values())",
+        "@A.reduce<Array<A>>(($y, $x) => [...$y, @a<x:a>], [])",
         "@A.sort(($x, $y) => @n<x:a,y:a>)",
         "@A.fill(@a)",
         "@A.copyWithin(@i, @i)",
@@ -213,7 +217,7 @@ const stringLists = extended(arrays("L", "s", "string"), {
 });
 
 const entryLists = extended(arrays("E", "e", "Entry"), {
-  leaf: ["[] as Entry[]", "[newEntry(m.k), newEntry(m.j)]"],
+  leaf: ["[] as Entry[]", "[newEntry(m.k), newEntry(m.j)]", "m.entries", "m.entries"],
   whole: ["[...@sE.values()]", "this.log"],
 });
 

@@ -8,6 +8,11 @@ const REGRESSIONS: Readonly<Record<string, string>> = {
   "a field that only opaque code writes":
     "const all: (() => void)[] = []; for (const x of m.k) all.push(() => void this.seen.add(x)); for (const f of all) f();",
   "a push of no elements onto a frozen array": "m.numbers.push(...([] as number[]));",
+  "two elements of a slice": "const x = m.entries.slice(0, 2); void [x[0]?.name, x[1]?.name];",
+  "two elements of a list that a loop fills":
+    "const x: Entry[] = []; for (const y of m.entries) { void [x[0]?.name, x[1]?.name]; x.push(y); }",
+  "the rest of a used iterator": "const y = m.numbers.values(); y.next(); void [[...y].length];",
+  "a negative index": "const x = [0]; x[m.n] = 1; void [x[-1]];",
   "a constructor that needs several passes":
     'this.made.get(m.k)!.count++; @@member private made = new Map(["a", "b"].map((name) => [name, newEntry(name)]));',
 };

@@ -71,6 +71,32 @@ const CONTINUATIONS = [
   ].map(spawn),
 ];
 
+/** Evaluate similar expressions twice, so that the value oracle notices if the analysis takes the results to be equal. */
+export const PROBES = [
+  "const $x = @E; void [$x[0]?.name, $x[1]?.name, $x[2]?.name, $x.at(-1)?.name, $x[@i]?.name, $x.length]; @S<x:E>",
+  "const $x = @E; let $y: Entry | undefined; for (const $z of $x) $y ??= $z; void [$y?.count, $x.find(() => true)?.count, $x.pop()?.count, $x.pop()?.count];",
+  ...each(
+    "N L",
+    (sort) =>
+      `const $x = @${sort}; void [$x[0], $x[1], $x[-1], $x.length]; @S<x:${sort}> void [$x[0], $x[1], $x[-1], $x.length];`,
+  ),
+  ...each(
+    "E N L R e",
+    (sort) =>
+      `const $x = @${sort}, $y = [...[$x]]; void [JSON.stringify($y)]; @S<x:${sort}> @S<x:${sort}> void [JSON.stringify($y)];`,
+  ),
+  ...each(
+    "M T",
+    (sort) =>
+      `const $x = @${sort}; void [$x.has("a"), $x.has("b"), $x.size]; @S<x:${sort}> void [$x.has("a"), $x.size, [...$x].join()];`,
+  ),
+  "const $x: Entry[] = []; for (const $y of @E) { /**/ void [$x[0]?.name, $x[1]?.name]; $x.push(@e<y:e>); } void [$x[0]?.name, $x[1]?.name];",
+  "const $x: Entry[] = []; try { $x.push(@e, @e); @S<x:E> throw 0; } catch { void [$x[0]?.name, $x[1]?.name, $x.length]; }",
+  "const $f = ($x: Entry) => @u<x:e>, $y = @E; void [$y[0] && $f($y[0]), $y[1] && $f($y[1])];",
+  "const $f = ($x: number) => @u<x:n>; void [$f(0)]; @S void [$f(0), $f(1)];",
+  "const $f = ($x: boolean) => new ($x ? Meter : class { total = 0; add(): number { return -1; } })(1); void [$f(@b).add(1), $f(@b).add(1)];",
+];
+
 export const STATEMENTS: Alternatives = {
   leaf: [";", ...SENDS, ...SENDS, ...SENDS, ...WRITES],
   common: [

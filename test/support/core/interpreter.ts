@@ -14,6 +14,8 @@ export interface RunOptions {
   readonly library?: Readonly<Record<string, unknown>>;
   /** Sees each instruction before it runs. To seed a fault, it returns a replacement, or "skip". */
   readonly intercept?: (instruction: Instruction) => Instruction | "skip" | undefined;
+  /** Sees the result of each instruction that completes normally. */
+  readonly observe?: (instruction: Instruction, result: unknown) => void;
   /** Runs modelled rows natively too, which tells a fault in a model from a fault in desugaring. */
   readonly native?: boolean;
   /** The number of instructions after which the run halts. @defaultValue 1,000,000 */
@@ -174,7 +176,9 @@ class Interpreter {
       if (instruction === "skip") continue;
       const completion = this.execute(instruction, frame);
       if (completion?.label !== undefined) return completion;
-      if ("to" in instruction) frame.temps[instruction.to] = completion?.value;
+      if (!("to" in instruction)) continue;
+      frame.temps[instruction.to] = completion?.value;
+      this.options.observe?.(instruction, completion?.value);
     }
     return undefined;
   }

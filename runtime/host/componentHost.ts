@@ -268,6 +268,7 @@ export class ComponentHost {
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)
         : createMembrane(object, { observer: options.observer, guard: ownership, durable, continuations });
+    ownership?.protectShared(this.#membrane.fields());
     this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
     ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();

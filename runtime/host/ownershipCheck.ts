@@ -15,6 +15,7 @@ import type { Place, StateGuard } from "../state/membrane.ts";
 import type { FieldSlot } from "../state/membraneFields.ts";
 import { isBound, type ChangeListener, type StateActivity } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
+import { walkReferences } from "../state/walkReferences.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { entriesOf, isContainer } from "../system/ownership.ts";
 import type { DeployedInstance } from "../wire/address.ts";
@@ -104,6 +105,24 @@ export class OwnershipCheck implements StateGuard {
     const helpers = new Set(roots.flatMap(([place, value]) => (place instanceof RecordPlace ? [value] : [])));
     for (const [place, value] of roots) if (place instanceof ConstantPlace) this.#protect(place, value, helpers);
     for (const [place, value] of roots) if (place instanceof ReplicaPlace) place.noteValue(value);
+  }
+
+  /** Registers the objects that several partitioned entries share. It must be called while all initial entries are present. */
+  protectShared(fields: Iterable<FieldSlot>): void {
+    const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
+    // The value of a field has the rules of that field.
+    const [seen, values] = [new Set<object>(), new Set(roots.map(([, value]) => value))];
+    for (const [place, value] of roots) {
+      if (!(place instanceof KeyedPlace)) continue;
+      for (const entry of place.entriesIn(value)) {
+        const own = new Set<object>();
+        walkReferences(entry, (object) => own.add(object), values);
+        for (const object of own) {
+          if (seen.has(object) && !values.has(object)) this.#markReadOnly(object, new SharedPlace(this, place.field));
+          seen.add(object);
+        }
+      }
+    }
   }
 
   begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
@@ -225,14 +244,18 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
+  #markReadOnly(container: object, place: Place): void {
+    this.#hasReadOnly = true;
+    this.#readOnly.set(container, place);
+  }
+
   #protect(place: Place, root: unknown, helpers: ReadonlySet<unknown>): void {
     const pending = [root];
     while (pending.length > 0) {
       const value = containerOf(pending.pop());
       if (typeof value !== "object" || value === null || isBound(value) || this.#readOnly.has(value)) continue;
       if (helpers.has(value)) continue;
-      this.#readOnly.set(value, place);
-      this.#hasReadOnly = true;
+      this.#markReadOnly(value, place);
       if (isContainer(value)) for (const [, inner] of entriesOf(value)) pending.push(inner);
     }
   }
@@ -272,6 +295,12 @@ abstract class UniformPlace implements Place {
 class ConstantPlace extends UniformPlace {
   override write(): void {
     this.check.refuse(this.field, [], `wrote to ${this.field}, which is constant`);
+  }
+}
+
+class SharedPlace extends UniformPlace {
+  override write(): void {
+    this.check.refuse(this.field, [], `wrote to an object that several entries of ${this.field} share`);
   }
 }
 
@@ -366,7 +395,7 @@ class KeyedPlace implements Place {
    */
   constructor(
     private readonly check: OwnershipCheck,
-    private readonly field: string,
+    readonly field: string,
     private readonly share: KeyedState,
     private readonly outer: readonly unknown[] = [],
     private readonly areNames: readonly boolean[] = [],
@@ -404,6 +433,15 @@ class KeyedPlace implements Place {
     if (this.#isDirect && (typeof key === "string" || typeof key === "number") && check.owns(key)) return undefined;
     this.#checkEntry(key, isName);
     return undefined;
+  }
+
+  /** Lists the values below the last key that determines their owner. */
+  entriesIn(value: unknown, depth = this.#depth): readonly unknown[] {
+    if (depth === 0) return [value];
+    const container = containerOf(value);
+    return isContainer(container)
+      ? [...entriesOf(container)].flatMap(([, inner]) => this.entriesIn(inner, depth - 1))
+      : [];
   }
 
   /** Checks the keys of a container that was filled before it had a view. */

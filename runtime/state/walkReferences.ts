@@ -1,8 +1,12 @@
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
 
-/** Calls `visit` for every reference to an object or a function, and descends into each object once. */
-export function walkReferences(root: unknown, visit: (value: object) => void): void {
+/**
+ * Calls `visit` for every reference to an object or a function, and descends into each object once.
+ *
+ * @param closed The objects into which the walk does not descend.
+ */
+export function walkReferences(root: unknown, visit: (value: object) => void, closed?: ReadonlySet<unknown>): void {
   const seen = new Set<object>();
   const pending = [root];
   while (pending.length > 0) {
@@ -10,7 +14,7 @@ export function walkReferences(root: unknown, visit: (value: object) => void): v
     if (typeof value === "function") visit(value);
     if (typeof value !== "object" || value === null || isBound(value)) continue;
     visit(value);
-    if (seen.has(value)) continue;
+    if (seen.has(value) || closed?.has(value) === true) continue;
     seen.add(value);
     for (const child of childrenOf(value)) pending.push(child);
   }

@@ -1,7 +1,18 @@
 /** The methods of maps, sets and arrays that the analysis implements itself. */
 import type { Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
-import { ABSENT, BIGINT, BOOLEAN, FALSY, NOTHING, NUMBER, primitive, TRUTHY, union } from "../domain/types.ts";
+import {
+  ABSENT,
+  BIGINT,
+  BOOLEAN,
+  FALSY,
+  FUNCTION,
+  NOTHING,
+  NUMBER,
+  primitive,
+  TRUTHY,
+  union,
+} from "../domain/types.ts";
 import { bitsOf, isPrimitive, single, type Data, type Value } from "../domain/values.ts";
 import type { RearrangeRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -217,7 +228,11 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       );
       if (!isPrimitive(compare) && bitsOf(result) & BIGINT)
         run.mayThrow("sorting throws if the comparison returns a bigint");
-      by = isPrimitive(compare) ? undefined : peek(run, result);
+      if (!isPrimitive(compare))
+        by =
+          bitsOf(compare) === FUNCTION
+            ? peek(run, result)
+            : terms.opaque("an optional comparison", [peek(run, compare), peek(run, result)]);
       inputs = [...inputs, peek(run, result)];
     });
   });

@@ -163,7 +163,10 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
   let isReused = false;
   if (cursor !== undefined && iterable.kind === "local") {
     const why = "an iterator that is used more than once";
-    isReused = cursor.used === true || iterable.object.scope !== run.scope;
+    const { site, scope, sealed } = iterable.object;
+    // A later use may run first, in a continuation, or inside the loop of the first use.
+    if (cursor.used === true || scope !== run.scope || sealed === true) run.heap.flag(site, "shared");
+    isReused = site.flags.has("shared");
     cursor.used = true;
     // No term describes the position, so it could hide an input of the initialisation.
     if (isReused && run.phase !== "handler") return use(unknownSource(run, run.giveUp(why)));

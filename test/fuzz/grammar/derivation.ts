@@ -100,7 +100,7 @@ function generateSketch(random: fc.Random): Sketch {
   const pick = <T>(all: readonly T[]): T => all[below(all.length)] as T;
   const chosen = [pick(COLLECTIONS), pick(LATTICES), pick(COLLECTIONS), pick(COLLECTIONS)].slice(below(4));
   // A probing program tests the values of deep expressions, and not the accesses to the state.
-  const isProbing = process.env["PROBE"] !== undefined || below(3) === 0;
+  const isProbing = below(3) === 0;
   const rarity = isProbing ? 24 : pick([1, 3, 3, 8]);
   const weights: Record<Group, number> = {
     leaf: 4,

@@ -16,8 +16,8 @@ const HELP = `Derives role classes from a typed grammar, and tests the compiler'
   --shrink <n>    seconds spent shrinking the smallest failure of each kind (default: 20)
   --help          print this help
 
-The check "desugaring" runs the IR in the reference interpreter, "footprints" compares recorded accesses, sends and exceptions
-with the analysis, and "partitions" runs each accepted partitioning against the whole role.
+The check "desugaring" runs the IR in the reference interpreter, "values" compares the result of each instruction with the
+analysis, "footprints" does so for recorded accesses, sends and exceptions, and "partitions" runs each accepted partitioning against the whole role.
 
 Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;

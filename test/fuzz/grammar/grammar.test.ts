@@ -1,4 +1,4 @@
-import type { Instruction } from "../../../plugin/core/ir/ir.ts";
+import { LIBRARY_FILE, type Instruction } from "../../../plugin/core/ir/ir.ts";
 import type { Effect, HandlerBody } from "../../../plugin/model/effect.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import type { Cell, Term } from "../../../plugin/model/term.ts";
@@ -54,6 +54,16 @@ function stopEarly(step: Instruction): Instruction {
   return { op: "block", span, to: -1, label, region: { body: [once] } };
 }
 
+function subtractForAdd(step: Instruction): Instruction {
+  return step.op === "binary" && step.operator === "+" ? { ...step, operator: "-" } : step;
+}
+
+/** Takes the other branch of each `if` statement of the program. */
+function swapBranches(step: Instruction): Instruction {
+  const isStatement = step.op === "if" && step.then.body[0]?.op === "statement" && step.span.file !== LIBRARY_FILE;
+  return isStatement ? { ...step, then: step.otherwise, otherwise: step.then } : step;
+}
+
 const footprints = (distort: (role: Role) => Role): Options => ({ checks: ["footprints"], distort });
 const DROPPED_READS = footprints(inBodies(() => ({ reads: [] })));
 const negate = (effect: Effect): Effect => ({
@@ -63,6 +73,8 @@ const negate = (effect: Effect): Effect => ({
 
 const FAULTS: readonly (readonly [name: string, kind: string, options: Options])[] = [
   ["loops that stop early", "wrong desugaring", { checks: ["desugaring"], intercept: stopEarly }],
+  ["a wrong operator", "wrong value", { checks: ["values"], intercept: subtractForAdd }],
+  ["a branch that is taken to be dead", "unreached instruction", { checks: ["values"], intercept: swapBranches }],
   ["dropped reads", "missing read", DROPPED_READS],
   ["dropped writes", "missing write", footprints(inEffects((effect) => (effect.kind === "write" ? [] : effect)))],
   ["dropped sends", "missing send", footprints(inEffects((effect) => (effect.kind === "send" ? [] : effect)))],
@@ -97,6 +109,7 @@ describe("the grammar fuzzer", () => {
     });
     expect(faults).toEqual([]);
     for (const name of [
+      "results checked",
       "accesses checked",
       "guards evaluated",
       "values compared",

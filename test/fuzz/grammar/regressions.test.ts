@@ -12,6 +12,8 @@ const REGRESSIONS: Readonly<Record<string, string>> = {
   "two elements of a list that a loop fills":
     "const x: Entry[] = []; for (const y of m.entries) { void [x[0]?.name, x[1]?.name]; x.push(y); }",
   "the rest of a used iterator": "const y = m.numbers.values(); y.next(); void [[...y].length];",
+  "an iterator that its own loop advances":
+    "const y = m.numbers.values(), x: number[] = []; for (const z of y) { x.push(z); y.next(); } void [x.length];",
   "a negative index": "const x = [0]; x[m.n] = 1; void [x[-1]];",
   "a constructor that needs several passes":
     'this.made.get(m.k)!.count++; @@member private made = new Map(["a", "b"].map((name) => [name, newEntry(name)]));',

@@ -18,6 +18,7 @@ function routes(main: Partial<ComponentRoute> = {}): RoleRoutes {
           record: BY_KEY,
           set: BY_KEY,
           array: BY_KEY,
+          slots: BY_KEY,
           grown: BY_KEY,
           "rack.coats": BY_KEY,
           nested: { at: [1] },
@@ -162,6 +163,14 @@ it.each<readonly [string, string, Action]>([
     failures: [],
     violations: [{ summary: expect.stringContaining(message) as unknown }],
   });
+});
+
+it("lets a handler read an object that initial entries share, but not change it", () => {
+  const stage = new Stage(routes());
+  stage.ask((node) => [node.slots[MY_NUMBER]?.shared.length, Object.assign(node.slots[MY_NUMBER] ?? {}, { n: 1 }).n]);
+  expect(stage).toMatchObject({ violations: [], failures: [] });
+  stage.ask((node) => node.slots[MY_NUMBER]?.shared.push("x"));
+  expect(stage.violations[0]?.summary).toContain("wrote to an object that several entries of slots share");
 });
 
 it("names the instance, the handler, the field and the key, keeps the log unchanged, and runs nothing afterwards", () => {

@@ -31,6 +31,8 @@ export class Probe {
   @Durable() record: Record<string, Record<string, unknown>> = {};
   set = new Set<unknown>();
   array: number[] = [0, 0, 0, 0, 0, 0, 0, 0];
+  /** The entries are distinct, but share one list. */
+  slots = ((shared: string[]) => Array.from({ length: 8 }, () => ({ n: 0, shared })))([]);
   nested = new Map<string, Map<string, number>>();
   prefixed = new Map<string, number>();
   declared = new Map<string, number>();

@@ -19,6 +19,7 @@ import { emitComponents } from "./emit/emitComponents.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { packageImports } from "./emit/packageImports.ts";
 import { defaultEnding } from "./emit/text/specifiers.ts";
+import { deepNesting } from "./frontend/deepNesting.ts";
 import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
@@ -158,7 +159,15 @@ export function compile(folder: string, options: CompileOptions = {}): CompileRe
 
 /** Compiles a project that is already open. */
 export function compileProject(open: OpenProject, options: CompileOptions = {}): CompileResult {
-  const result = runPasses(open, options);
+  let result: CompileResult;
+  try {
+    result = runPasses(open, options);
+  } catch (error) {
+    // The passes are recursive, and TypeScript accepts deeper code than they can follow.
+    const cause = error instanceof RangeError ? deepNesting(open) : undefined;
+    if (cause === undefined) throw error;
+    return { ...emptyResult(open.folder, [cause]), root: open.root, isUnreadable: true };
+  }
   if (options.fixes !== true || result.diagnostics.length === 0) return result;
   const again = (edited: OpenProject): readonly Diagnostic[] => compileProject(edited).diagnostics;
   return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again) };

@@ -32,7 +32,8 @@ import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";
 import { callAsync } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
-import { call, construct, type Inline } from "./calls.ts";
+import { call, construct } from "./calls.ts";
+import type { Inline } from "./enter.ts";
 import { noteIfInert } from "./inertStatements.ts";
 
 /** One call of a function. */

@@ -170,13 +170,12 @@ describe.each(["typescript", ...longOnly("typescript-5.9")] as const)("the plugi
     expect(await ours(later)).toHaveLength(1);
   });
 
-  test("logs a failed analysis and keeps the server working", async () => {
+  test("reports code that is nested too deeply, and keeps the server working", async () => {
     const file = join(project, "ledger/protocol.ts");
     // TypeScript checks this chain iteratively, but a recursive tree walk overflows the stack.
     const endless = LEDGER.replace("m.amount;", `m.amount${" + 1".repeat(3_000)};`);
     server.send("open", { file, fileContent: endless });
-    expect(await server.request("semanticDiagnosticsSync", { file })).toEqual([]);
-    expect(readFileSync(log, "utf8")).toMatch(/\[riven\] The analysis failed: RangeError[^\n]*\n +at /);
+    expect(await server.request("semanticDiagnosticsSync", { file })).toMatchObject([{ code: 431 }]);
     const hover = await server.request<{ readonly displayString: string }>("quickinfo", { file, line: 5, offset: 3 });
     expect(hover.displayString).toContain("Ledger.total: number");
     server.send("open", { file, fileContent: LEDGER });

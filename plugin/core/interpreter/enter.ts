@@ -1,0 +1,255 @@
+/**
+ * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very often, use one
+ * generic execution instead, whose arguments cover those of all the calls.
+ */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { leavesOf, samePath } from "../domain/choices.ts";
+import { ALWAYS } from "../domain/guard.ts";
+import { bitsOf, type Closure, type Data, type Value } from "../domain/values.ts";
+import { LIBRARY_FILE } from "../ir/ir.ts";
+import type { Activation, Event, Mark } from "../memory/activation.ts";
+import { peek } from "../memory/observe.ts";
+import { Widened } from "../memory/widening.ts";
+import { allArguments, type Given } from "../operations/arguments.ts";
+import { unanalysed } from "../operations/operators.ts";
+
+/** Executes a function's body. `target` is `new.target`. */
+export type Inline = (run: Activation, closure: Closure, receiver: Value, args: Given, target?: Value) => Value;
+
+/** Tests whether some code has neither observed nor changed anything outside itself. */
+export function isQuiet(events: readonly Event[], { born }: Mark): boolean {
+  return events.every((event) => {
+    if (event.kind === "assign") return event.binding.born > born;
+    if (event.kind === "mutate") return event.object.born > born;
+    // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
+    if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
+    // A term gives the content of an argument, and not its identity.
+    return !["effect", "read", "opaque", "input", "continues", "comparison"].includes(event.kind);
+  });
+}
+
+/** One execution of a function that stands for many calls. */
+interface Generic {
+  /** The receiver, then the arguments. Each is the one value that all calls pass, or a set of values. */
+  readonly operands: (Value | Widened)[];
+  readonly result: Widened;
+  /** The values that the function throws. A `try` around any of the calls needs their types. */
+  readonly thrown: Widened;
+  throwsAt: Span | undefined;
+  isRunning: boolean;
+  recurs: boolean;
+  hasGrown: boolean;
+  isQuiet: boolean;
+  mayThrow: boolean;
+  /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
+  witness: Event | undefined;
+}
+
+interface Calls {
+  readonly active: { readonly closure: Closure; readonly instruction: object }[];
+  readonly counts: Map<object, number>;
+  readonly generics: Map<Closure, Generic>;
+}
+
+const callsOf = new WeakMap<Activation, Calls>();
+
+/** A function is inlined this often in any case, and without limit as long as the activation is small. */
+const [MAX_INLINED, SMALL_ACTIVATION, MAX_DEPTH] = [16, 5000, 80];
+
+export function enter(
+  run: Activation,
+  inline: Inline,
+  closure: Closure,
+  receiver: Value,
+  args: Given,
+  target?: Value,
+): Value {
+  const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), generics: new Map() };
+  callsOf.set(run, calls);
+  const { active, counts, generics } = calls;
+  const code = closure.code();
+  const count = (counts.get(code) ?? 0) + 1;
+  counts.set(code, count);
+  if (active.length > MAX_DEPTH)
+    return unanalysed(run, "calls that are nested too deeply", [receiver, ...allArguments(args)]);
+  const isModel = code.span.file === LIBRARY_FILE;
+  const hasCallback = allArguments(args).some((arg) => arg.kind === "local" && arg.object.closure !== undefined);
+  // A cycle with many call sites would otherwise be unrolled along every order of them.
+  const isLarge =
+    run.steps > SMALL_ACTIVATION &&
+    !isModel &&
+    !hasCallback &&
+    target === undefined &&
+    code.rest === undefined &&
+    !("spread" in args);
+  const recurs =
+    generics.get(closure)?.isRunning === true ||
+    active.some((one) => one.closure === closure && (isLarge || one.instruction === run.instruction));
+  const isCommon =
+    !isModel && !hasCallback && count > MAX_INLINED && run.steps > SMALL_ACTIVATION && capturesOnlyConstants(closure);
+  // A generic execution has a fixed number of arguments, and creates no instance.
+  const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
+  if (recurs && !isFixed && !isModel)
+    return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
+  active.push({ closure, instruction: run.instruction });
+  const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
+  const result = isGeneric
+    ? callGeneric(run, inline, generics, closure, [receiver, ...args])
+    : inline(run, closure, receiver, args, target);
+  active.pop();
+  return result;
+}
+
+/** A closure holds all variables in its scope, but uses only those that it mentions. */
+function capturesOnlyConstants({ code, bindings }: Closure): boolean {
+  return code().mentions.every((slot) => !bindings.has(slot) || bindings.get(slot)?.settled === true);
+}
+
+function callGeneric(
+  run: Activation,
+  inline: Inline,
+  generics: Map<Closure, Generic>,
+  closure: Closure,
+  operands: readonly Value[],
+): Value {
+  const { terms } = run;
+  const known = generics.get(closure);
+  const isValid =
+    known !== undefined &&
+    (known.isRunning ||
+      (known.witness !== undefined &&
+        run.events.includes(known.witness) &&
+        [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
+  const generic: Generic = isValid
+    ? known
+    : {
+        operands: [],
+        result: new Widened(),
+        thrown: new Widened(),
+        throwsAt: undefined,
+        isRunning: false,
+        recurs: false,
+        hasGrown: true,
+        isQuiet: true,
+        mayThrow: false,
+        witness: undefined,
+      };
+  generics.set(closure, generic);
+  const inputs = operands.map((operand) => peek(run, operand));
+  const why = `${closure.code().name}, which calls itself or is called very often`;
+  const unknown = (): Term => terms.opaque(why, inputs);
+  const boundary = { born: 0, varies: () => true, after: 0, scope: undefined };
+  const count = Math.max(operands.length, generic.operands.length);
+  for (let i = 0; i < count; i += 1) {
+    const operand = operands[i] ?? run.undefined;
+    const before = generic.operands[i] ?? (isValid ? run.undefined : undefined);
+    if (
+      (before === undefined && isKept(operand)) ||
+      (before !== undefined && !(before instanceof Widened) && isSame(before, operand))
+    )
+      generic.operands[i] = operand;
+    else {
+      const values = before instanceof Widened ? before : new Widened();
+      const added = before instanceof Widened || before === undefined ? [operand] : [before, operand];
+      generic.operands[i] = values;
+      for (const value of added)
+        generic.hasGrown =
+          values.add(run, value, {
+            ...boundary,
+            varies: (key) => key.kind !== "literal" && !inputs.includes(key) && key.kind !== "payload",
+          }) || generic.hasGrown;
+    }
+  }
+  generic.recurs ||= generic.isRunning;
+  if (generic.isRunning) run.mayThrow(`${closure.code().name} is recursive and may overflow the stack`);
+  else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
+  else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
+  if (
+    !generic.isQuiet ||
+    closure.bindings.size > 0 ||
+    operands.some((operand) => operand.kind === "local" && operand.object.closure !== undefined)
+  )
+    run.inexact(why);
+  const { throwsAt: span } = generic;
+  if (span !== undefined) {
+    const value = generic.thrown.value(run, unknown, run.scope);
+    run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
+  }
+  return generic.result.value(run, unknown, run.scope);
+}
+
+function closuresIn({ terms }: Activation, values: readonly Value[]): readonly Closure[] {
+  return values
+    .flatMap((value) => leavesOf(terms, value))
+    .flatMap((leaf) => (leaf.kind === "local" ? (leaf.object.closure ?? []) : []));
+}
+
+/** A local object is summarised, because its content may differ between the calls. A function has no content. */
+function isKept(value: Value): boolean {
+  return value.kind === "data" || (value.kind === "local" && value.object.closure !== undefined);
+}
+
+function isSame(a: Value, b: Value): boolean {
+  if (a.kind === "local") return b.kind === "local" && a.object === b.object;
+  const hasSameType = (x: Data, y: Data): boolean =>
+    (y.bits & ~x.bits) === 0 && y.objects.every((object) => x.objects.includes(object));
+  return (
+    a.kind === "data" &&
+    b.kind === "data" &&
+    a.term === b.term &&
+    hasSameType(a, b) &&
+    samePath(a.place?.path ?? [], b.place?.path ?? [])
+  );
+}
+
+/** Runs a function until its operands and its result cover all recursive calls. No fact about the caller is assumed. */
+function execute(
+  run: Activation,
+  inline: Inline,
+  generics: Map<Closure, Generic>,
+  generic: Generic,
+  closure: Closure,
+  unknown: () => Term,
+): void {
+  const mark = run.mark();
+  generic.isRunning = true;
+  const { traces } = run;
+  run.traces = false;
+  while (generic.hasGrown) {
+    generic.hasGrown = false;
+    [run.guard, run.reachable, run.discards, run.awaits] = [ALWAYS, true, false, false];
+    run.assume(unknown(), false);
+    const [receiver = run.undefined, ...args] = generic.operands.map((one) =>
+      one instanceof Widened ? one.value(run, unknown, run.scope) : one,
+    );
+    const result = inline(run, closure, receiver, args);
+    const boundary = {
+      born: 0,
+      varies: (key: Term) => key.kind !== "literal" && key.kind !== "payload",
+      after: 0,
+      scope: undefined,
+    };
+    if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
+    for (const { value, span, guard } of run.exits.splice(mark.exits).filter((exit) => bitsOf(exit.value) !== 0)) {
+      [run.guard, run.reachable] = [guard, true];
+      generic.throwsAt ??= span;
+      if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
+    }
+    // A function in the same cycle of calls has used the smaller result.
+    if (generic.hasGrown) for (const [key, other] of generics) if (!other.isRunning) generics.delete(key);
+  }
+  const events = run.since(mark);
+  for (const event of events) {
+    if (event.kind === "assign" && event.binding.born < mark.born && event.isOuter)
+      run.giveUp("a recursive function that assigns a variable outside itself", event.span);
+    if (event.kind !== "mutate" || event.object.born > mark.born) continue;
+    run.heap.flag(event.object.site, "copied");
+    run.heap.markWritten(event.object.site, undefined);
+  }
+  [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
+  generic.isRunning = false;
+  generic.isQuiet &&= isQuiet(events, mark);
+  generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
+  generic.witness = run.record({ kind: "use", place: { path: [], after: 0, scope: undefined } });
+}

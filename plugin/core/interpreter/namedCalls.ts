@@ -1,0 +1,189 @@
+/** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
+import { pureForm } from "../../model/pureForm.ts";
+import type { Term } from "../../model/term.ts";
+import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
+import { NULLISH, union, type Type } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
+import type { Activation, Mark } from "../memory/activation.ts";
+import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { closuresOf, share, summarise } from "../memory/publish.ts";
+import { isState, primitiveOf } from "../memory/state.ts";
+import { allArguments, type Given } from "../operations/arguments.ts";
+import { unanalysed } from "../operations/operators.ts";
+import { enter, isQuiet, type Inline } from "./enter.ts";
+
+/** Tests whether the term of a value describes all of it, now and later. */
+export function isImmutable(run: Activation, value: Value): boolean {
+  if (isPrimitive(value)) return true;
+  const { placed, objects, locals } = run.probe(() => contentsOf(run, value));
+  const isData = ({ kind }: { readonly kind: HeapObject["kind"] }): boolean =>
+    kind !== "function" && kind !== "handle" && kind !== "iterator" && kind !== "foreign";
+  return (
+    placed.every(({ place }) => !isState(run, place)) &&
+    [...objects].every((object) => isData(object) && !isWritten(object) && object !== run.instance.root) &&
+    [...locals].every((local) => isData(local) && typeof local.prototype !== "object")
+  );
+}
+
+/**
+ * Describes the result of a quiet call as an uninterpreted function of its arguments, so that equal calls have equal terms.
+ * However the function computes it, that term is exact.
+ */
+function asFunction(
+  run: Activation,
+  mark: Mark,
+  result: Value,
+  name: string,
+  args: readonly Term[],
+  injective: boolean,
+): Value {
+  const inner = run.events.splice(mark.events);
+  const isExact = inner.every(({ kind }) => kind !== "inexact");
+  const term = run.probe(() => peek(run, result));
+  run.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
+  const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
+  const type = finished(run, summary);
+  const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
+  const means = isExact && !injective && !isConstrained(run, args) ? meaning(term, args) : undefined;
+  return run.data(run.terms.pure(name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+}
+
+/** Tests whether the guard or the variant says anything about arguments. A result may then hold for this call alone. */
+function isConstrained({ terms, guard, variant }: Activation, args: readonly Term[]): boolean {
+  const own = terms.leaves(args, () => true);
+  const known = [...guard.conjuncts.map(({ term }) => term), ...(variant ? [terms.payload(variant.path)] : [])];
+  const overlap = (a: Term, b: Term): boolean =>
+    a.kind === "payload" && b.kind === "payload" ? a.path.every((name, i) => name === (b.path[i] ?? name)) : a === b;
+  // The condition of a state-dependent guard, such as `this.seen.has(key)`, does not constrain the key.
+  return terms.leaves(known, () => true).some((leaf) => own.some((one) => overlap(leaf, one)));
+}
+
+/** Bytes that a function has filled are final once it returns. */
+function finished(run: Activation, { bits, objects }: Type): Type {
+  const copy = ({ prototype }: HeapObject): HeapObject =>
+    run.site("bytes", prototype === "Buffer" ? "buffer result" : "result", (object) => (object.prototype = prototype));
+  return {
+    bits,
+    objects: objects.map((object) => (object.kind === "bytes" && isWritten(object) ? copy(object) : object)),
+  };
+}
+
+/** Expresses the result of a function of one argument in terms of the whole payload, which stands for that argument. */
+function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | undefined {
+  const replace = (term: Term): Term | undefined => {
+    if (term === argument) return { kind: "payload", path: [] };
+    if (term.kind !== "pure") return term.kind === "literal" ? term : undefined;
+    const args = term.args.flatMap((arg) => replace(arg) ?? []);
+    return args.length === term.args.length ? { ...term, args } : undefined;
+  };
+  return argument === undefined || argument.kind === "literal" || others.length > 0 ? undefined : replace(result);
+}
+
+export function callNamed(run: Activation, inline: Inline, closure: Closure, name: string, args: Given): Value {
+  const [mark, before] = [run.mark(), run.inFunction];
+  const isFunction = !("spread" in args) && args.every((arg) => isImmutable(run, arg));
+  run.inFunction = true;
+  const result = enter(run, inline, closure, run.undefined, args);
+  run.inFunction = before;
+  const events = run.since(mark);
+  if (!isFunction || !run.reachable || run.phase === "module" || !isQuiet(events, mark)) return result;
+  const isExact = events.every(({ kind }) => kind !== "inexact");
+  const isNew =
+    !isPrimitive(result) &&
+    result.kind === "data" &&
+    result.objects.every(({ origin, kind }) => origin === run.phase && kind === "bytes");
+  if (!isPrimitive(result) && !isNew) return result;
+  const terms = args.map((arg) => operandTerm(run, arg, false));
+  // A type guard, or another function that only looks at the discriminant, is a constant for each variant.
+  const isDecided =
+    peek(run, result).kind === "literal" &&
+    terms.some(
+      (term) =>
+        term.kind === "payload" &&
+        term.path.every((name, i) => name === run.variant?.path[i]) &&
+        run.variant !== undefined,
+    );
+  return isExact && (isDecided || isTransparent(peek(run, result), args, terms))
+    ? result
+    : asFunction(run, mark, result, name, terms, false);
+}
+
+/**
+ * Tests whether a result says more than the name of its function would: it is a column or a constant, it is a compound key,
+ * or the function has picked it from a whole message.
+ */
+function isTransparent(result: Term, args: readonly Value[], terms: readonly Term[]): boolean {
+  const isExpressible = (term: Term): boolean =>
+    term.kind === "pure"
+      ? pureForm(term.name, term.args.length) !== undefined && term.args.every(isExpressible)
+      : term.kind !== "opaque" && term.kind !== "element" && term.kind !== "record";
+  if (!isExpressible(result)) return false;
+  // A constant result may hold only for the types at this call, and another call of the function would not compare.
+  if (result.kind !== "pure") return result.kind !== "literal" || terms.every(({ kind }) => kind === "literal");
+  const form = pureForm(result.name, result.args.length)?.kind;
+  const isWhole = (term: Term, i: number): boolean =>
+    args[i]?.kind === "local" || (term.kind === "payload" && term.path.length === 0);
+  return form === "template" || form === "tuple" || result.name === "JSON.stringify" || terms.some(isWhole);
+}
+
+/** Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed. */
+export function callTrusted(
+  run: Activation,
+  callInner: () => Value,
+  { inner, injective, result: declared }: Extract<Callee, { kind: "trusted" }>,
+  name: string,
+  args: Given,
+): Value {
+  const [mark, { speculates, traces }] = [run.mark(), run];
+  const termsOf = (): readonly Term[] =>
+    allArguments(args).map((arg) =>
+      "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
+    );
+  if (closuresOf(run, inner).some(({ code }) => code().isAsync === true)) return callInner();
+  [run.speculates, run.traces] = [true, false];
+  const result = callInner();
+  [run.speculates, run.traces] = [speculates, traces];
+  const events = run.since(mark);
+  const isAnalysed = events.every(({ kind }) => kind !== "opaque") && run.reachable;
+  const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
+  // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
+  const seen = events.filter(
+    ({ kind }) => kind !== "opaque" && (isAnalysed || !hasState || (kind !== "read" && kind !== "touch")),
+  );
+  if (!isQuiet(seen, mark) || (isAnalysed && hasState)) {
+    run.events.push(...run.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit));
+    return result;
+  }
+  const type = !isAnalysed
+    ? declared
+    : isPrimitive(result)
+      ? { bits: bitsOf(result), objects: [] }
+      : summarise(run, result);
+  run.rewind(mark);
+  if (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit))
+    run.mayThrow("this function throws for some arguments");
+  const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
+  if (allArguments(args).some(hasFunction))
+    return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
+  const terms = termsOf();
+  const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
+  const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
+  return run.data(run.terms.pure(name, terms, { injective, ...(gives && { gives }) }), fresh);
+}
+
+/** An unanalysed function may return parts of its arguments, as one that finds an element does. */
+function withAliases(run: Activation, result: Type, args: readonly Value[]): Type {
+  const own = [...reachable(result.objects)].filter(({ origin }) => origin === "restored");
+  const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
+  const parts = [...reachable(given.flatMap(({ objects }) => objects))];
+  const aliasesOf = ({ objects }: Type): Type => ({
+    bits: 0,
+    objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
+  });
+  for (const object of own) {
+    for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
+      if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
+  }
+  share(run, aliasesOf({ bits: 0, objects: own }));
+  return union(result, aliasesOf(result));
+}

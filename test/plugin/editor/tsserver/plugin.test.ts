@@ -1,0 +1,15 @@
+import type { ts } from "ts-morph";
+import { createPlugin } from "../../../../plugin/editor/tsserver/plugin.ts";
+
+it("logs a failed analysis, and answers with TypeScript's own diagnostics", () => {
+  const lines: string[] = [];
+  const theirs = [{ code: 2322 }];
+  const info = {
+    languageService: { getProgram: () => ({}), getSemanticDiagnostics: () => theirs },
+    // The plugin fails on this project, which has no open files.
+    project: { projectService: { logger: { info: (line: string) => lines.push(line) } } },
+  };
+  const service = createPlugin().create(info as unknown as ts.server.PluginCreateInfo);
+  expect(service.getSemanticDiagnostics("protocol.ts")).toEqual(theirs);
+  expect(lines.at(-1)).toMatch(/^\[riven\] The analysis failed: TypeError[^\n]*\n +at /);
+});

@@ -11,7 +11,8 @@ import { findHandler, findRole, type Field, type Handler, type Role } from "../m
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import { termsWithin, type Term } from "../model/term.ts";
-import { componentsConcerned, indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
+import { componentsConcerned } from "../planner/legalKeys.ts";
+import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 import { storeUnderKey } from "./storeUnderKey.ts";
 
 /** A longer chain of messages would be too large a change for one fix. */

@@ -3,9 +3,9 @@
  * offered.
  */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { Protocol, Role } from "../model/protocol.ts";
-import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, type Span } from "../model/span.ts";
+import type { Protocol } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
+import type { Span } from "../model/span.ts";
 
 export interface FixContext {
   readonly protocol: Protocol;
@@ -41,27 +41,4 @@ export function indentAt({ texts }: FixContext, { file, start }: Span): string {
 function positionOf(text: string, offset: number): { readonly line: number; readonly column: number } {
   const before = text.slice(0, offset);
   return { line: before.split("\n").length, column: offset - before.lastIndexOf("\n") };
-}
-
-export interface Concerned {
-  readonly role: Role;
-  readonly component: RequestedComponent;
-}
-
-/** Returns the plan components that contain the diagnostic's span or one of its related spans. */
-export function componentsConcerned(
-  { span, related }: Diagnostic,
-  { protocol, plans }: FixContext,
-): readonly Concerned[] {
-  const places = [span, ...related.map((one) => one.span)];
-  return plans.flatMap((plan) => {
-    const role = protocol.roles.find(({ name }) => name === plan.role);
-    if (role === undefined) return [];
-    return plan.components
-      .filter((component) => {
-        const whole = component.span;
-        return whole !== undefined && places.some((place) => contains(whole, place));
-      })
-      .map((component) => ({ role, component }));
-  });
 }

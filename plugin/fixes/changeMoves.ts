@@ -8,7 +8,8 @@ import { printSend, type SendEffect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedMove } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
-import { componentsConcerned, insertAt, spanIn, type FixContext } from "./candidate.ts";
+import { componentsConcerned } from "../planner/legalKeys.ts";
+import { insertAt, spanIn, type FixContext } from "./candidate.ts";
 
 export function changeMoves(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {

@@ -1,9 +1,8 @@
 /** Proposes to hoist a state read into a local before the moved statement, so that its value is forwarded. */
 import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { Access, HandlerBody, Region } from "../model/effect.ts";
-import type { Handler } from "../model/protocol.ts";
-import { contains, type Span } from "../model/span.ts";
+import type { Access, HandlerBody, Operand, Region } from "../model/effect.ts";
+import { contains, isSameSpan, type Span } from "../model/span.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 
 export function computeBefore({ span }: Diagnostic, context: FixContext): readonly Fix[] {
@@ -11,12 +10,12 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
     role.handlers.flatMap((handler): readonly Fix[] => {
       const { body } = handler;
       const reads = body === undefined ? [] : readsOnly(body, span);
-      if (body === undefined || reads.length === 0) return [];
+      const operand = body && operandsIn(body.root).find((one) => isSameSpan(one.span, span));
+      if (body === undefined || operand === undefined || reads.length === 0) return [];
       const name = freshName(operandName({ reads }), visibleNames(context.protocol, role, handler));
       const text = textOf(context, span);
       return statementsAround(context, body.root, span)
-        .filter((statement) => isUnchangedSince(body, statement.span, reads))
-        .filter((statement) => usesOnlyParameters(handler, text, textOf(context, statement.span)))
+        .filter((statement) => isUnchangedSince(body, statement.span, reads) && seesSameLocals(statement, operand))
         .map((statement) => ({
           title: `Compute the value in a local \`${name}\` before the statement`,
           edits: [
@@ -43,7 +42,7 @@ function readsOnly({ reads, throws, effects }: HandlerBody, span: Span): readonl
 function statementsAround(context: FixContext, region: Region, span: Span): readonly Region[] {
   const inside = region.children.filter((child) => contains(child.span, span));
   return inside.flatMap((child) => [
-    ...(child.kind !== "block" && beginsLine(context, child.span) ? [child] : []),
+    ...(child.kind !== "block" && child.position !== undefined && beginsLine(context, child.span) ? [child] : []),
     ...statementsAround(context, child, span),
   ]);
 }
@@ -65,12 +64,19 @@ function isUnchangedSince(body: HandlerBody, statement: Span, reads: readonly Ac
   );
 }
 
-/** Tests whether the expression names only the handler's parameters, and the statement shadows none of them. */
-function usesOnlyParameters({ payload, from }: Handler, expression: string, statement: string): boolean {
-  const names = [...expression.matchAll(/(?<![\w$.])[A-Za-z_$][\w$]*/g)].map(([name]) => name);
-  const parameters = [payload?.name, from?.name, "this"];
-  return names.every((name) => {
-    const declared = new RegExp(String.raw`\b(?:const|let|var)\b[^;=]*\b${name}\b|\b${name}\b[^()=;]*\)?\s*=>`);
-    return !name.includes("$") && parameters.includes(name) && !declared.test(statement);
-  });
+/** Tests whether each local name of the operand has the same value before the statement. */
+function seesSameLocals({ uses, changes }: Region, operand: Operand): boolean {
+  return operand.uses.every(
+    (name) =>
+      !changes.includes(name) &&
+      uses.some(
+        (use) => use.name === name && !use.isReassigned && use.occurrences.some((one) => contains(operand.span, one)),
+      ),
+  );
+}
+
+/** Lists the operands in a region, with their parts. */
+function operandsIn({ operands, children }: Region): readonly Operand[] {
+  const withParts = (operand: Operand): readonly Operand[] => [operand, ...(operand.parts ?? []).flatMap(withParts)];
+  return [...operands.flatMap(withParts), ...children.flatMap(operandsIn)];
 }

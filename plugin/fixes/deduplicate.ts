@@ -5,7 +5,8 @@ import type { Condition, Region, SendEffect } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../model/term.ts";
-import { indentAt, insertAt, textOf, componentsConcerned, type FixContext } from "./candidate.ts";
+import { componentsConcerned } from "../planner/legalKeys.ts";
+import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 
 /** A send's guard, and the cell that the guard reads. */
 interface Firing {

@@ -1,6 +1,7 @@
 /** Proposes `hold: true`, which delays outputs until the new component has applied the preceding forwards. */
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import { componentsConcerned, insertAt, type FixContext } from "./candidate.ts";
+import { componentsConcerned } from "../planner/legalKeys.ts";
+import { insertAt, type FixContext } from "./candidate.ts";
 
 export function delayOutputs(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(

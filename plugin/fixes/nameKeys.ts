@@ -3,7 +3,8 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import { componentsConcerned, type FixContext } from "./candidate.ts";
+import { componentsConcerned } from "../planner/legalKeys.ts";
+import type { FixContext } from "./candidate.ts";
 import { messageOf } from "../model/variants.ts";
 
 export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {

@@ -158,8 +158,6 @@ export interface SealedColumn {
   readonly path: readonly string[];
   /** The comparator by which the sender sorted the list, as an expression without free names. */
   readonly order?: string;
-  /** The sorted list was converted to a map, set or record, and `order` declares the types of its parameters. */
-  readonly isKeyed?: true;
 }
 
 /** A portion of a role that runs in its own process, or in one process per partition. */

@@ -23,3 +23,7 @@ export function printPlace(span: Span): string {
 export function isSpan(value: object): value is Span {
   return "file" in value && "line" in value && "column" in value && "endColumn" in value;
 }
+
+export function isSameSpan(a: Span, b: Span): boolean {
+  return contains(a, b) && contains(b, a);
+}

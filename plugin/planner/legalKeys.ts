@@ -68,3 +68,26 @@ function candidatesIn(role: Role): readonly RouteTerm[] {
   const all = [...used, ...role.handlers.flatMap(routableKeys)];
   return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);
 }
+
+export interface Concerned {
+  readonly role: Role;
+  readonly component: RequestedComponent;
+}
+
+/** Returns the plan components that contain the diagnostic's span or one of its related spans. */
+export function componentsConcerned(
+  { span, related }: Diagnostic,
+  { protocol, plans }: { readonly protocol: Protocol; readonly plans: readonly RequestedPlan[] },
+): readonly Concerned[] {
+  const places = [span, ...related.map((one) => one.span)];
+  return plans.flatMap((plan) => {
+    const role = protocol.roles.find(({ name }) => name === plan.role);
+    if (role === undefined) return [];
+    return plan.components
+      .filter((component) => {
+        const whole = component.span;
+        return whole !== undefined && places.some((place) => contains(whole, place));
+      })
+      .map((component) => ({ role, component }));
+  });
+}

@@ -3,7 +3,8 @@ import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { lookUp } from "../model/lookUp.ts";
 import type { Forward, Partitioning, Proof } from "../model/component.ts";
-import type { Protocol, Role } from "../model/protocol.ts";
+import { forwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
+import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
@@ -48,7 +49,7 @@ export function partitionComponent(
     forwards: forwards.filter((forward) => !fragments.includes(forward)),
     fragments,
     forwarding: [...left.map(({ handler }) => handler), ...Object.keys(draft.parks)],
-    by: keysOf(by, forwards),
+    by: withLocalKeys(role, keysOf(by, forwards), draft.handlers, forwards),
     partitions: request.into.partitions,
     request: request.into.span,
   };
@@ -88,4 +89,35 @@ function keysOf(by: RequestedComponent["by"], forwards: readonly Forward[]): Req
     return key === undefined ? [] : [[name, key] as const];
   });
   return { ...by, keys: { ...by.keys, ...Object.fromEntries(more) } };
+}
+
+/**
+ * Resolves a key that names both a column of the message and a local that a forward carries. The name means the local unless the
+ * forward carries the message too. The rules check the key either way.
+ */
+function withLocalKeys(
+  role: Role,
+  by: RequestedComponent["by"],
+  handlers: readonly string[],
+  forwards: readonly Forward[],
+): RequestedComponent["by"] {
+  if (by === undefined) return undefined;
+  const keys =
+    by.kind === "perHandler"
+      ? by.keys
+      : Object.fromEntries([...handlers, ...forwards.map(({ name }) => name)].map((name) => [name, by.key]));
+  const resolved = forwards.flatMap((forward) => {
+    const [handler, key] = [findHandler(role, forward.handler), lookUp(keys, forward.name)];
+    if (handler === undefined || key === undefined || forward.live.some(({ binding }) => binding === "payload"))
+      return [];
+    const hiding = forwardedColumns(handler, forward).filter(({ column, carrier }) => column.path.join() !== carrier);
+    const local = key.map((segment) => {
+      const found = hiding.find(({ carrier }) => segment.kind === "payload" && segment.path.join() === carrier);
+      return found === undefined ? segment : ({ kind: "payload", path: found.column.path } as const);
+    });
+    return local.every((segment, i) => segment === key[i]) ? [] : [[forward.name, local] as const];
+  });
+  return resolved.length === 0
+    ? by
+    : { kind: "perHandler", span: by.span, keys: { ...keys, ...Object.fromEntries(resolved) } };
 }

@@ -4,11 +4,12 @@ import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic
 import type { Region } from "../model/effect.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, type Span } from "../model/span.ts";
+import { contains, isSameSpan } from "../model/span.ts";
 import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
-import type { applyPlans } from "./applyPlans.ts";
-import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
+import { addHold } from "../rules/wording.ts";
+import { applyPlans } from "./applyPlans.ts";
+import { componentsConcerned, findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 
 /** Reports each cause once, adds call sites and legal keys to refusals, and warns of accepted steps that gain nothing. */
 export function reviewPlans(
@@ -27,13 +28,28 @@ export function reviewPlans(
       );
   const reviewed = diagnostics
     .filter((one, i) => !isRepeated(one, i))
-    .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }));
+    .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
+    .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused ? reviewed : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
 }
 
-function isSameSpan(a: Span, b: Span): boolean {
-  return contains(a, b) && contains(b, a);
+/** Tries the `hold: true` that a help names, and says so if the component is refused even then. */
+function withTriedHold(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {
+  const help = helpOf(diagnostic);
+  for (const { role, component } of componentsConcerned(diagnostic, { protocol, plans })) {
+    const plan = plans.find((one) => one.role === role.name);
+    if (plan === undefined || !help.includes(addHold(component.name))) continue;
+    const components = plan.components.map((one) => (one === component ? { ...one, hold: one.nameSpan } : one));
+    const remaining = applyPlans(protocol, [{ ...plan, components }]).diagnostics.find(
+      (one) =>
+        one.severity === "error" &&
+        componentsConcerned(one, { protocol, plans }).some((concerned) => concerned.component === component),
+    );
+    if (remaining !== undefined)
+      return { ...diagnostic, help: `${help} \`hold\` alone is not enough: ${remaining.code} then refuses the plan.` };
+  }
+  return diagnostic;
 }
 
 function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {

@@ -17,6 +17,7 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
   const update = component.writes.find((write) => write.effect === effect)?.update;
   if (update?.kind === "nothing") return undefined;
   return (
+    (update?.kind === "blocker" && update.blocker.kind === "not-a-join" ? update.blocker : undefined) ??
     checkIterationOrder(component, rule) ??
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }

@@ -47,7 +47,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   const is = (update: Update, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, update, guards });
   const refuse = (blocker: OrderBlocker): ClassifiedWrite => is({ kind: "blocker", blocker });
   const place = { handler: handler.handler.name, span, cell } as const;
-  const noJoin = (why: "overwrites" | "first-wins" | "appends"): ClassifiedWrite =>
+  const noJoin = (why: Extract<OrderBlocker, { kind: "not-a-join" }>["why"]): ClassifiedWrite =>
     refuse({ kind: "not-a-join", ...place, why, other: otherWrite(role, effect) });
   switch (operation) {
     case "add":
@@ -95,6 +95,8 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
         [...own, ...chosen].filter((guard) => !maximum.comparisons.includes(guard)),
       );
     const foreign = cellsRead(value)[0];
+    const copied = cellsRead(value).some((one) => isSamePlace(one, cell)) ? comprehensionOf(value) : undefined;
+    if (copied !== undefined) return noJoin(copied.kind === "array" ? "appends" : "copies");
     if (foreign !== undefined) {
       const other = effect.reads.find((access) => access.cell === foreign)?.span ?? span;
       return refuse({ kind: "state-in-output", ...place, cell: foreign, in: "value", other });

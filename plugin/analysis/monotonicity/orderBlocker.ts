@@ -14,14 +14,23 @@ interface StateDependent extends Place {
   readonly other: Span;
 }
 
+/** The reason why a counter or a mark does not give each activation a key of its own. */
+export interface RepeatedKey {
+  /** The field of the counter or of the mark. */
+  readonly source: string;
+  readonly why: "goes-back" | "stands-still" | "obscured" | "unmarked" | "not-marked" | "other-key";
+}
+
 export type OrderBlocker =
+  /** An entry would be written once if its key were unique. `span` is the code that lets the key repeat, and `other` the write. */
+  | (StateDependent & RepeatedKey & { readonly kind: "key-repeats"; readonly cell: Cell })
   /**
    * The result of a write depends on the order of writes: the first or last writer wins, or a list records the order.
    */
   | (Place & {
       readonly kind: "not-a-join";
       readonly cell: Cell;
-      readonly why: "overwrites" | "first-wins" | "appends";
+      readonly why: "overwrites" | "first-wins" | "appends" | "copies";
       /** Another write to the cell, if there is one. */
       readonly other: Span | undefined;
       /** Set if the writes are marks that guard different effects, or if one of them guards no effect. */

@@ -17,6 +17,7 @@ import {
   type StateAccess,
   stateFields,
 } from "../footprints/inferFootprints.ts";
+import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { findSeals, type Seal } from "./seals.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
@@ -78,7 +79,8 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     };
   }
   const keyed = keyedAccess(handler, state);
-  if (keyed !== undefined) return { sends: {}, sealed: [], blockers: [...blockers, found(keyed.access.span, keyed)] };
+  if (keyed !== undefined)
+    return { sends: {}, sealed: [], blockers: [...blockers, found((keyed.write ?? keyed.access).span, keyed)] };
   const refuse = ({ handler: name, why, span }: Inexact): ReplicationCheck => ({
     sends: {},
     sealed: [],
@@ -122,8 +124,11 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   for (const effect of body.effects) {
     if (effect.kind === "send") {
       const result = checkSend(effect, state);
-      if ("reason" in result) blockers.push(found(effect.span, result.reason));
-      else {
+      if ("reason" in result) {
+        const isValue = result.reason.kind === "not-a-union";
+        const origin = isValue ? originOf(body, effect.id, (term) => isAggregate(term, state)) : undefined;
+        blockers.push(found(origin ?? effect.span, result.reason));
+      } else {
         sent.push({ effect, as: result.as });
         if (result.seals.length > 0) sealed.push({ handler: handler.name, effect, seals: result.seals });
       }
@@ -210,6 +215,10 @@ function checkSend(
     return { reason: { kind: "not-a-union", effect, column: bad?.path } };
   }
   return { as: { kind: "sealed", columns: seals.map(({ column }) => column) }, seals };
+}
+
+function isAggregate(term: Term, state: PartitionedState): boolean {
+  return findSeals(term, state, ["value"]).others.length > 0;
 }
 
 /** Tests whether an effect depends on partitioned state in any way. */

@@ -17,6 +17,7 @@ import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, memoise, subterms, termsWithin, type Term, writtenKey, type Cell } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
+import { originOf } from "../footprints/origins.ts";
 import { isElementOf } from "./entryLists.ts";
 import type { Seal } from "./seals.ts";
 import { causesOfThrow } from "./throwSites.ts";
@@ -102,7 +103,14 @@ function findOrderUse(
       for (const { path, isList } of kept ?? [])
         inherit({ kind: "field", field: effect.cell.field, keys: [...keys, ...path], isList });
     }
-    if (!isSafe) return effect.span;
+    if (!isSafe)
+      return (
+        originOf(
+          body,
+          effect.id,
+          (term) => !order.isOfIteration(term) && !order.isList(term) && order.keptIn(term) === undefined,
+        ) ?? effect.span
+      );
     if (loop !== undefined) iterations.push({ effect, loop });
   }
   const thrown = body.throws.find((site) => causesOfThrow(site)?.every(order.isFree) !== true);

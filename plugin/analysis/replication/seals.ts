@@ -7,15 +7,19 @@ import type { SealedColumn } from "../../model/component.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { sortOrder } from "./totalOrder.ts";
+import { findTotalOrder, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
   readonly column: SealedColumn;
+  /** The collection that the column holds. */
+  readonly term: Term;
   /** False for maps, sets and records, whose elements are identified by key rather than by position. */
   readonly isList: boolean;
   /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
+  /** The reason why the merged elements cannot be sorted as the sender sorted them. Absent if it did not sort them. */
+  readonly flaw?: "ties" | "incomparable" | "dropped";
 }
 
 /** A column that depends on partitioned state but is not a union over the partitions. */
@@ -24,15 +28,16 @@ export interface UnsealableColumn {
   readonly term: Term;
 }
 
-/** Classifies the columns of a payload that depend on partitioned state. */
+/** Classifies the columns of a payload, or of its part at `path`, that depend on partitioned state. */
 export function findSeals(
   payload: Term,
   state: PartitionedState,
+  path: readonly string[] = [],
 ): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
-  const found = sealsIn(payload, [], state);
+  const found = sealsIn(payload, path, state);
   return {
     seals: found.flatMap((one) => ("column" in one ? [one] : [])),
-    others: found.flatMap((one) => ("term" in one ? [one] : [])),
+    others: found.flatMap((one) => ("column" in one ? [] : [one])),
   };
 }
 
@@ -40,7 +45,7 @@ function sealsIn(term: Term, path: readonly string[], state: PartitionedState): 
   if (!dependsOnPartitioned(term, state)) return [];
   if (path.length > 0) {
     const seal = sealOf(term, path, state);
-    if (seal !== undefined) return [seal];
+    if (seal !== undefined) return [{ ...seal, term }];
   }
   if (term.kind !== "record" || term.spreads.some((spread) => dependsOnPartitioned(spread, state)))
     return [{ path, term }];
@@ -48,10 +53,10 @@ function sealsIn(term: Term, path: readonly string[], state: PartitionedState): 
 }
 
 /** The elements of a map are pairs of key and value. */
-const MAP: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
-const SET: Omit<Seal, "column"> = { isList: false, isKey: (path) => path.length === 0 };
+const MAP: Omit<Seal, "column" | "term"> = { isList: false, isKey: (path) => path.length === 1 && path[0] === "0" };
+const SET: Omit<Seal, "column" | "term"> = { isList: false, isKey: (path) => path.length === 0 };
 
-function sealOf(term: Term, path: readonly string[], state: PartitionedState): Seal | undefined {
+function sealOf(term: Term, path: readonly string[], state: PartitionedState): Omit<Seal, "term"> | undefined {
   const column = { path };
   if (term.kind === "read") {
     const container = wholeField(term.cell, state);
@@ -62,18 +67,19 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): S
   const holdsKey = (item: EntryItem, at: readonly string[]): boolean =>
     keysIn(item, state).some((key) => key.path.length === at.length && key.path.every((name, i) => name === at[i]));
   const only = onlyItem(items);
-  const order = only === undefined ? undefined : orderOf(term, only, state);
+  // A map, set or record iterates in the order of the list that it is built from.
+  const sorting = only === undefined ? undefined : orderOf(term, only, state);
+  const ordered =
+    typeof sorting === "object" ? { column: { path, ...sorting } } : { column, ...(sorting && { flaw: sorting }) };
   const kind = comprehensionOf(term)?.kind ?? "array";
   if (kind === "array") {
     const isKey = (at: readonly string[]): boolean => only !== undefined && holdsKey(only, at);
-    return { column: order === undefined ? column : { path, order }, isList: true, isKey };
+    return { ...ordered, isList: true, isKey };
   }
-  // A map, set or record iterates in the order of the list that it is built from.
-  const keyed: SealedColumn = order === undefined ? column : { path, order, isKeyed: true };
   // Sets can be merged by union whatever their elements are. Maps can only if no two partitions have the same key.
-  if (kind === "set") return { column: keyed, ...SET };
+  if (kind === "set") return { ...ordered, ...SET };
   const fields = new Set(items.flatMap(({ source }) => cellsRead(source).map(({ field }) => field)));
-  return fields.size === 1 && items.every((item) => holdsKey(item, ["0"])) ? { column: keyed, ...MAP } : undefined;
+  return fields.size === 1 && items.every((item) => holdsKey(item, ["0"])) ? { ...ordered, ...MAP } : undefined;
 }
 
 /** Returns the item of a collection that has at most one element per entry. */
@@ -81,7 +87,7 @@ function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
   return second === undefined && item?.loops.length === 1 ? item : undefined;
 }
 
-function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"> | undefined {
+function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column" | "term"> | undefined {
   const shape = shapeOf(role, cell.field);
   if (
     !isWhole(cell) ||
@@ -97,19 +103,20 @@ function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"
  * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it must be a
  * total order, which ends with the key of an entry, and the elements must still hold the values that it compares.
  */
-function orderOf(term: Term, item: EntryItem, state: PartitionedState): string | undefined {
+function orderOf(term: Term, item: EntryItem, state: PartitionedState): { readonly order: string } | Seal["flaw"] {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;
   const isKey = (column: Term): boolean => isOwnKey(column, item.source, state);
   const order = sortOrder(state.role, sort, isKey);
-  const columns = (order ?? []).flatMap((column) => {
+  if (order === undefined) return sort.comparison && findTotalOrder(sort.comparison, isKey) ? "incomparable" : "ties";
+  const columns = order.flatMap((column) => {
     const name = nameTerm(column.term, []);
     const same = placesIn(item.element, (one) => nameTerm(one, []) === name, state);
     const [place] = same.length === 0 && isKey(column.term) ? keysIn(item, state) : same;
     return place === undefined ? [] : [{ ...column, path: place.path }];
   });
-  if (order === undefined || columns.length < order.length) return undefined;
+  if (columns.length < order.length) return "dropped";
   const tests = columns.map(({ path, isSubtracted, isDescending }, i) => {
     const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
     const [low, high] = isDescending ? [`b${access}`, `a${access}`] : [`a${access}`, `b${access}`];
@@ -119,7 +126,7 @@ function orderOf(term: Term, item: EntryItem, state: PartitionedState): string |
       : `(${low} < ${high} ? -1 : Number(${low} > ${high}))`;
   });
   const type = typeText(columns);
-  return `(a: ${type}, b: ${type}) => ${tests.join(" || ")}`;
+  return { order: `(a: ${type}, b: ${type}) => ${tests.join(" || ")}` };
 }
 
 function typeText(columns: readonly { readonly path: readonly string[]; readonly type: string }[]): string {

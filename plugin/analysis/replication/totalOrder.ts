@@ -61,7 +61,10 @@ function keyBeside(column: Term): Term {
  * Returns the columns by which a comparator sorts, most significant first. The last one differs between any two elements, so
  * the order is total. The result for two equal elements does not matter.
  */
-function findTotalOrder(comparison: Term, isUnique: (column: Term) => boolean): readonly SortColumn[] | undefined {
+export function findTotalOrder(
+  comparison: Term,
+  isUnique: (column: Term) => boolean,
+): readonly SortColumn[] | undefined {
   const pairs = termsWithin(comparison, (term) =>
     pairOf(term) === undefined && term.kind === "pure" ? term.args : [],
   );

@@ -112,10 +112,24 @@ function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolea
     } else if (region !== undefined && hasMovingEffect(context, region)) {
       const inside = descend(context, region, blockerOf(context, sequence, first, isBody));
       slices.push(...inside.slices);
-      refused.push(...inside.refused);
+      refused.push(
+        ...inside.refused.map((one) => ({ ...one, blocker: causeOf(context, sequence, first, one.blocker) })),
+      );
     }
   }
   return { slices, refused };
+}
+
+/**
+ * Replaces a consequence with its cause. A name that is bound to moved state must move together with its uses, so the cause is
+ * whatever keeps those statements from moving, unless that is an effect between them that stays.
+ */
+function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker: SliceBlocker): SliceBlocker {
+  if (blocker.kind !== "owned-name") return blocker;
+  const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
+  const first = isOuter ? sequence.findIndex((one) => namesDeclaredAt(one).includes(blocker.name)) : at;
+  const cause = first < 0 ? undefined : blockerOf(context, sequence, first, false);
+  return cause === undefined || ["unmovable", "assigns", "exits"].includes(cause.kind) ? blocker : cause;
 }
 
 function longestRun(

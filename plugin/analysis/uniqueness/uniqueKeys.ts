@@ -18,6 +18,7 @@ import { memoise, type Cell, type Term } from "../../model/term.ts";
 import { compoundOf } from "../dependencies/compoundKeys.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
 import { viewComponent, type ComponentView } from "../monotonicity/component.ts";
+import type { ClassifiedWrite } from "../monotonicity/joins.ts";
 import { bindKeys, isOfKey, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
 import { absentCell } from "../monotonicity/marks.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
@@ -61,7 +62,7 @@ export function findUniqueKey(
   return undefined;
 }
 
-const viewOf = memoise((role: Exact<Role>) => viewComponent(role, [], {}));
+export const viewOf = memoise((role: Exact<Role>) => viewComponent(role, [], {}));
 
 type Reason = Omit<UniqueKey, "write">;
 
@@ -125,7 +126,7 @@ function offsetOf(term: Term): Omit<Drawn, "form"> | undefined {
 }
 
 /** Returns the constant that a write adds to its field, or 0 if it does something else. */
-function stepOf({ operation, cell, value }: WriteEffect): number {
+export function stepOf({ operation, cell, value }: WriteEffect): number {
   if (cell.keys.length > 0 || value === undefined) return 0;
   const sum = operation === "set" ? offsetOf(value) : undefined;
   const added = operation === "increment" && isSmallInteger(value) ? value.value : 0;
@@ -142,7 +143,7 @@ function isSmallInteger(term: Term | undefined): term is Term & { readonly value
 }
 
 /** Tests whether a write happens exactly once whenever one of the effects does. */
-function accompanies({ guard, iterations = [] }: Effect, effects: readonly EffectView[]): boolean {
+export function accompanies({ guard, iterations = [] }: Effect, effects: readonly EffectView[]): boolean {
   return iterations.length === 0 && effects.every(({ effect }) => guard.every((one) => isAmong(one, effect.guard)));
 }
 
@@ -179,9 +180,11 @@ function staysPresent({ role, writes }: ComponentView, cell: Cell): boolean {
   const shape = shapeAt(role, cell);
   if (cell.aspect !== "has" && (shape === undefined || shape.kind === "opaque" || shape.optional === true))
     return false;
-  return writes.every(({ effect, update }) => {
-    if (effect.cell.field !== cell.field) return true;
-    const isWithin = effect.cell.keys.length >= cell.keys.length;
-    return isWithin ? update.kind !== "delete" : update.kind === "create";
-  });
+  return writes.every((write) => keepsPresent(write, cell));
+}
+
+export function keepsPresent({ effect, update }: ClassifiedWrite, cell: Cell): boolean {
+  if (effect.cell.field !== cell.field) return true;
+  const isWithin = effect.cell.keys.length >= cell.keys.length;
+  return isWithin ? update.kind !== "delete" : update.kind === "create";
 }

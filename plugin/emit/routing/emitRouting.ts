@@ -191,7 +191,7 @@ function printTimers(role: Role, component: Component, names: RoutingNames): rea
   return component.handlers
     .filter((name) => findHandler(role, name)?.trigger.kind !== "message")
     .flatMap((name) =>
-      printEntry(name, [`component: ${JSON.stringify(component.name)}`, ...printReplicated(component, name, names)]),
+      printEntry(name, [`component: ${JSON.stringify(component.name)}`, ...printReplicated(component, name)]),
     );
 }
 
@@ -205,7 +205,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
-      ...printReplicated(component, name, names),
+      ...printReplicated(component, name),
     ]);
   });
   const forwarded = shapesOf(role, component).flatMap(({ shape, handler }) => {

@@ -3,7 +3,6 @@ import type { Component, Replication, SealedColumn } from "../../model/component
 import { lookUp } from "../../model/lookUp.ts";
 import { printList, printObject } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
-import type { RoutingNames } from "./routingNames.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
 export function printReplication(replication: Replication | undefined): readonly string[] {
@@ -24,7 +23,7 @@ export function printCoordinator({ name, partitioning }: Component): readonly st
  * Prints `replicated: { sends: { "Leader.promised": { sealed: [{ path: ["log"] }] } } }` for a handler that runs on
  * every partition.
  */
-export function printReplicated({ partitioning }: Component, handler: string, names: RoutingNames): readonly string[] {
+export function printReplicated({ partitioning }: Component, handler: string): readonly string[] {
   const handled = lookUp(partitioning?.replication?.handlers, handler);
   if (handled === undefined) return [];
   const sends = Object.entries(handled.sends).flatMap(([message, send]) => {
@@ -34,7 +33,7 @@ export function printReplicated({ partitioning }: Component, handler: string, na
       case "each":
         return [`${JSON.stringify(message)}: "each"`];
       case "sealed": {
-        const columns = send.columns.map((column) => printColumn(message, column, names));
+        const columns = send.columns.map(printColumn);
         return [`${JSON.stringify(message)}: ${printObject([`sealed: ${printList(columns)}`])}`];
       }
     }
@@ -46,15 +45,8 @@ export function printReplicated({ partitioning }: Component, handler: string, na
   return [properties.length === 0 ? "replicated: {}" : `replicated: ${printObject(properties)}`];
 }
 
-function printColumn(message: string, { path, order, isKeyed }: SealedColumn, names: RoutingNames): string {
+/** The comparator declares the columns that the analysis found in the elements. The receiver's type need not have them. */
+function printColumn({ path, order }: SealedColumn): string {
   const steps = path.map((step) => JSON.stringify(step)).join(", ");
-  if (order === undefined) return `{ path: [${steps}] }`;
-  if (isKeyed === true) return printObject([`path: [${steps}]`, `order: ${order}`]);
-  const [receiver = "", handler = ""] = message.split(".");
-  const list = path.reduce(
-    (type, step) => `NonNullable<${type}[${JSON.stringify(step)}]>`,
-    names.messageType(receiver, handler),
-  );
-  const entry = `${list}[number]`;
-  return printObject([`path: [${steps}]`, `order: (${order}) satisfies (...entries: ${entry}[]) => number`]);
+  return order === undefined ? `{ path: [${steps}] }` : printObject([`path: [${steps}]`, `order: ${order}`]);
 }

@@ -7,7 +7,8 @@ import { printTerm } from "../../model/term.ts";
 import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
 import type { Split } from "../split.ts";
 import { addHold, cannotMove, describeSplit, requestedAt } from "../wording.ts";
-import { awaitedEntry, uniqueKeysOf, wakesOf } from "./parking.ts";
+import { refuseOrders } from "./refusals/orderRefusals.ts";
+import { awaitedEntry, repeatedKeysOf, uniqueKeysOf, wakesOf } from "./parking.ts";
 import { originalOf } from "./refusals/dependentComponents.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
@@ -70,7 +71,8 @@ export const handOver: DecouplingRule = {
     const { split } = prepared;
     const unique = uniqueKeysOf(step, split);
     const [first, ...others] = unique.values();
-    if (first === undefined || unique.size < split.slices.length) return silent;
+    if (first === undefined || unique.size < split.slices.length)
+      return refuseRepeatedKey(step, split, unique) ?? silent;
     if (others.some(({ source }) => source !== first.source)) return silent;
     if ([...refuseSeveralFragments(step, split), ...refuseDurableInAnyOrder(step, split)].length > 0) return silent;
 
@@ -110,6 +112,27 @@ export const handOver: DecouplingRule = {
     return { kind: "proved", proof, outcome: { slices, parks } };
   },
 };
+
+/** Blames the code that lets a key repeat, provided that the entries could be handed over if it did not. */
+function refuseRepeatedKey(
+  step: DecouplingStep,
+  split: Split,
+  unique: ReturnType<typeof uniqueKeysOf>,
+): ReturnType<typeof refuseOrders> | undefined {
+  const repeated = repeatedKeysOf(step, split).filter(({ blocker }) => !unique.has(blocker.handler));
+  const keys = new Map([
+    ...[...unique].map(([name, { key }]) => [name, key] as const),
+    ...repeated.map(({ blocker, key }) => [blocker.handler, key] as const),
+  ]);
+  // With `hold`, the author asks for ordered forwards, which need no unique key.
+  if (step.hold !== undefined || repeated.length === 0 || keys.size < split.slices.length) return undefined;
+  if ("blocker" in inferGates(split.receiver.role, exactPartOf(step.role).exact, keys)) return undefined;
+  return refuseOrders(
+    step,
+    split,
+    repeated.map(({ blocker }) => blocker),
+  );
+}
 
 function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span }: GateBlocker): Diagnostic {
   const { component } = step;

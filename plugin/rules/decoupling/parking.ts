@@ -1,6 +1,7 @@
 /** Turns the entries that an analysis wants handlers to wait for into keys that the runtime can evaluate. */
 import { findRoutingProblem, isKeyTerm, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
+import { explainRepeatedKey } from "../../analysis/uniqueness/repeatedKeys.ts";
 import { findUniqueKey, type UniqueKey } from "../../analysis/uniqueness/uniqueKeys.ts";
 import type { AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
@@ -109,5 +110,25 @@ export function uniqueKeysOf(
       const key = write?.kind === "write" ? write.cell.keys[0] : undefined;
       return unique === undefined || key === undefined ? [] : [[name, { ...unique, key }] as const];
     }),
+  );
+}
+
+/** Lists the forwards that store under a key from a counter or behind a mark, with the reason why that key may repeat. */
+export function repeatedKeysOf(
+  { role, owned }: DecouplingStep,
+  { slices, receiver }: Split,
+): readonly { readonly key: Term; readonly blocker: OrderBlocker }[] {
+  return slices.flatMap(({ name, handler }) =>
+    (findHandler(receiver.role, name)?.body?.effects ?? [])
+      .flatMap((effect) => {
+        if (effect.kind !== "write") return [];
+        const { id, cell, span: other } = effect;
+        const [key] = cell.keys;
+        const repeated = explainRepeatedKey(role, handler, id, owned);
+        return key && repeated
+          ? [{ key, blocker: { kind: "key-repeats", handler: name, cell, other, ...repeated } as const }]
+          : [];
+      })
+      .slice(0, 1),
   );
 }

@@ -267,8 +267,8 @@ const partitioned: Plans = {
                   "Proposer.promised": {
                     kind: "sealed",
                     columns: [
-                      { path: ["log"], order: "(a, b) => a.slot - b.slot" },
-                      { path: ["watchers"], order: "(a, b) => (a < b ? -1 : 1)" },
+                      { path: ["log"], order: "(a: { slot: number }, b: { slot: number }) => a.slot - b.slot" },
+                      { path: ["watchers"], order: "(a: string, b: string) => (a < b ? -1 : 1)" },
                     ],
                   },
                   "Proposer.accepted": { kind: "each" },

@@ -35,16 +35,36 @@ export function isNeverNaN(term: Term): boolean {
 }
 
 /**
- * Accepts selections, equality tests, strings, and sums with a finite constant. An infinite number plus a finite one is infinite, not
+ * Accepts selections, comparisons, signs, strings, and sums with a finite operand. An infinite number plus a finite one is infinite, not
  * NaN.
  */
 function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
-  if (["array", "?:", "??", "===", "==", "!==", "!=", "String"].includes(name) || name.startsWith("`")) return true;
+  if (NEVER_NAN.has(name) || name.startsWith("`")) return true;
   if (name.startsWith(".")) return args.length === 1;
+  return (name === "+" || name === "-") && args.length === 2 && args.some(isNeverInfinite);
+}
+
+const NEVER_NAN: ReadonlySet<string> = new Set([
+  "array",
+  "?:",
+  "??",
+  "===",
+  "==",
+  "!==",
+  "!=",
+  "<",
+  "<=",
+  ">",
+  ">=",
+  "String",
+  "Math.sign",
+]);
+
+function isNeverInfinite(term: Term): boolean {
+  if (term.kind === "literal") return term.value !== Infinity && term.value !== -Infinity;
   return (
-    (name === "+" || name === "-") &&
-    args.length === 2 &&
-    args.some((arg) => arg.kind === "literal" && arg.value !== Infinity && arg.value !== -Infinity)
+    term.kind === "pure" &&
+    (term.name === "Math.sign" || (term.name === "?:" && term.args.slice(1).every(isNeverInfinite)))
   );
 }
 
@@ -62,7 +82,7 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
     return term.args.every((one, i) => holds(one) || (i === 0 && key === undefined && isNumeric(shapeOf(one))));
   if (key === undefined) {
     if (term.kind === "literal") return typeof term.value === "number";
-    if (term.kind === "pure" && (term.name === "+" || term.name === "-")) return term.args.every(holds);
+    if (term.kind === "pure" && ["+", "-", "Math.sign"].includes(term.name)) return term.args.every(holds);
     const shape = shapeOf(term);
     return isNumeric(shape) && shape.optional !== true;
   }

@@ -1,11 +1,11 @@
 /** Explains why a component cannot tolerate forwards that are reordered or duplicated. */
-import type { OrderBlocker } from "../../../analysis/monotonicity/orderBlocker.ts";
+import type { OrderBlocker, RepeatedKey } from "../../../analysis/monotonicity/orderBlocker.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
-import type { Span } from "../../../model/span.ts";
+import { isSameSpan, type Span } from "../../../model/span.ts";
 import { type Term, sameTerm } from "../../../model/term.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
@@ -50,6 +50,7 @@ export function refuseOrders(
 function depthOf(blocker: OrderBlocker): number {
   switch (blocker.kind) {
     case "opaque":
+    case "key-repeats":
     case "counts":
     case "deletes":
     case "timer":
@@ -86,14 +87,15 @@ function isQuery({ receiver }: Split, { kind, handler, span }: OrderBlocker): bo
 
 function refuse(step: DecouplingStep, split: Split, blocker: OrderBlocker): Diagnostic {
   const { component, hold } = step;
+  const { span, other } = blocker;
   const name = originalOf(split, blocker.handler);
   const { code, summary, label, otherLabel, note, help } = reasonOf(step, split, blocker, name);
   const moved = split.slices[0]?.fragment;
   const alternative = hold === undefined && code !== "RVN203" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
-  return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), blocker.span, {
+  return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), span, {
     label,
     related: [
-      ...(blocker.other === undefined ? [] : [{ message: otherLabel ?? "", span: blocker.other }]),
+      ...(other === undefined || isSameSpan(other, span) ? [] : [{ message: otherLabel ?? "", span: other }]),
       ...requestedAt(moved?.request, `\`${component}\``),
     ],
     scenario: [note],
@@ -114,6 +116,14 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "not-a-join":
       return { code: "RVN219", otherLabel: "the conflicting write", ...describeWrite(blocker, name, component) };
+    case "key-repeats":
+      return {
+        code: "RVN219",
+        summary: "a key can be used twice",
+        otherLabel: "the entry is written here",
+        note: `two activations of \`${name}\` could write one entry of \`${blocker.cell.field}\`. If their forwards reach \`${component}\` in reverse order, the entry keeps the older value.`,
+        ...describeRepetition(blocker, blocker.cell.field),
+      };
     case "deletes":
       return {
         code: "RVN223",
@@ -196,7 +206,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         label: `this depends on the insertion order of \`${blocker.cell.field}\``,
         otherLabel: "the order is used here",
         note: `forwards reach \`${component}\` in any order, so \`${name}\` could see the entries in a different order than the original node.`,
-        help: "sort the entries by their contents",
+        help: "test only for the presence of entries, and compute outputs from the key alone",
       };
     case "timer":
       return {
@@ -225,6 +235,41 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
   }
 }
 
+function describeRepetition({ source, why }: RepeatedKey, field: string): Pick<Reason, "label" | "help"> {
+  switch (why) {
+    case "goes-back":
+      return {
+        label: `this can give \`${source}\` a value that it has had before`,
+        help: `change \`${source}\` only by adding 1`,
+      };
+    case "stands-still":
+      return {
+        label: `this does not run exactly once for each entry of \`${field}\``,
+        help: `increment \`${source}\` once whenever an entry is made`,
+      };
+    case "obscured":
+      return {
+        label: `two values of \`${source}\` may yield the same key`,
+        help: `start \`${source}\` at a constant, and use its value as the key`,
+      };
+    case "unmarked":
+      return {
+        label: `this lets a key pass the test of \`${source}\` again`,
+        help: `never remove a key from \`${source}\``,
+      };
+    case "not-marked":
+      return {
+        label: `this does not run for every entry of \`${field}\``,
+        help: `add the key to \`${source}\` whenever an entry is made`,
+      };
+    case "other-key":
+      return {
+        label: `the key of \`${field}\` does not determine this key`,
+        help: `use the same key for \`${source}\` and \`${field}\``,
+      };
+  }
+}
+
 function describeWrite(
   { cell: { field }, why }: Extract<OrderBlocker, { readonly kind: "not-a-join" }>,
   name: string,
@@ -244,6 +289,13 @@ function describeWrite(
         label: `this keeps the first value that reaches \`${field}\``,
         note: `if the first message's forward is slow, a competing message wins in \`${component}\` although it loses on the original node.`,
         help: "pick the winner before the moved statement and forward the result",
+      };
+    case "copies":
+      return {
+        summary: "a collection is replaced by a copy",
+        label: `this replaces a collection in \`${field}\``,
+        note: `Riven cannot tell that the copy keeps every element, so a reordered forward of \`${name}\` could remove one in \`${component}\`.`,
+        help: "add the element to the stored collection instead of copying it",
       };
     case "appends":
       return {

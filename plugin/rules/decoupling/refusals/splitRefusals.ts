@@ -112,16 +112,22 @@ function refuseForgotten({ receiver }: Split, slice: SplitSlice, use: StateAcces
   });
 }
 
-function refuseInterleaving({ receiver }: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {
+function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {
+  const rival = receiver.role.handlers.find(
+    ({ name, trigger }) => trigger.kind !== "start" && !slices.some((one) => one.name === name),
+  );
   const message = cannotSlice(slice.handler, receiver.component, "it would not run atomically");
   return createDiagnostic("RVN216", message, slice.slice.region.span, {
     label: other === undefined ? "this is forwarded once per loop iteration" : "this is one forward",
     related: [
       ...(other === undefined ? [] : [{ message: "this is a separate forward", span: other.slice.region.span }]),
+      ...(rival === undefined
+        ? []
+        : [{ message: `\`${receiver.component}\` also runs this handler`, span: rival.nameSpan }]),
       ...requestedAt(slice.fragment.request, "the move"),
     ],
     scenario: [
-      `\`${receiver.component}\` could handle another message between two forwards of one activation, and see \`${slice.handler}\` partly applied.`,
+      `\`${receiver.component}\` could ${rival === undefined ? "handle another message" : `run \`${rival.name}\``} between two forwards of one activation, and see \`${slice.handler}\` partly applied.`,
     ],
     help:
       other === undefined

@@ -1,6 +1,8 @@
 /** Refusals for state accesses that do not use the routing key. */
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { statementAccessing } from "../../../analysis/footprints/origins.ts";
+import { isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -79,7 +81,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "recovery":
       return explainRecovery(blocker);
     case "two-keys":
-      return explainTwoKeys(blocker);
+      return explainTwoKeys(step, blocker);
     case "other-key":
       return explainOtherKey(blocker);
     case "derived":
@@ -195,13 +197,19 @@ function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): R
   };
 }
 
-function explainTwoKeys({ access, key, other }: Extract<Blocker, { kind: "two-keys" }>): Refusal {
+function explainTwoKeys(
+  { role }: PartitioningStep,
+  { access, key, other }: Extract<Blocker, { kind: "two-keys" }>,
+): Refusal {
+  // If one helper makes both accesses, then its calls differ.
+  const body = isSameSpan(access.span, other.span) ? findHandler(role, access.handler)?.body : undefined;
+  const placeOf = ({ cell, span }: StateAccess): Span => (body && statementAccessing(body, cell)) ?? span;
   return {
     code: "RVN303",
     summary: `\`${access.handler}\` uses two different keys`,
-    span: access.span,
+    span: placeOf(access),
     label: `this access uses the key ${quoteKey(key)}`,
-    related: [{ message: "this access uses a different key", span: other.span }],
+    related: [{ message: "this access uses a different key", span: placeOf(other) }],
     scenario: [
       `\`${access.handler}\` runs on one partition, but the entry of \`${access.cell.field}\` for ${quoteKey(key)} may live on another. The handler would miss that entry or create a duplicate.`,
     ],

@@ -1,5 +1,8 @@
 /** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
+import { originOf } from "../../../analysis/footprints/origins.ts";
+import type { Seal } from "../../../analysis/replication/seals.ts";
+import { printTerm } from "../../../model/term.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
@@ -59,15 +62,17 @@ function explainReplication(
   switch (reason.kind) {
     case "keyed": {
       const replica = reason.write === undefined ? "shared state" : `\`${reason.write.cell.field}\``;
+      const ties = `this access ties \`${handler}\` to one partition`;
       const writers = division.replicated.map(({ name }) => name).filter((name) => name !== handler);
       return {
         code: "RVN330",
         summary: `\`${handler}\` uses one key but also writes ${replica}`,
-        label: `this access ties \`${handler}\` to one partition`,
-        related:
-          reason.write === undefined
-            ? []
-            : [{ message: `this writes ${replica}, which every partition replicates`, span: reason.write.span }],
+        ...(reason.write === undefined
+          ? { label: ties }
+          : {
+              label: `this writes ${replica}, which every partition replicates`,
+              related: [{ message: ties, span: reason.access.span }],
+            }),
         scenario: [
           `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
@@ -299,21 +304,58 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
     return refuseOpaquePartitioning(step, { handler: `${receiver}.${seen.handler}`, why: seen.why, span: seen.span });
   const column = `\`${seal.column.path.join(".")}\``;
   const source = seen?.field === undefined ? column : `\`${seen.field}\`, which inherits it from ${column}`;
+  const { effect } = send;
+  const body = findHandler(step.role, send.handler)?.body;
+  const built = body && originOf(body, effect.id, (term) => printTerm(term) === printTerm(seal.term));
+  const flaw = seal.flaw && describeFlaw(seal.flaw, column);
+  const observer =
+    seen === undefined
+      ? `\`${receiver}\` is external, so it can observe the order of ${column}`
+      : `\`${receiver}.${seen.handler}\` depends on the order of ${source}`;
+  // A sender that sorts has meant to fix the order, so its comparator is what must change.
+  const [primary, ...related] =
+    flaw === undefined
+      ? [
+          { message: observer, span: seen?.span ?? effect.span },
+          ...(seen === undefined
+            ? []
+            : [{ message: `each partition sends its own entries of ${column} here`, span: effect.span }]),
+        ]
+      : [
+          { message: flaw.label, span: built ?? effect.span },
+          ...((seen ?? built) === undefined ? [] : [{ message: observer, span: seen?.span ?? effect.span }]),
+        ];
   return refuse(step, {
     code: "RVN335",
-    summary: `the order of ${column} in \`${send.effect.message}\` would change`,
-    span: seen?.span ?? send.effect.span,
-    label:
-      seen === undefined
-        ? `\`${receiver}\` is external, so it can observe the order of ${column}`
-        : `\`${receiver}.${seen.handler}\` depends on the order of ${source}`,
-    related:
-      seen === undefined
-        ? []
-        : [{ message: `each partition sends its own entries of ${column} here`, span: send.effect.span }],
+    summary: `the order of ${column} in \`${effect.message}\` would change`,
+    span: primary.span,
+    label: primary.message,
+    related,
     scenario: [
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
-    help: `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`,
+    help:
+      flaw?.help ??
+      `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`,
   });
+}
+
+function describeFlaw(
+  flaw: NonNullable<Seal["flaw"]>,
+  column: string,
+): { readonly label: string; readonly help?: string } {
+  switch (flaw) {
+    case "ties":
+      return { label: `two entries of ${column} may tie in this sort` };
+    case "incomparable":
+      return {
+        label: `${column} is sorted by a value that may be NaN, missing or of another type`,
+        help: "sort only by strings, and by numbers that are stored as they arrive or change by a constant. A sum of two arbitrary numbers can be NaN.",
+      };
+    case "dropped":
+      return {
+        label: `${column} is sorted by a value that its elements do not hold`,
+        help: `keep every value that the comparator uses in the elements of ${column}.`,
+      };
+  }
 }

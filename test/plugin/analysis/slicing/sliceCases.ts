@@ -182,7 +182,7 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
   ],
   [
     "const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; [entry].forEach((one) => { this.log.set(m.n, one); });",
-    ["owned-name"],
+    ["stored-copy"],
   ],
   [
     "const entry = { value: m.value, acks: [from.id] }; this.epoch += entry.acks.length; this.note(m.n, entry);",

@@ -24,7 +24,7 @@ const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
   ["if (this.put(m.n, entry)) this.done.add(m.id);", ["this.done.add(m.id);", "stored-copy"]],
   [
     "if ([entry].some((one) => { this.log.set(m.n, one); return true; })) this.done.add(m.id);",
-    ["this.done.add(m.id);", "owned-name"],
+    ["this.done.add(m.id);", "stored-copy"],
   ],
   [
     "const put = (one: Entry): boolean => { this.log.set(m.n, one); return true; }; if (put(entry)) this.done.add(m.id);",
@@ -40,14 +40,14 @@ const CASES: readonly (readonly [body: string, found: readonly string[]])[] = [
   ],
   ["const put = (one: Entry): void => { this.log.set(m.n, one); }; put(entry);", ["no-data"]],
   // In a collection.
-  ["const all: Entry[] = []; all.push(entry); for (const one of all) this.log.set(m.n, one);", ["owned-name"]],
+  ["const all: Entry[] = []; all.push(entry); for (const one of all) this.log.set(m.n, one);", ["stored-copy"]],
   [
     "const all: string[][] = []; all.push(entry.acks); for (const acks of all) this.log.set(m.n, { value: m.id, acks });",
     ["stored-copy"],
   ],
   [
     "const all: Entry[] | string[] = []; all.push(entry as never); for (const one of all) this.log.set(m.n, one as Entry);",
-    ["owned-name"],
+    ["stored-copy"],
   ],
   // Strings and numbers are safe, wherever they come from and wherever they are stored.
   ...[

@@ -1,0 +1,45 @@
+/** Finds the statement that an author must change, when a refusal is about a value or an access that shows up elsewhere. */
+import type { HandlerBody, Region } from "../../model/effect.ts";
+import { contains, type Span } from "../../model/span.ts";
+import type { Cell, Term } from "../../model/term.ts";
+
+/**
+ * Finds the last statement that gave an offending value to a local variable on which an effect depends. Returns undefined if the
+ * effect computes that value itself.
+ */
+export function originOf({ root }: HandlerBody, id: number, offends: (value: Term) => boolean): Span | undefined {
+  const path = pathTo(root, ({ effects }) => effects.includes(id));
+  // A function has names of its own, so the search stays in the innermost helper.
+  const around = path.slice(
+    Math.max(
+      0,
+      path.findLastIndex(({ kind }) => kind === "call"),
+    ),
+  );
+  const use = around
+    .at(-1)
+    ?.uses.find(({ binding, term }) => binding === "variable" && term !== undefined && offends(term));
+  if (use === undefined) return undefined;
+  const gives = ({ kind, declares, assigns, changes }: Region): boolean =>
+    [...(kind === "statement" ? declares : []), ...assigns, ...changes].includes(use.name);
+  const earlier = around.flatMap(({ children }, i) =>
+    children.slice(0, children.findIndex((one) => one === around[i + 1]) + 1).slice(0, -1),
+  );
+  const statement = earlier.findLast(gives);
+  return statement && pathTo(statement, (one) => contains(statement.span, one.span) && gives(one)).at(-1)?.span;
+}
+
+/** Finds the handler's own statement that accesses a cell, directly or through helpers. */
+export function statementAccessing({ root, effects }: HandlerBody, cell: Cell): Span | undefined {
+  const write = effects.find((effect) => effect.kind === "write" && effect.cell === cell);
+  const accesses = (region: Region): boolean =>
+    contains(root.span, region.span) &&
+    (region.reads.some((read) => read.cell === cell) || region.effects.some((id) => id === write?.id));
+  return pathTo(root, accesses).slice(1).at(-1)?.span;
+}
+
+/** Lists a region, its last child that passes a test, and so on. */
+function pathTo(region: Region, holds: (child: Region) => boolean): readonly Region[] {
+  const child = region.children.findLast(holds);
+  return [region, ...(child === undefined ? [] : pathTo(child, holds))];
+}

@@ -1,0 +1,59 @@
+/**
+ * Explains why a key that comes from a counter, or that a mark guards, is not unique. The result only words a refusal, so
+ * it proves nothing.
+ */
+import type { Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { cellsRead, type Term } from "../../model/term.ts";
+import { exactPartOf } from "../footprints/exactPart.ts";
+import type { ComponentView } from "../monotonicity/component.ts";
+import { absentCell } from "../monotonicity/marks.ts";
+import type { RepeatedKey } from "../monotonicity/orderBlocker.ts";
+import { isSamePlace } from "../monotonicity/terms/normaliseTerms.ts";
+import type { EffectView } from "../monotonicity/views.ts";
+import { accompanies, keepsPresent, stepOf, viewOf } from "./uniqueKeys.ts";
+
+/** @param moved The fields that move with the write, and so cannot serve as its counter or mark. */
+export function explainRepeatedKey(
+  role: Role,
+  name: string,
+  id: number,
+  moved: readonly string[],
+): (RepeatedKey & { readonly span: Span }) | undefined {
+  const whole = viewOf(exactPartOf(role).exact);
+  const component = { ...whole, writes: whole.writes.filter(({ effect }) => !moved.includes(effect.cell.field)) };
+  const view = component.handlers.find(({ handler }) => handler.name === name);
+  const write = view?.effects.find(({ effect }) => effect.id === id);
+  const [key] = write?.effect.kind === "write" ? write.effect.cell.keys : [];
+  return write && key && (explainCounter(component, write, key) ?? explainMark(component, write));
+}
+
+type Explanation = ReturnType<typeof explainRepeatedKey>;
+
+function explainCounter({ writes }: ComponentView, write: EffectView, key: Term): Explanation {
+  const fields = cellsRead(key).flatMap(({ field, keys }) => (keys.length === 0 ? [field] : []));
+  const own = writes.find(
+    ({ handler, effect: { cell, operation, value } }) =>
+      handler === write.handler &&
+      fields.includes(cell.field) &&
+      (operation === "increment" || (value !== undefined && cellsRead(value).some((one) => isSamePlace(one, cell)))),
+  )?.effect;
+  if (own === undefined) return undefined;
+  const { field } = own.cell;
+  const back = writes.find(({ effect }) => effect.cell.field === field && stepOf(effect) <= 0);
+  if (back !== undefined) return { source: field, why: "goes-back", span: back.effect.span };
+  return { source: field, why: accompanies(own, [write]) ? "obscured" : "stands-still", span: own.span };
+}
+
+function explainMark({ writes }: ComponentView, write: EffectView): Explanation {
+  const tested = write.guards.flatMap(({ formula }) => absentCell(formula) ?? []);
+  const own = writes.find(
+    ({ handler, effect, update }) =>
+      handler === write.handler && update.kind !== "delete" && tested.some((cell) => isSamePlace(effect.cell, cell)),
+  )?.effect;
+  if (own === undefined) return undefined;
+  const { field } = own.cell;
+  const removal = writes.find((one) => !keepsPresent(one, own.cell));
+  if (removal !== undefined) return { source: field, why: "unmarked", span: removal.effect.span };
+  return { source: field, why: accompanies(own, [write]) ? "other-key" : "not-marked", span: own.span };
+}

@@ -40,9 +40,11 @@ export function partitionComponent(
     const forward = forwards[i];
     return forward === undefined || !fragments.includes(forward) ? [] : [{ name: forward.name, handler, slice }];
   });
+  // Every partition runs a recovery handler and forwards its moved sends, so the rules must judge those too.
+  const unseen = left.filter(({ handler }) => findHandler(role, handler)?.trigger.kind !== "recover");
   const step: PartitioningStep = {
     protocol,
-    role: projectComponent(role, { handlers: draft.handlers, left, forwarded }),
+    role: projectComponent(role, { handlers: draft.handlers, left: unseen, forwarded }),
     original: role,
     component: name,
     handlers: [...draft.handlers, ...fragments.map((forward) => forward.name)],

@@ -2,7 +2,7 @@
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic, Related } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";
@@ -235,7 +235,11 @@ function repetitions(all: readonly (Target & { readonly component: string })[]):
     const name = later.kind === "send" ? later.move.text.trim() : later.handler;
     const where =
       earlier.component === later.component ? "twice" : `to \`${earlier.component}\` and to \`${later.component}\``;
-    return [movedTwice(name, where, later.move.span, earlier.component, earlier.move.span)];
+    const first =
+      earlier.kind === "field"
+        ? `this field takes code of \`${earlier.handler}\` to \`${earlier.component}\``
+        : `first moved to \`${earlier.component}\` here`;
+    return [movedTwice(name, where, later.move.span, { message: first, span: earlier.move.span })];
   });
 }
 
@@ -249,16 +253,21 @@ function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnost
       const named = other?.handlers.find(({ handler }) => handler === whole.handler);
       if (other === undefined || named?.request === undefined || whole.request === undefined) return [];
       const where = `to \`${other.request.name}\` and to \`${request.name}\``;
-      return [movedTwice(whole.handler, where, whole.request, other.request.name, named.request)];
+      return [
+        movedTwice(whole.handler, where, whole.request, {
+          message: `first moved to \`${other.request.name}\` here`,
+          span: named.request,
+        }),
+      ];
     }),
   );
 }
 
-function movedTwice(name: string, where: string, span: Span, earlier: string, earlierSpan: Span): Diagnostic {
+function movedTwice(name: string, where: string, span: Span, earlier: Related): Diagnostic {
   const message = headline(`the plan moves \`${name}\` ${where}`, "the plan moves the same code twice");
   return createDiagnostic("RVN451", message, span, {
     label: "moved again here",
-    related: [{ message: `first moved to \`${earlier}\` here`, span: earlierSpan }],
+    related: [earlier],
   });
 }
 

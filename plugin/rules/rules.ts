@@ -1,5 +1,7 @@
 /** The rule lists. The planner iterates over them and knows no rule by name. */
 import { partitionedSequence } from "./composition/partitionedSequence.ts";
+import { mergedSequences } from "./composition/mergedSequences.ts";
+import { soleLog } from "./composition/soleLog.ts";
 import { sequenceChains } from "./composition/sequenceChains.ts";
 import { startupDurability } from "./composition/startupDurability.ts";
 import { asymmetric } from "./decoupling/asymmetric.ts";
@@ -38,9 +40,11 @@ export const partitioningRules: readonly PartitioningRule[] = [
 /** Every one of these rules must hold for the components of a plan. They are checked in this order. */
 export const compositionRules: readonly CompositionRule[] = [
   partitionedSequence,
+  mergedSequences,
   startupDurability,
   durableHelpers,
   sequenceChains,
   sharedForwards,
   loggedForwards,
+  soleLog,
 ];

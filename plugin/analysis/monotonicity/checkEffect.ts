@@ -18,6 +18,8 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
   if (update?.kind === "nothing") return undefined;
   return (
     (update?.kind === "blocker" && update.blocker.kind === "not-a-join" ? update.blocker : undefined) ??
+    // No order makes it safe to send the entries that have arrived so far.
+    (effect.kind === "send" ? checkStateInOutput(component, rule) : undefined) ??
     checkIterationOrder(component, rule) ??
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }

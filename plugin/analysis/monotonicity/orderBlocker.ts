@@ -18,7 +18,7 @@ interface StateDependent extends Place {
 export interface RepeatedKey {
   /** The field of the counter or of the mark. */
   readonly source: string;
-  readonly why: "goes-back" | "stands-still" | "obscured" | "unmarked" | "not-marked" | "other-key";
+  readonly why: "goes-back" | "stands-still" | "obscured" | "unmarked" | "not-marked" | "other-key" | "flag";
 }
 
 export type OrderBlocker =

@@ -25,7 +25,11 @@ export function explainRepeatedKey(
   const view = component.handlers.find(({ handler }) => handler.name === name);
   const write = view?.effects.find(({ effect }) => effect.id === id);
   const [key] = write?.effect.kind === "write" ? write.effect.cell.keys : [];
-  return write && key && (explainCounter(component, write, key) ?? explainMark(component, write));
+  return (
+    write &&
+    key &&
+    (explainCounter(component, write, key) ?? explainMark(component, write) ?? explainFlag(component, write))
+  );
 }
 
 type Explanation = ReturnType<typeof explainRepeatedKey>;
@@ -53,7 +57,19 @@ function explainMark({ writes }: ComponentView, write: EffectView): Explanation 
   )?.effect;
   if (own === undefined) return undefined;
   const { field } = own.cell;
+  if (tested.some((cell) => cell.field === field && cell.aspect !== "has")) return undefined;
   const removal = writes.find((one) => !keepsPresent(one, own.cell));
   if (removal !== undefined) return { source: field, why: "unmarked", span: removal.effect.span };
   return { source: field, why: accompanies(own, [write]) ? "other-key" : "not-marked", span: own.span };
+}
+
+/** Explains a guard that tests the value of an entry, such as a flag, which is no mark because it can be false again. */
+function explainFlag({ writes }: ComponentView, write: EffectView): Explanation {
+  const tested = write.effect.guard.flatMap(({ term }) => cellsRead(term)).filter(({ keys }) => keys.length > 0);
+  const own = writes.find(
+    ({ handler, effect }) => handler === write.handler && tested.some((cell) => isSamePlace(effect.cell, cell)),
+  )?.effect;
+  if (own === undefined) return undefined;
+  const other = writes.find(({ effect }) => effect !== own && effect.cell.field === own.cell.field)?.effect;
+  return { source: own.cell.field, why: "flag", span: (other ?? own).span };
 }

@@ -9,7 +9,7 @@
  *   (`analysis/monotonicity`). Every write is a join. State appears only in monotone conditions, never in a payload, a
  *   destination or the key of a write. An effect that such a condition guards fires once per key and is a function of
  *   that key. Every handler that can make the condition true also tests it, or else the testing handler has no other
- *   effect and is parked until the entry exists.
+ *   effect and is parked until the entry exists. An effect that C2 forwards to a third component counts as its own.
  * - No output of C2 leads to a message for another component that follows the same handlers in order.
  * - A forwarded fragment cannot throw, unless it is its whole handler. It writes nothing durable, because a log is
  *   ordered.
@@ -64,6 +64,7 @@
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
 import { names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
+import { findHandler } from "../../model/protocol.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { wakesOf, resolveParking, uniqueKeysOf } from "./parking.ts";
@@ -87,7 +88,11 @@ export const monotonic: DecouplingRule = {
     if (durable.length > 0) return { kind: "refused", refusals: durable };
     const forwarded = split.slices.map(({ name }) => name);
     const unique = uniqueKeysOf(step, split);
-    const handlers = split.receiver.role.handlers.map((handler) => {
+    // Effects that an earlier step moved out of the direct handlers still depend on this component's state.
+    const direct = step.handlers.map(({ handler }) => handler);
+    const handlers = split.receiver.role.handlers.map((projected) => {
+      const handler =
+        (direct.includes(projected.name) ? findHandler(step.role, projected.name) : undefined) ?? projected;
       const key = unique.get(handler.name)?.key;
       return key === undefined ? handler : { ...handler, identifiedBy: key };
     });

@@ -262,6 +262,11 @@ function describeRepetition({ source, why }: RepeatedKey, field: string): Pick<R
         label: `this does not run for every entry of \`${field}\``,
         help: `add the key to \`${source}\` whenever an entry is made`,
       };
+    case "flag":
+      return {
+        label: `this may store a value that lets a key pass the test of \`${source}\` again`,
+        help: `make \`${source}\` a \`Set\` of keys that only grows`,
+      };
     case "other-key":
       return {
         label: `the key of \`${field}\` does not determine this key`,

@@ -91,20 +91,17 @@ export function findVolatile(role: Role): string | undefined {
 
 /**
  * Refuses a durable write or append in one of several fragments of an activation. The downstream component logs each fragment
- * and releases its messages separately, so a crash could keep one and lose another.
+ * and releases its messages separately, so a crash could keep one and lose another. Even a volatile write counts, because
+ * a later activation could reveal it before the record is stable.
  */
 export function refuseDividedRecord(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const found = split.slices.flatMap((slice) => {
     const body = findHandler(step.role, slice.handler)?.body;
     const durable = durableEffectOf(step, slice);
     if (body === undefined || durable === undefined) return [];
-    const outlasts = (one: SplitSlice): boolean =>
-      body.effects.some(
-        (effect) => one.slice.effects.includes(effect.id) && (effect.kind === "send" || isDurable(step.role, effect)),
-      );
     const isDivided =
       !runsOnce(body.root, slice.slice.region) ||
-      split.slices.some((one) => one !== slice && mayBothRun(body, one, slice) && outlasts(one));
+      split.slices.some((one) => one !== slice && mayBothRun(body, one, slice));
     if (!isDivided) return [];
     return refuse(split, slice, durable, {
       summary: "a crash could keep half of an activation",

@@ -90,8 +90,12 @@ export function refuseForgottenBetween(step: DecouplingStep, split: Split): read
 
 /** Tests whether one activation may reach both slices. */
 export function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
-  if (one.handler !== other.handler) return false;
-  const guardsOf = ({ slice: { effects } }: SplitSlice): readonly (readonly Condition[])[] =>
+  return one.handler === other.handler && mayBothHappen(body, one.slice.effects, other.slice.effects);
+}
+
+/** Tests whether one activation may perform effects of both lists. */
+export function mayBothHappen(body: HandlerBody, one: readonly number[], other: readonly number[]): boolean {
+  const guardsOf = (effects: readonly number[]): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);
   return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
 }

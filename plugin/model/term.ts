@@ -255,7 +255,8 @@ export function termsWithin(term: Term, inside: (term: Term) => readonly Term[] 
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (found.has(next)) continue;
     found.add(next);
-    pending.push(...inside(next).toReversed());
+    const parts = inside(next);
+    for (let i = parts.length - 1; i >= 0; i -= 1) pending.push(parts[i] as Term);
   }
   return [...found];
 }

@@ -23,13 +23,22 @@ const REFUSALS: { readonly [number: string]: readonly [code: string, at: string]
   "15": ["RVN241", "from.finished("],
   // This plan is safe, but no rule covers a join whose two sides have separate marks.
   "19": ["RVN220", "watchers.has(from.id)"],
-  "20": ["RVN303", "this.balances.get(account)"],
+  "20": ["RVN303", "this.adjust(m.target"],
   "28": ["RVN332", "from.sealed("],
   "31": ["RVN210", "f.propose("],
   "33": ["RVN303", "this.versions.get(m.dependsOn.key)"],
   "34": ["RVN302", "this.matchIndex.values()"],
   "37": ["RVN224", "c.startView("],
   "39": ["RVN215", "from.deleted("],
+  "43": ["RVN303", "this.credit(m.payee"],
+  "44": ["RVN225", "c.certificate("],
+  "45": ["RVN219", "this.xid = (this.xid + 1) % 4"],
+  "46": ["RVN330", "this.term = m.term"],
+  "47": ["RVN335", "const bids ="],
+  "48": ["RVN335", "const winner ="],
+  "49": ["RVN332", "total += n"],
+  "50": ["RVN206", "JSON.parse(m.json)"],
+  "51": ["RVN216", "this.values.set(key, value)"],
 };
 
 const protocols = readdirSync(FOLDER).map((name) => {

@@ -1,5 +1,6 @@
 import type { Effect } from "../../model/effect.ts";
-import { cellsRead, printCell, type Cell, type Term } from "../../model/term.ts";
+import { sortOf } from "../../model/comprehension.ts";
+import { cellsRead, printCell, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isInside, locationOf } from "./terms/locations.ts";
@@ -18,8 +19,8 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
   if (update?.kind === "nothing") return undefined;
   return (
     (update?.kind === "blocker" && update.blocker.kind === "not-a-join" ? update.blocker : undefined) ??
-    // No order makes it safe to send the entries that have arrived so far.
-    (effect.kind === "send" ? checkStateInOutput(component, rule) : undefined) ??
+    // Sorted entries have no order of arrival, but they are still only those that have arrived so far.
+    (isSorted(component, effect) ? checkStateInOutput(component, rule) : undefined) ??
     checkIterationOrder(component, rule) ??
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }
@@ -35,6 +36,10 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
     checkConditionKeys(component, rule) ??
     checkEdgeTriggered(component, rule, rules)
   );
+}
+
+function isSorted(component: ComponentView, effect: Effect): boolean {
+  return operandsOf(component, effect).some(({ term }) => termsWithin(term).some((one) => sortOf(one) !== undefined));
 }
 
 function nameOf({ handler }: Rule): string {

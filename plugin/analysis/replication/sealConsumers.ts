@@ -51,7 +51,7 @@ export function findOrderDependence(
   protocol: Protocol,
   role: Role,
   handler: Handler,
-  { column: { path }, isKey, isList }: Seal,
+  { column: { path }, isKey, isList }: Omit<Seal, "term">,
 ): OrderDependence | undefined {
   const stored = new Map<string, StoredSource>();
   const inherit = (source: StoredSource): void => void stored.set(JSON.stringify(source), source);

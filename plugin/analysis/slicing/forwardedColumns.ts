@@ -5,7 +5,7 @@
 import type { Forward } from "../../model/component.ts";
 import type { ValueFacts } from "../../model/effect.ts";
 import type { Column, Handler } from "../../model/protocol.ts";
-import { termsWithin, type Term } from "../../model/term.ts";
+import { memoise, termsWithin, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { freshName } from "./freshNames.ts";
@@ -58,6 +58,8 @@ function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean 
   return primitive && term !== undefined && termsWithin(term).some(varies);
 }
 
-function termsIn({ body }: Handler): readonly Term[] {
-  return (body?.effects ?? []).flatMap(termsOf).flatMap((term) => termsWithin(term));
-}
+/** Lists the terms of a handler's effects. The effects share most of them, so one walk visits each once. */
+const termsIn = memoise(({ body }: Handler): readonly Term[] => {
+  const args = [...new Set((body?.effects ?? []).flatMap(termsOf))];
+  return termsWithin({ kind: "pure", name: "array", args, injective: false }).slice(1);
+});

@@ -100,6 +100,16 @@ export function analyseClasses(
     return parameter && describe(checker.getTypeOfSymbol(parameter));
   };
 
+  // The interpreter asks at every execution of a send.
+  const replies = new Map<string, Schema | undefined>();
+  const replyOf = (role: string, message: string): Schema | undefined => {
+    const key = `${role} ${message}`;
+    if (replies.has(key)) return replies.get(key);
+    const owner = roles.find(({ name }) => name === role)?.node;
+    const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
+    return replies.set(key, type && describe(replyType(type, checker))).get(key);
+  };
+
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {
     const name = method.getName();
     const from = trigger.kind === "message" ? method.getParameters()[1] : undefined;
@@ -212,11 +222,7 @@ export function analyseClasses(
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner === undefined || memberType(owner, member) !== undefined;
       },
-      replyOf: (role, message) => {
-        const owner = roles.find(({ name }) => name === role)?.node;
-        const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
-        return type && describe(replyType(type, checker));
-      },
+      replyOf,
       classNamed: (name) => {
         const node = own.get(name);
         return node && desugared.classSlot(node);

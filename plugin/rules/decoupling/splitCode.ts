@@ -5,6 +5,7 @@ import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
 import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
@@ -18,8 +19,8 @@ import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
 export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
-/** Slices the effects on the new component's state out of the other components' handlers. */
-export function prepareForwards(step: DecouplingStep): Prepared {
+/** Slices the effects on the new component's state out of the other components' handlers. Three rules ask for the same split. */
+export const prepareForwards = memoise((step: DecouplingStep): Prepared => {
   const fragments = statefulFragments(step);
   const upstreamAccesses = refuseUpstreamAccess(step);
   if (upstreamAccesses.length > 0) return { refusals: upstreamAccesses };
@@ -35,7 +36,7 @@ export function prepareForwards(step: DecouplingStep): Prepared {
     role: projectComponent(step.role, { handlers: handlersOf(step), left: step.left, forwarded: slices }),
   };
   return checkSplit(step, { slices, senders, receiver });
-}
+});
 
 /** Slices the effects on the state of `to` out of the new component's handlers. */
 export function prepareReturns(step: DecouplingStep, to: OtherComponent): Prepared {

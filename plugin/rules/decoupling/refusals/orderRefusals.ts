@@ -205,7 +205,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         summary: "the order of arrival is observable",
         label: `this depends on the insertion order of \`${blocker.cell.field}\``,
         otherLabel: "the order is used here",
-        note: `forwards reach \`${component}\` in any order, so \`${name}\` could see the entries in a different order than the original node.`,
+        note: `forwards reach \`${component}\` in any order, so \`${name}\` could see other entries than the original node, or see them in another order.`,
         help: "test only for the presence of entries, and compute outputs from the key alone",
       };
     case "timer":

@@ -3,6 +3,7 @@
  * offered.
  */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import type { LocalVariable } from "../frontend/regions/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -12,6 +13,7 @@ export interface FixContext {
   readonly plans: readonly RequestedPlan[];
   /** The source of the protocol and its plan, keyed by the paths that spans use. */
   readonly texts: ReadonlyMap<string, string>;
+  readonly localsAt: (span: Span) => readonly LocalVariable[];
 }
 
 /** Proposes candidate fixes for a diagnostic, best first. It must be cheap and does not validate them. */

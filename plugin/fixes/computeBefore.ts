@@ -1,8 +1,9 @@
 /** Proposes to hoist a state read into a local before the moved statement, so that its value is forwarded. */
 import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { Access, HandlerBody, Operand, Region } from "../model/effect.ts";
-import { contains, isSameSpan, type Span } from "../model/span.ts";
+import type { LocalVariable } from "../frontend/regions/localsAt.ts";
+import type { Access, HandlerBody, Region } from "../model/effect.ts";
+import { contains, type Span } from "../model/span.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 
 export function computeBefore({ span }: Diagnostic, context: FixContext): readonly Fix[] {
@@ -10,12 +11,12 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
     role.handlers.flatMap((handler): readonly Fix[] => {
       const { body } = handler;
       const reads = body === undefined ? [] : readsOnly(body, span);
-      const operand = body && operandsIn(body.root).find((one) => isSameSpan(one.span, span));
-      if (body === undefined || operand === undefined || reads.length === 0) return [];
+      if (body === undefined || reads.length === 0) return [];
       const name = freshName(operandName({ reads }), visibleNames(context.protocol, role, handler));
       const text = textOf(context, span);
       return statementsAround(context, body.root, span)
-        .filter((statement) => isUnchangedSince(body, statement.span, reads) && seesSameLocals(statement, operand))
+        .filter((statement) => isUnchangedSince(body, statement.span, reads))
+        .filter((statement) => context.localsAt(span).every((local) => isFixedIn(statement, local)))
         .map((statement) => ({
           title: `Compute the value in a local \`${name}\` before the statement`,
           edits: [
@@ -64,19 +65,7 @@ function isUnchangedSince(body: HandlerBody, statement: Span, reads: readonly Ac
   );
 }
 
-/** Tests whether each local name of the operand has the same value before the statement. */
-function seesSameLocals({ uses, changes }: Region, operand: Operand): boolean {
-  return operand.uses.every(
-    (name) =>
-      !changes.includes(name) &&
-      uses.some(
-        (use) => use.name === name && !use.isReassigned && use.occurrences.some((one) => contains(operand.span, one)),
-      ),
-  );
-}
-
-/** Lists the operands in a region, with their parts. */
-function operandsIn({ operands, children }: Region): readonly Operand[] {
-  const withParts = (operand: Operand): readonly Operand[] => [operand, ...(operand.parts ?? []).flatMap(withParts)];
-  return [...operands.flatMap(withParts), ...children.flatMap(operandsIn)];
+/** Tests whether a variable is the same one, with the same contents, before a statement and inside it. */
+function isFixedIn({ span, changes }: Region, { name, declaredAt, isReassigned }: LocalVariable): boolean {
+  return declaredAt < span.start && !isReassigned && !changes.includes(name);
 }

@@ -3,6 +3,7 @@ import { withLineEndings } from "../diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf } from "../frontend/project/withEdits.ts";
+import { localsAt } from "../frontend/regions/localsAt.ts";
 import type { FixContext } from "./candidate.ts";
 import { checkFix, type Baseline, type Compile } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";
@@ -28,7 +29,7 @@ export function offerFixes(
   compile: Compile,
   isSelected: (diagnostic: Diagnostic) => boolean = () => true,
 ): readonly Diagnostic[] {
-  const context: FixContext = { protocol, plans, texts: textsOf(open) };
+  const context: FixContext = { protocol, plans, texts: textsOf(open), localsAt: (span) => localsAt(open, span) };
   const proposed = diagnostics.map((diagnostic) =>
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],
   );

@@ -25,7 +25,9 @@ export function originOf({ root }: HandlerBody, id: number, offends: (value: Ter
   const earlier = around.flatMap(({ children }, i) =>
     children.slice(0, children.findIndex((one) => one === around[i + 1]) + 1).slice(0, -1),
   );
-  const statement = earlier.findLast(gives);
+  const findsItOffending = ({ uses }: Region): boolean =>
+    uses.some(({ name, term }) => name === use.name && term !== undefined && offends(term));
+  const statement = earlier.findLast((one) => gives(one) && !findsItOffending(one));
   return statement && pathTo(statement, (one) => contains(statement.span, one.span) && gives(one)).at(-1)?.span;
 }
 

@@ -129,7 +129,7 @@ it("refuses a message that is sent both once and per entry", () => {
 
 it("refuses the textbook acceptor, which raises its ballot in a keyed handler", () => {
   const textbook = acceptor(SORTED_MAP).replace("this.log.set", "this.ballot = m.ballot; this.log.set");
-  expect(refused(textbook)).toEqual(["RVN330 this.log.set(m.slot,"]);
+  expect(refused(textbook)).toEqual(["RVN330 this.ballot = m.ball"]);
 });
 
 it("gives the coordinator a name that no component has", () => {
@@ -211,7 +211,7 @@ it("refuses a one-shot timer that writes replicated state", () => {
   @On() wait(m: { slot: number }): void { this.timers.due.set(5, String(m.slot)); }
   @After("due") due(): void { this.ballot += 1; }`,
   );
-  expect(refused(source)).toEqual(["RVN330 due", "RVN338 due"]);
+  expect(refused(source)).toEqual(["RVN330 this.ballot += 1", "RVN338 due"]);
 });
 
 it("refuses sequenced forwards to a partially partitioned component", () => {

@@ -5,7 +5,6 @@
  * The routing table: the component that handles each message, and the key that selects a partition.
  */
 import type { RoutingTable } from "riven/runtime";
-import type { Replica } from "../protocol.ts";
 
 export const routing: RoutingTable = {
   messages: "889d2d4d15eb132e",
@@ -67,7 +66,7 @@ export const routing: RoutingTable = {
                 sealed: [
                   {
                     path: ["prepared"],
-                    order: ((a: { readonly slot: number }, b: { readonly slot: number }) => a.slot - b.slot) satisfies (...entries: NonNullable<Parameters<Replica["suspended"]>[0]["prepared"]>[number][]) => number,
+                    order: (a: { readonly slot: number }, b: { readonly slot: number }) => a.slot - b.slot,
                   },
                 ],
               },

@@ -218,3 +218,21 @@ test("searches for fixes only on request, and within a budget", () => {
   expect(compiled).toBe(MAX_CHECKED);
   expect(offered.flatMap(({ fixes }) => fixes)).toEqual([]);
 });
+
+it.each([
+  ["id", 1],
+  ["op", 0],
+])("hoists a read under `op` out of a callback with the parameter %s in %i ways", (parameter, count) => {
+  const { files } = readFixture("fanout-reads-the-term-in-a-callback");
+  const protocol = (files["protocol.ts"] ?? "")
+    .replace(
+      "@On() elect(",
+      "private readonly terms = new Map<string, number>();\n@On() raise(m: { op: string }): void { this.terms.set(m.op, 1); }\n@On() elect(",
+    )
+    .replace(
+      /this\.members\.ids\.forEach.*/,
+      `const { op } = m;\n    this.members.ids.forEach((${parameter}) => this.members.at(${parameter}).announced({ op: m.op, term: (this.terms.get(op) ?? 0) + ${parameter}.length }));`,
+    );
+  const offered = titles({ files: { ...files, "protocol.ts": protocol } });
+  expect(offered.filter((title) => title.startsWith("Compute"))).toHaveLength(count);
+});

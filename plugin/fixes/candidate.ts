@@ -3,7 +3,7 @@
  * offered.
  */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { LocalVariable } from "../frontend/regions/localsAt.ts";
+import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";

@@ -1,7 +1,7 @@
 /** Proposes to hoist a state read into a local before the moved statement, so that its value is forwarded. */
 import { freshName, operandName, visibleNames } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { LocalVariable } from "../frontend/regions/localsAt.ts";
+import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Access, HandlerBody, Region } from "../model/effect.ts";
 import { contains, type Span } from "../model/span.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";

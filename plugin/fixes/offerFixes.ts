@@ -3,7 +3,7 @@ import { withLineEndings } from "../diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf } from "../frontend/project/withEdits.ts";
-import { localsAt } from "../frontend/regions/localsAt.ts";
+import { localsAt } from "../frontend/localsAt.ts";
 import type { FixContext } from "./candidate.ts";
 import { checkFix, type Baseline, type Compile } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";

@@ -40,7 +40,7 @@ export function partitionComponent(
     const forward = forwards[i];
     return forward === undefined || !fragments.includes(forward) ? [] : [{ name: forward.name, handler, slice }];
   });
-  // Every partition runs a recovery handler and forwards its moved sends, so the rules must judge those too.
+  // Every partition runs a recovery handler and forwards its moved sends, so the rules must check those too.
   const unseen = left.filter(({ handler }) => findHandler(role, handler)?.trigger.kind !== "recover");
   const step: PartitioningStep = {
     protocol,

@@ -118,7 +118,7 @@ function printRole(
     ...printProperty(
       "      ",
       "timers",
-      components.flatMap((component) => printTimers(role, component, names)),
+      components.flatMap((component) => printTimers(role, component)),
     ),
     "    },",
   ];
@@ -187,7 +187,7 @@ function breakArrow(property: string): string {
     : property.replace(") => ", ") =>\n  ");
 }
 
-function printTimers(role: Role, component: Component, names: RoutingNames): readonly string[] {
+function printTimers(role: Role, component: Component): readonly string[] {
   return component.handlers
     .filter((name) => findHandler(role, name)?.trigger.kind !== "message")
     .flatMap((name) =>

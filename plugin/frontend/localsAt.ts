@@ -1,9 +1,9 @@
 /** Resolves the local variables in a piece of source for code that has only its span. */
 import { ts } from "ts-morph";
-import type { Span } from "../../model/span.ts";
-import type { OpenProject } from "../project/project.ts";
-import { relativePath } from "../syntax/source/relativePath.ts";
-import { variablesIn } from "./locals.ts";
+import type { Span } from "../model/span.ts";
+import type { OpenProject } from "./project/project.ts";
+import { relativePath } from "./syntax/source/relativePath.ts";
+import { variablesIn } from "./regions/locals.ts";
 
 export interface LocalVariable {
   readonly name: string;

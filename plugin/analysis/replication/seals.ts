@@ -19,7 +19,7 @@ export interface Seal {
   /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
   /** The reason why the merged elements cannot be sorted as the sender sorted them. Absent if it did not sort them. */
-  readonly obstacle?: "ties" | "incomparable" | "dropped";
+  readonly sortBlocker?: "ties" | "incomparable" | "dropped";
 }
 
 /** A column that depends on partitioned state but is not a union over the partitions. */
@@ -70,7 +70,9 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   // A map, set or record iterates in the order of the list that it is built from.
   const sorting = only === undefined ? undefined : orderOf(term, only, state);
   const ordered =
-    typeof sorting === "object" ? { column: { path, ...sorting } } : { column, ...(sorting && { obstacle: sorting }) };
+    typeof sorting === "object"
+      ? { column: { path, ...sorting } }
+      : { column, ...(sorting && { sortBlocker: sorting }) };
   const kind = comprehensionOf(term)?.kind ?? "array";
   if (kind === "array") {
     const isKey = (at: readonly string[]): boolean => only !== undefined && holdsKey(only, at);
@@ -103,7 +105,11 @@ function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"
  * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it must be a
  * total order, which ends with the key of an entry, and the elements must still hold the values that it compares.
  */
-function orderOf(term: Term, item: EntryItem, state: PartitionedState): { readonly order: string } | Seal["obstacle"] {
+function orderOf(
+  term: Term,
+  item: EntryItem,
+  state: PartitionedState,
+): { readonly order: string } | Seal["sortBlocker"] {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;

@@ -307,14 +307,14 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
   const { effect } = send;
   const body = findHandler(step.role, send.handler)?.body;
   const built = body && originOf(body, effect.id, (term) => printTerm(term) === printTerm(seal.term));
-  const obstacle = seal.obstacle && describeObstacle(seal.obstacle, column);
+  const sortBlocker = seal.sortBlocker && describeSortBlocker(seal.sortBlocker, column);
   const observer =
     seen === undefined
       ? `\`${receiver}\` is external, so it can observe the order of ${column}`
       : `\`${receiver}.${seen.handler}\` depends on the order of ${source}`;
   // A sender that sorts has meant to fix the order, so its comparator is what must change.
   const [primary, ...related] =
-    obstacle === undefined
+    sortBlocker === undefined
       ? [
           { message: observer, span: seen?.span ?? effect.span },
           ...(seen === undefined
@@ -322,7 +322,7 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
             : [{ message: `each partition sends its own entries of ${column} here`, span: effect.span }]),
         ]
       : [
-          { message: obstacle.label, span: built ?? effect.span },
+          { message: sortBlocker.label, span: built ?? effect.span },
           ...((seen ?? built) === undefined ? [] : [{ message: observer, span: seen?.span ?? effect.span }]),
         ];
   return refuse(step, {
@@ -335,16 +335,16 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
     help:
-      obstacle?.help ??
+      sortBlocker?.help ??
       `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`,
   });
 }
 
-function describeObstacle(
-  obstacle: NonNullable<Seal["obstacle"]>,
+function describeSortBlocker(
+  sortBlocker: NonNullable<Seal["sortBlocker"]>,
   column: string,
 ): { readonly label: string; readonly help?: string } {
-  switch (obstacle) {
+  switch (sortBlocker) {
     case "ties":
       return { label: `two entries of ${column} may tie in this sort` };
     case "incomparable":

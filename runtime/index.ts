@@ -17,11 +17,13 @@ export { type Contract, contractOf, findIncompatibility } from "./cluster/contra
 export {
   declaredMembership,
   deployMembership,
+  type Membership,
   type Placement,
   placeProcesses,
   type Program,
   serverInstances,
 } from "./cluster/deployCluster.ts";
+export { findAgeProblem, nextGeneration } from "./cluster/history.ts";
 export type { HostCoordination } from "./coordination/hostCoordination.ts";
 export { mergePayloads } from "./coordination/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./durability/dataDirectory.ts";
@@ -42,7 +44,13 @@ export { OwnershipError } from "./host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";
 export { NodeProcess, nodeShapeOf } from "./process/nodeProcess.ts";
 export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./process/operator.ts";
-export { type ProcessRecord, readProcessRecord, writeProcessRecord } from "./process/processDirectory.ts";
+export {
+  findStampProblem,
+  type ProcessRecord,
+  readProcessRecord,
+  testimonyOf,
+  writeProcessRecord,
+} from "./process/processDirectory.ts";
 export { jsonLog, type RunningNode, startNode, type StartNodeOptions } from "./process/startNode.ts";
 export { BackPressure } from "./relay/backPressure.ts";
 export { Relay } from "./relay/relay.ts";
@@ -78,6 +86,8 @@ export { addressOfLog, instanceDirectory, logPath } from "./storage/instanceDire
 export {
   type ComponentLayout,
   type Layout,
+  compareComponents,
+  compareKeyCode,
   componentName,
   layoutOf,
   readLayout,
@@ -142,6 +152,7 @@ export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
 export {
   coordinationKind,
+  describeHandler,
   resumptionOf,
   deadlineHandler,
   replyHandler,

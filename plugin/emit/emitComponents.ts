@@ -6,6 +6,7 @@ import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
+import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
@@ -67,7 +68,12 @@ export function emitComponents(
     new Set(role.fields.map(({ name }) => name));
   return [
     ...files,
-    emitRouting(protocol, rewrite, { ...options, folder, ending, viaPackage, sources }, membersOf),
+    emitRouting(
+      protocol,
+      rewrite,
+      { ...options, folder, ending, viaPackage, sources, keyCode: keyCodeOf(open, protocol) },
+      membersOf,
+    ),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
     emitIndex(protocol, rewrite, classes, { folder, ending, sources, hasSchema: options.schema !== undefined }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));

@@ -282,6 +282,10 @@ export class ApplicationClient<C> implements Client<C> {
         throw new NotSent(`${subject} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
       };
       if (signal?.aborted === true) refuse("it was aborted", signal.reason);
+      for (const option of ["deadline", "resend"] as const) {
+        const value = options[option];
+        if (value !== undefined && !(value >= 0)) refuse(`its ${option} is ${String(value)}, but must be at least 0`);
+      }
       const routed = this.#route({ to, handler, payload });
       if (typeof routed === "string") return refuse(routed);
       const ask = isAsk && (this.#askOf(to.role, routed.handler) ?? refuse("the handler is not marked @Ask()"));

@@ -158,7 +158,11 @@ export function openClients(
           ? "no role exchanges messages with it"
           : `${failed.placement.name}: ${failed.problem?.message ?? "no answer"}`;
       const isDown = failed !== undefined && !(failed.problem instanceof RefusedError);
-      const hint = isDown ? " riven cluster status shows whether the processes are running and initialised." : "";
+      const hint = reason.includes("certificate")
+        ? " The client and the processes need valid certificates from one authority."
+        : isDown
+          ? " riven cluster status shows whether the processes are running and initialised."
+          : "";
       throw new Error(`${name} cannot connect to any process of ${file.name}. ${reason}.${hint}`);
     },
   };

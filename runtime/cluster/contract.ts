@@ -2,7 +2,7 @@
 import type { Definitions, Schema } from "../../decorators/schema.ts";
 import { digest, tableVersion } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
-import { placementOf } from "../system/placement.ts";
+import { sampleOwners } from "../system/placement.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
 import { serverInstances } from "./deployCluster.ts";
 import { replyHandler, resumptionOf } from "../wire/reservedHandlers.ts";
@@ -29,9 +29,12 @@ export function contractOf(deployment: Deployment, code: string): Contract {
     Object.entries(described.handlers).map(([name, handler]) => ({ name: `${role}.${name}`, ...handler })),
   );
   const listedClients = [...roles.values()].filter(({ external, isOpen }) => external && !isOpen);
+  const owners = Object.values(table.roles)
+    .flatMap(({ components }) => Object.values(components))
+    .flatMap((route) => (route.partitions > 1 ? Object.values(sampleOwners(route)) : []));
   const routing = digest([
     tableVersion({ roles: table.roles }),
-    placementOf(deployment),
+    [...new Set(owners)].sort(),
     serverInstances(deployment).map(printInstance),
     listedClients.flatMap(({ nodes }) => nodes.map(printLogical)),
     handlers.map(({ name, senders }) => [name, ...senders.toSorted()].join()).sort(),
@@ -53,7 +56,7 @@ export function contractOf(deployment: Deployment, code: string): Contract {
 export function findIncompatibility(one: Contract, other: Contract): string | undefined {
   if (one.wire !== other.wire) return `the wire format has versions ${String(one.wire)} and ${String(other.wire)}`;
   if (one.routing !== other.routing)
-    return `the routing, the handlers or the membership differ (digests ${one.routing} and ${other.routing})`;
+    return `the routing, a key function, the handlers or the membership differ (digests ${one.routing} and ${other.routing})`;
   const changed = Object.keys(one.messages).find(
     (name) => !differByOptionalProperties(one.messages[name], other.messages[name], one, other, new Set()),
   );

@@ -24,8 +24,9 @@ export interface DataDirectory {
    * have opened their logs, and before they handle anything.
    *
    * @param starting True while other instances may still be opening their logs.
+   * @param stamp Replaces {@link Layout.stamp}.
    */
-  recordLogs(starting?: boolean): void;
+  recordLogs(starting?: boolean, stamp?: string): void;
   /**
    * Must be called before instances open their logs again during a run.
    *
@@ -115,7 +116,8 @@ function claimLayout(deployment: Deployment, directory: string): Claim {
   const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
   announceStart();
   return {
-    recordLogs: (starting = false) => record({ ...layoutOf(deployment, markLogs(directory, layout)), starting }),
+    recordLogs: (starting = false, stamp = layout.stamp) =>
+      record({ ...layoutOf(deployment, markLogs(directory, layout)), starting, stamp }),
     requireLogs: (instances) => {
       const lost = instances.flatMap((instance) => {
         const path = logPath(instance);

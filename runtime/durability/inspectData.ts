@@ -12,6 +12,7 @@ import { inspectLog } from "../storage/fileLog.ts";
 import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
 import {
   compareComponents,
+  compareKeyCode,
   compareMembers,
   componentName,
   type DataProblem,
@@ -32,16 +33,13 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
   const members = compareMembers(stored, expected, deployment);
   if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
   const problems = [...members, ...compareTypes(stored, expected)];
-  for (const [component, before] of Object.entries(stored.components)) {
-    const now = expected.components[component];
-    const text = now === undefined ? undefined : compareComponents(component, before, now);
-    if (text !== undefined) problems.push({ kind: "misplaced", text, component });
-  }
-  const hasMoved = stored.placement !== undefined && stored.placement !== expected.placement;
-  if (hasMoved && problems.length === 0 && holdsOneProcess(directory)) {
-    const [component = ""] = Object.keys(stored.components);
-    problems.push({ kind: "misplaced", text: "a function that a routing key calls has changed", component });
-  }
+  const compareEach = (compare: typeof compareComponents): readonly DataProblem[] =>
+    Object.entries(stored.components).flatMap(([component, before]) => {
+      const now = expected.components[component];
+      const text = now === undefined ? undefined : compare(component, before, now);
+      return text === undefined ? [] : [{ kind: "misplaced", text, component }];
+    });
+  problems.push(...compareEach(compareComponents));
   const fieldsByLog = new Map<string, ReadonlyMap<string, unknown>>();
   for (const path of stored.logs) {
     const instance = addressOfLog(path);
@@ -58,6 +56,7 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
       }
     }
   }
+  problems.push(...compareEach(compareKeyCode)); // after the stray entries, which say more
   problems.push(...inspectDecisions(deployment, stored, fieldsByLog), ...inspectOutboxes(deployment, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
@@ -185,10 +184,7 @@ function inspectType(
   return { kind: "changed", role, text };
 }
 
-/**
- * Checks the key functions by their results, which covers whatever they call or read. A change that moves no stored entry
- * loses nothing, and is accepted.
- */
+/** Checks the key functions by their results, which also covers what no digest can, such as the environment. */
 function inspectPlaces(
   { table }: Deployment,
   instance: InstanceAddress,
@@ -223,7 +219,7 @@ export function describeProblems(
     case "foreign":
       return (
         `${refusal} No command renames or removes a system, a role or a node. ` +
-        "Restore the name or the node in the source, or start without the state in an empty directory."
+        "Restore the name or the node in the source or the cluster file, or start without the state in an empty directory."
       );
     case "lost":
       return describeLostLogs(

@@ -587,12 +587,18 @@ export class ComponentHost {
       if (this.#durability === undefined) this.#emit([rejection], activations);
       else this.#durability.release([rejection], activations);
     }
-    if (!(error instanceof InputError)) this.#fail(handler, error, true); // #reject has reported an InputError
+    if (!(error instanceof InputError)) this.#fail(handler, error, true, rejection !== undefined); // #reject has reported an InputError
   }
 
-  #fail(handler: string, error: unknown, isRolledBack: boolean): void {
+  #fail(handler: string, error: unknown, isRolledBack: boolean, isAnswered = false): void {
     this.counters.failures++;
-    this.#options.onFailure({ instance: this.instance, handler, error, isRolledBack });
+    this.#options.onFailure({
+      instance: this.instance,
+      handler,
+      error,
+      isRolledBack,
+      ...(isAnswered && { isAnswered }),
+    });
   }
 
   #crash(handler: string, cause: unknown): void {

@@ -19,6 +19,8 @@ export interface ActivationFailure {
    * in a reaction or a callback undoes nothing.
    */
   readonly isRolledBack: boolean;
+  /** The error was sent to the asker, as the reply to a request. */
+  readonly isAnswered?: true;
 }
 
 /** An undeliverable message. */

@@ -1,4 +1,5 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
+import { describeHandler } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -298,12 +299,16 @@ function throwLater(error: Error): void {
   });
 }
 
-export function describeFailure({ instance, handler, error, isRolledBack }: ActivationFailure): string {
+export function describeFailure({ instance, handler, error, isRolledBack, isAnswered }: ActivationFailure): string {
+  const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
+  // The language's own errors are bugs, whose stacks matter. Any other is the handler's way of saying no.
+  const isBug = [TypeError, RangeError, ReferenceError, SyntaxError].some((kind) => error instanceof kind);
+  if (isAnswered === true && !isBug) return `${subject} rejected a request, and was rolled back. ${String(error)}`;
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const outcome = isRolledBack
-    ? "failed, was rolled back and sent nothing"
+    ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
     : "failed in a continuation, which undid nothing";
-  return `${printInstance(instance)}: ${handler} ${outcome}. ${detail}`;
+  return `${subject} ${outcome}. ${detail}`;
 }
 
 export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {

@@ -18,22 +18,20 @@ import type { Deployment } from "../system/deployment.ts";
 import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
 import { readGreeting } from "../transport/handshake.ts";
 import { SILENCE_TICKS, TICK_MILLISECONDS } from "../transport/link.ts";
-import type { Endpoint } from "../transport/tcpTransport.ts";
+import type { Endpoint, TcpTransportOptions } from "../transport/tcpTransport.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
 
 /** The durable side of a process. */
 export interface ProcessStore {
   /** The data directory. */
   readonly path: string;
-  /** The marks of the latest incarnations; see `Hello.lineage`. */
-  readonly lineage?: readonly string[] | undefined;
   /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
   beginIncarnation(): number | Promise<number>;
   /** Is called after the logs have been opened, and before anything is handled. */
   recordLogs(): void | Promise<void>;
 }
 
-export interface NodeProcessOptions extends Endpoint {
+export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness"> {
   /** Port 0 selects a free port. */
   readonly address: Address;
   /** All server processes, including this one. */
@@ -217,7 +215,6 @@ export class NodeProcess {
     const created = createTcpRuntime({
       ...this.#options,
       incarnation: number,
-      lineage: store.lineage,
       data: store.path,
       onStorageFailure: onFailure,
       siblings: {

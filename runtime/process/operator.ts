@@ -1,14 +1,14 @@
 /** The commands with which an operator inspects, formats and readmits the processes of a running cluster. */
 import { parseAddress, nodeOfProcess, requireProcess, type ClusterProcess } from "../cluster/clusterFile.ts";
 import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
-import { dial } from "../transport/connection.ts";
+import { dial, type Connection } from "../transport/connection.ts";
 import { greetingOf } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
 
 export type Command =
   | { readonly kind: "status" }
   /** Formats a directory that has never served. Its first incarnation will follow `incarnation`. */
-  | { readonly kind: "format"; readonly incarnation: number }
+  | { readonly kind: "format"; readonly incarnation: number; readonly generation?: string | undefined }
   /** Lets a formatted process serve. */
   | { readonly kind: "admit" };
 
@@ -20,6 +20,8 @@ export interface ProcessReport {
   readonly incarnation: number;
   /** Present while the process is running. */
   readonly nodeIncarnation?: number | undefined;
+  /** See `History.generation`. */
+  readonly generation?: string | undefined;
   readonly build: string;
   readonly awaits: readonly string[];
   /** The server processes that it should be connected to, but is not. */
@@ -44,21 +46,38 @@ function openOperator(options: AccessOptions): Access {
   return access;
 }
 
-async function ask({ file, security }: Access, process: ClusterProcess, command: Command): Promise<ProcessStatus> {
-  const { name, address } = process;
+/**
+ * Sends a command to a process, and returns its answer.
+ *
+ * @throws Error when the process is unreachable, or refuses the command.
+ */
+export function sendCommand(
+  { file, security }: Access,
+  process: ClusterProcess,
+  command: object,
+  signal?: AbortSignal,
+): Promise<object> {
+  return dial(parseAddress(process.address), security, signal, async (connection) => {
+    if (!isCertifiedFor(connection, process))
+      throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
+    connection.writeJson({ ...greetingOf(file.id), command: { ...command, process: process.name } });
+    const answer = await connection.readJson();
+    connection.close("answered");
+    if ("refused" in answer) throw new Error(String(answer.refused));
+    return answer;
+  });
+}
+
+export function isCertifiedFor({ identities }: Connection, process: ClusterProcess): boolean {
   const [role = "", ...id] = nodeOfProcess(process).split("/");
+  return identities?.includes(identityOf({ role, id: id.join("/") })) !== false;
+}
+
+async function ask(access: Access, process: ClusterProcess, command: Command): Promise<ProcessStatus> {
   try {
-    return await dial(parseAddress(address), security, undefined, async (connection) => {
-      if (connection.identities?.includes(identityOf({ role, id: id.join("/") })) === false)
-        throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
-      connection.writeJson({ ...greetingOf(file.id), command: { ...command, process: name } });
-      const answer = (await connection.readJson()) as ProcessReport | { readonly refused: string };
-      connection.close("answered");
-      if ("refused" in answer) throw new Error(answer.refused);
-      return answer;
-    });
+    return (await sendCommand(access, process, command)) as ProcessReport;
   } catch (error) {
-    return { name, state: "unreachable", problem: (error as Error).message };
+    return { name: process.name, state: "unreachable", problem: (error as Error).message };
   }
 }
 
@@ -157,9 +176,11 @@ export async function replaceProcesses(
     }
   }
   const again = "Run riven cluster replace again.";
+  const generations = statuses.flatMap((one) => (one.state === "unreachable" ? [] : (one.generation ?? [])));
+  const generation = generations.sort().at(-1);
   for (const process of replaced) {
     const seen = statuses.map((one) => (one.state === "unreachable" ? 0 : (one.seen[process.name] ?? 0)));
-    requireAnswers([await ask(access, process, { kind: "format", incarnation: Math.max(...seen) })], again);
+    requireAnswers([await ask(access, process, { kind: "format", incarnation: Math.max(...seen), generation })], again);
   }
   requireAnswers(await askAll(access, replaced, { kind: "admit" }), again);
 }

@@ -3,30 +3,33 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { objectOf, type ClusterFile, type ClusterProcess } from "../cluster/clusterFile.ts";
+import { HISTORY, SIGHTING, type History, type Sighting, type Testimony } from "../cluster/history.ts";
 import { takeDataDirectory, type DataDirectory } from "../durability/dataDirectory.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { diskFiles, parseJson, replaceFile } from "../storage/fileOperations.ts";
 import { findLogs } from "../storage/instanceDirectory.ts";
-import { LAYOUT_FILE } from "../storage/layout.ts";
+import { LAYOUT_FILE, readLayout, type Layout } from "../storage/layout.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import type { ProcessStore } from "./nodeProcess.ts";
-import { PROCESS_FILE } from "../storage/processFile.ts";
+import { holdsProcesses, PROCESS_FILE } from "../storage/processFile.ts";
 
 /** The number of incarnations whose marks are kept. */
 const LINEAGE = 256;
 
-export interface ProcessRecord {
+export interface ProcessRecord extends History {
   /** The cluster's id. */
   readonly cluster: string;
   readonly process: string;
   /** The instances whose state is in this directory. */
   readonly instances: readonly string[];
-  /** The latest process incarnation. */
-  readonly incarnation: number;
-  /** A random mark for each of the latest incarnations. */
-  readonly lineage?: readonly string[];
+  /** The latest incarnation of each peer that this process has been connected to. */
+  readonly seen?: { readonly [process: string]: Sighting } | undefined;
+  /** A peer that has found this directory to be an old copy. The process does not serve until that peer withdraws this. */
+  readonly refusedBy?: string | undefined;
+  /** The values of `Layout.stamp` that belong with this file: two while an incarnation begins. The empty text means none. */
+  readonly stamps?: readonly string[] | undefined;
   /** False until `riven cluster init` has formatted every process. */
   readonly admitted: boolean;
 }
@@ -36,8 +39,10 @@ const RECORD = objectOf({
   cluster: STRING,
   process: STRING,
   instances: { kind: "array", element: STRING },
-  incarnation: { kind: "number" },
-  "lineage?": { kind: "array", element: STRING },
+  ...HISTORY,
+  "seen?": { kind: "object", properties: [], index: { key: STRING, value: SIGHTING } },
+  "refusedBy?": STRING,
+  "stamps?": { kind: "array", element: STRING },
   admitted: { kind: "boolean" },
 });
 
@@ -56,6 +61,20 @@ export function readProcessRecord(directory: string): ProcessRecord | undefined 
 
 export function writeProcessRecord(directory: string, record: ProcessRecord): void {
   replaceFile(diskFiles, directory, PROCESS_FILE, `${JSON.stringify(record, null, 2)}\n`);
+}
+
+/** Returns what the process of a directory tells a peer. */
+export function testimonyOf({ incarnation, lineage, generation, seen = {} }: ProcessRecord, peer: string): Testimony {
+  return { incarnation, lineage, generation, recalls: Object.hasOwn(seen, peer) ? seen[peer] : undefined };
+}
+
+/** Describes a layout, and with it a set of logs, that comes from another directory or another time than the record. */
+export function findStampProblem({ stamps, process }: ProcessRecord, { stamp = "" }: Layout): string | undefined {
+  if (stamps === undefined || stamps.includes(stamp)) return undefined;
+  return (
+    `has a ${LAYOUT_FILE} and a ${PROCESS_FILE} that come from different directories or times. Nothing was changed. ` +
+    `Restore the whole directory, or empty it and run riven cluster replace ${process}.`
+  );
 }
 
 export class ProcessDirectory implements ProcessStore {
@@ -85,10 +104,6 @@ export class ProcessDirectory implements ProcessStore {
     return this.#record;
   }
 
-  get lineage(): readonly string[] | undefined {
-    return this.#record?.lineage;
-  }
-
   /** @throws Error when the directory is in use, belongs to another process, or does not fit the deployment. */
   async open(): Promise<void> {
     diskFiles.makeDirectory(this.path);
@@ -101,28 +116,37 @@ export class ProcessDirectory implements ProcessStore {
   }
 
   /** Prepares an empty directory, whose first incarnation will follow `incarnation`. */
-  async format(incarnation: number): Promise<void> {
+  async format(incarnation: number, generation?: string): Promise<void> {
     if (this.#record === undefined) {
       rmSync(join(this.path, LAYOUT_FILE), { force: true }); // from an interrupted attempt
       await this.#take();
     }
-    this.#write({ ...this.#blank, incarnation: Math.max(incarnation, this.#record?.incarnation ?? 0) });
+    this.#write({ ...this.#blank, generation, incarnation: Math.max(incarnation, this.#record?.incarnation ?? 0) });
   }
 
   admit(): void {
-    if (this.#record !== undefined) this.#write({ ...this.#record, admitted: true });
+    this.update({ admitted: true });
+  }
+
+  /** Changes the record of a directory that is formatted and still locked. */
+  update(changes: Partial<ProcessRecord>): void {
+    if (this.#record !== undefined && this.#lock !== undefined) this.#write({ ...this.#record, ...changes });
   }
 
   beginIncarnation(): number {
     const record = this.#record ?? this.#blank;
     this.#data?.requireLogs(this.#instances);
-    const lineage = [...(record.lineage ?? []), randomBytes(6).toString("base64url")].slice(-LINEAGE);
-    this.#write({ ...record, incarnation: record.incarnation + 1, lineage });
+    const mark = randomBytes(6).toString("base64url");
+    const lineage = [...(record.lineage ?? []), mark].slice(-LINEAGE);
+    const stamps = [readLayout(this.path)?.stamp ?? "", mark];
+    this.#write({ ...record, incarnation: record.incarnation + 1, lineage, stamps });
     return record.incarnation + 1;
   }
 
   recordLogs(): void {
-    this.#data?.recordLogs();
+    const stamps = this.#record?.stamps?.slice(-1);
+    this.#data?.recordLogs(false, stamps?.[0]);
+    this.update({ stamps });
   }
 
   release(): void {
@@ -142,6 +166,8 @@ export class ProcessDirectory implements ProcessStore {
   #findProblem(): string | undefined {
     const [record, expected] = [this.#record, this.#blank];
     if (record === undefined) {
+      if (holdsProcesses(this.path))
+        return `holds the directories of several processes. Nothing was changed. Name that of ${expected.process}.`;
       if (findLogs(this.path).length === 0) return undefined;
       return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven cluster scatter prepares the data of riven run for a cluster.`;
     }
@@ -154,7 +180,8 @@ export class ProcessDirectory implements ProcessStore {
         "Nothing was changed. riven cluster move transfers an instance with its data."
       );
     }
-    if (existsSync(join(this.path, LAYOUT_FILE))) return undefined;
+    const layout = existsSync(join(this.path, LAYOUT_FILE)) ? readLayout(this.path) : undefined;
+    if (layout !== undefined) return findStampProblem(record, layout);
     return `has lost ${LAYOUT_FILE}. Nothing was changed. Restore the directory, or empty it and run riven cluster replace ${record.process}.`;
   }
 }

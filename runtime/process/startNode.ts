@@ -14,6 +14,7 @@ import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { startMonitor, type Monitor } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
 import type { Command, ProcessReport } from "./operator.ts";
+import { PeerWitness } from "./peerWitness.ts";
 import { ProcessDirectory } from "./processDirectory.ts";
 
 /** The options of {@link startNode}. */
@@ -36,7 +37,7 @@ export interface StartNodeOptions extends Program, AccessOptions {
 export interface RunningNode {
   /** True while the process runs in a node incarnation, as `/readyz` reports. */
   readonly isReady: boolean;
-  /** Resolves after {@link stop}. Rejects if the storage fails, after which the process serves nothing. */
+  /** Resolves after {@link stop}. Rejects if the storage fails or proves to be an old copy, after which the process serves nothing. */
   readonly stopped: Promise<void>;
   /** Finishes the accepted work, disconnects, and syncs and seals the logs. */
   stop(): Promise<void>;
@@ -110,6 +111,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   const stop = (failure?: Error): Promise<void> =>
     (stopping ??= (async () => {
       unwatch();
+      witness.close();
+      if (failure !== undefined) process.current?.transport.abort();
       // A log that has failed never completes its sync, so nothing is drained.
       await process.stop(failure === undefined);
       await commands;
@@ -119,6 +122,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     })());
   let storageFailure: Error | undefined;
   const fail = (error: Error): void => void stop((storageFailure ??= error));
+  const witness: PeerWitness = new PeerWitness({ access, name, directory, log, onFailure: fail });
 
   const report = (): ProcessReport => {
     const { record } = directory;
@@ -126,14 +130,24 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     const neighbours = current?.transport.neighbours ?? [];
     const inView = process.shape.volatile.map((other, index) => [other, current?.agreement.view[index] ?? 0] as const);
     const seen = new Map(neighbours.map(({ placement, link }) => [placement.name, link.incarnation]));
-    for (const [other, incarnation] of inView) seen.set(other, Math.max(incarnation, seen.get(other) ?? 0));
+    const recorded = Object.entries(record?.seen ?? {}).map(
+      ([other, { incarnation }]) => [other, incarnation] as const,
+    );
+    for (const [other, incarnation] of [...inView, ...recorded])
+      seen.set(other, Math.max(incarnation, seen.get(other) ?? 0));
     return {
       name,
       state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : "waiting",
       incarnation: record?.incarnation ?? 0,
       nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
+      generation: record?.generation,
       build: options.build ?? base.build,
-      awaits: current === undefined || current.agreement.isRunning ? [] : awaitedSiblings(current.agreement),
+      awaits:
+        current === undefined
+          ? [record?.refusedBy ?? []].flat()
+          : current.agreement.isRunning
+            ? []
+            : awaitedSiblings(current.agreement),
       disconnected: neighbours.filter(({ link }) => !link.isConnected).map(({ placement }) => placement.name),
       seen: Object.fromEntries(seen),
       isDurable: instances.some((instance) => probeHost(deployment, instance).isDurable),
@@ -142,7 +156,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   };
   const execute = async (command: Command): Promise<void> => {
     if (directory.record?.admitted === true || stopping !== undefined) return;
-    if (command.kind === "format") await directory.format(command.incarnation);
+    if (command.kind === "format") await directory.format(command.incarnation, command.generation);
     if (command.kind !== "admit" || directory.record === undefined) return;
     directory.admit();
     await process.run(directory).catch(fail);
@@ -151,9 +165,14 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   let commands = Promise.resolve();
   const onCommand = async (connection: Connection, json: unknown): Promise<void> => {
     const command = Object(json) as Command & { readonly process?: unknown };
+    // Two starting processes ask each other, so this cannot wait for the other commands.
+    if (command.process === name && "testimony" in command) return witness.answer(connection, command);
     if (connection.identities?.includes(OPERATOR) === false) refuse(connection, "only an operator may send commands");
     if (command.process !== name) refuse(connection, `the process at that address is ${name}`);
-    if (command.kind === "format" && !Number.isSafeInteger(command.incarnation))
+    if (
+      command.kind === "format" &&
+      (!Number.isSafeInteger(command.incarnation) || typeof (command.generation ?? "") !== "string")
+    )
       refuse(connection, "the command is malformed");
     const done = commands.then(() => execute(command));
     commands = done.catch(() => undefined);
@@ -162,7 +181,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     connection.end("answered");
   };
   const process: NodeProcess = new NodeProcess({
-    ...{ deployment, contract, security, name, instances, log, address, placements, onCommand },
+    ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
     stopsTogether: file.roles[node.role]?.stopsTogether,
     onFailure: fail,
@@ -174,7 +193,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     if (described.monitor !== undefined)
       monitor = await startMonitor({ ...address, port: described.monitor }, security, () => process);
     await directory.open();
-    if (directory.record?.admitted === true) await process.run(directory);
+    if (directory.record?.admitted === true) await witness.confirm(() => process.run(directory));
     else {
       log(
         `The data directory ${directory.path} is ${directory.record ? "not admitted yet" : "empty"}, so this process does not serve. ` +
@@ -192,6 +211,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     if (siblingsIn(changed) !== siblingsIn(file))
       throw new Error(`The instances of ${nodeOfProcess(described)} have moved.`);
     process.place(placeProcesses(deployment, changed));
+    witness.file = changed;
   });
   return {
     get isReady() {

@@ -114,6 +114,8 @@ export interface ComponentRoute {
   readonly remembersStart?: boolean;
   /** For each partitioned durable field, computes an entry's routing key from the keys on the path to the entry. */
   readonly owners?: { readonly [field: string]: (keys: never) => KeyValue };
+  /** A digest of the functions and constants that the component's keys reach, if there are any. */
+  readonly keyCode?: string;
   /** The component that orders this component's replicated activations. Present exactly when there are any. */
   readonly coordinator?: string;
   /**

@@ -18,9 +18,10 @@ export function digest(data: unknown): string {
 
 function canonicalRole(routes: RoleRoutes): unknown {
   return [
-    sorted(routes.components, ({ partitions, partitioned, coordinator, coordinates, replicates }) => [
+    sorted(routes.components, ({ partitions, partitioned, coordinator, coordinates, replicates, keyCode }) => [
       partitions,
       partitioned,
+      ...(keyCode === undefined || partitions === 1 ? [] : ["keyCode", keyCode]),
       ...(coordinator === undefined ? [] : ["coordinator", coordinator, [...(replicates ?? [])].sort()]),
       ...(coordinates === undefined ? [] : ["coordinates", coordinates]),
     ]),

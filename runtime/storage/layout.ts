@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Definitions, RoleSchema } from "../../decorators/schema.ts";
 import type { DeployedComponent, DeployedRole, Deployment } from "../system/deployment.ts";
-import { placementOf } from "../system/placement.ts";
+import { sampleOwners } from "../system/placement.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
@@ -33,8 +33,8 @@ export interface Layout {
   readonly types: Readonly<
     Record<string, { readonly fields: RoleSchema["durable"]; readonly definitions: Definitions }>
   >;
-  /** The result of `placementOf`. Only a process of a cluster compares it, because it cannot see the entries of the others. */
-  readonly placement?: string | undefined;
+  /** In the directory of a process, ties this file to `process.json`. It changes with every incarnation. */
+  readonly stamp?: string | undefined;
   /** The digests of the migrations that have been applied. */
   readonly migrations: readonly string[];
 }
@@ -43,6 +43,10 @@ export interface ComponentLayout {
   readonly partitions: number;
   /** The source text of the component's routing keys. */
   readonly keys: readonly string[];
+  /** The digest of the code that the keys reach. */
+  readonly keyCode?: string | undefined;
+  /** The result of `sampleOwners`. */
+  readonly owners?: Readonly<Record<string, string>> | undefined;
   /** The fields of which every partition has a replica. */
   readonly replicates: readonly string[];
   /** The component that orders replicated inputs and logs its decisions, if there is one. */
@@ -86,7 +90,7 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
     marks: stored?.marks ?? {},
     starting: stored?.starting ?? true,
     types: { ...stored?.types, ...Object.fromEntries(types) },
-    placement: placementOf(deployment),
+    stamp: stored?.stamp,
     migrations: stored?.migrations ?? [],
   };
 }
@@ -115,10 +119,12 @@ function componentLayout(
   const keys = Object.values(routes?.handlers ?? {}).flatMap(({ component, by }) =>
     component === name && by !== undefined ? [by] : [],
   );
-  const { replicates = [], coordinator, logsForwardsTo } = routes?.components[name] ?? {};
+  const { replicates = [], coordinator, logsForwardsTo, keyCode, owners } = routes?.components[name] ?? {};
   return {
     partitions,
     keys: [...new Set(keys)].sort(),
+    ...(keyCode !== undefined && { keyCode }),
+    ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
     ...(logsForwardsTo !== undefined && { logsForwards: true }),
@@ -204,6 +210,16 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
     return `${name} replicated ${list(before.replicates)}, and now replicates ${list(now.replicates)}`;
   }
   return undefined;
+}
+
+/** Describes a change to the code behind a component's keys, if there is one. */
+export function compareKeyCode(name: string, before: ComponentLayout, now: ComponentLayout): string | undefined {
+  if (now.partitions === 1) return undefined;
+  const hasMoved = Object.entries(now.owners ?? {}).some(
+    ([field, owner]) => (before.owners?.[field] ?? owner) !== owner,
+  );
+  if (before.keyCode === now.keyCode && !hasMoved) return undefined;
+  return `the key function of ${name}, or something that it calls or reads, has changed`;
 }
 
 function coordinated({ coordinator }: ComponentLayout): string {

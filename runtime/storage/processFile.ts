@@ -13,15 +13,20 @@ export function holdsOneProcess(directory: string): boolean {
   return existsSync(file) && Reflect.get(Object(parseJson(readFileSync(file, "utf8"))), "process") !== GATHERED;
 }
 
+/** Tests whether the directory of a process is directly inside this one. */
+export function holdsProcesses(directory: string): boolean {
+  const entries = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(directory) : [];
+  return entries.some((entry) => holdsOneProcess(join(directory, entry)));
+}
+
 /**
  * Guards a command that treats a directory as the whole system, and would write logs that no process reads.
  *
  * @throws Error when the directory belongs to one process, or contains such directories.
  */
 export function requireWholeSystem(directory: string): void {
-  const entries = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(directory) : [];
   const isOne = holdsOneProcess(directory);
-  if (!isOne && !entries.some((entry) => holdsOneProcess(join(directory, entry)))) return;
+  if (!isOne && !holdsProcesses(directory)) return;
   throw new Error(
     `${directory} holds ${isOne ? "only one process" : "the directories of the processes"} of a cluster. Nothing was changed. Stop all processes, and collect their ` +
       "directories with riven cluster gather. Use the result here, and distribute it again with riven cluster scatter.",

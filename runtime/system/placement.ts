@@ -1,7 +1,10 @@
-/** Identifies key functions by their results, because their text does not show a change in a function that they call. */
+/**
+ * Identifies key functions by their results. The compiler's `keyCode` covers their code, but neither the environment that
+ * they read, nor the dependencies of a package, nor a hand-written table.
+ */
 import { hashKey } from "../routing/partitionOf.ts";
+import type { ComponentRoute } from "../routing/routingTable.ts";
 import { digest } from "../routing/tableVersion.ts";
-import type { Deployment } from "./deployment.ts";
 
 const TEXTS = [
   "",
@@ -15,20 +18,11 @@ const TEXTS = [
 ];
 const NUMBERS = [0, 1, 2, 7, 100, 1001, 65_537, 2 ** 40 + 3, -5, 2.5];
 
-/**
- * Returns a digest of the owners that the key functions give to some fixed keys of partitioned durable fields, or undefined if
- * there is no such field. A change that affects none of these keys goes unnoticed.
- */
-export function placementOf({ table, roles }: Deployment): string | undefined {
-  const results = [...roles.values()].flatMap((role) =>
-    role.components
-      .filter(({ partitions }) => partitions > 1)
-      .flatMap(({ name }) => Object.entries(table.roles[role.name]?.components[name]?.owners ?? {}))
-      .map(([field, owner]) =>
-        JSON.stringify([role.name, field, [...TEXTS, ...NUMBERS].map((key) => probe(owner, key))]),
-      ),
-  );
-  return results.length === 0 ? undefined : digest(results.sort());
+/** Returns, for each partitioned durable field, a digest of the owners of some fixed keys. */
+export function sampleOwners({ owners = {} }: Pick<ComponentRoute, "owners">): Readonly<Record<string, string>> {
+  const sample = (owner: Parameters<typeof probe>[0]): string =>
+    digest([...TEXTS, ...NUMBERS].map((key) => probe(owner, key)));
+  return Object.fromEntries(Object.entries(owners).map(([field, owner]) => [field, sample(owner)]));
 }
 
 function probe(owner: (keys: never) => Parameters<typeof hashKey>[0], key: string | number): number | undefined {

@@ -4,6 +4,7 @@
  */
 import { objectOf } from "../cluster/clusterFile.ts";
 import { findIncompatibility, WIRE_VERSION, type Contract } from "../cluster/contract.ts";
+import { TESTIMONY, type Testimony } from "../cluster/history.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Connection } from "./connection.ts";
@@ -22,11 +23,8 @@ export interface Hello {
   /** The name of the process. */
   readonly name: string;
   readonly incarnation: number;
-  /**
-   * A random mark for each of the latest incarnations, ending with this one. An old copy of a data directory can catch up
-   * with the number by restarting, but it never has the mark that a peer saw under that number.
-   */
-  readonly lineage?: readonly string[] | undefined;
+  /** Present between the server processes of a cluster. */
+  readonly testimony?: Testimony | undefined;
   /** Identifies the state of the sender's end of the link. A new token tells the other end to discard its state. */
   readonly token: string;
   /** The numbers of a server's instances. */
@@ -40,7 +38,7 @@ const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
 const HELLO = objectOf({
   name: STRING,
   incarnation: NUMBER,
-  "lineage?": { kind: "array", element: STRING },
+  "testimony?": TESTIMONY,
   token: STRING,
   instances: { kind: "array", element: NUMBER },
   clients: { kind: "array", element: objectOf({ role: STRING, id: STRING }) },

@@ -85,8 +85,6 @@ export class Link {
   peerToken: string | undefined;
   /** The latest known incarnation of the peer. */
   incarnation = 0;
-  /** The mark of that incarnation; see `Hello.lineage`. */
-  mark: string | undefined;
   /** The latest status on the current connection. */
   status: Status | undefined;
   /** Ticks since the peer was last heard, and since it last sent a message. */

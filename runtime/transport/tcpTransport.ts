@@ -5,6 +5,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import type { Report } from "../cluster/agreement.ts";
 import type { Contract } from "../cluster/contract.ts";
 import type { Placement } from "../cluster/deployCluster.ts";
+import type { Testimony } from "../cluster/history.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import type { Outgoing } from "../wire/message.ts";
@@ -46,7 +47,15 @@ export interface Siblings {
   runsWith(sibling: string): boolean;
 }
 
-export interface TcpTransportOptions extends Endpoint, Pick<Hello, "lineage"> {
+/** Connects the transport to the record of which incarnations have met. */
+export interface Witness {
+  testify(peer: string): Testimony;
+  /** Returns the reason why one of the two directories is an old copy, or else remembers the peer's incarnation. */
+  hear(peer: string, testimony: Testimony): string | undefined;
+}
+
+export interface TcpTransportOptions extends Endpoint {
+  readonly witness?: Witness | undefined;
   readonly incarnation: number;
   readonly receive: (delivery: Delivery) => void;
   /** Schedules a turn, at whose end {@link TcpTransport.flush} is called. */
@@ -387,14 +396,14 @@ export class TcpTransport implements Transport {
     }
   }
 
-  #helloFor({ token }: Link): Hello {
-    const { name, incarnation, lineage, instances, contract } = this.#options;
+  #helloFor({ token, peer }: Link): Hello {
+    const { name, incarnation, witness, instances, contract } = this.#options;
     const [servers, clients] = this.#owner.isClient ? [[], instances] : [instances, []];
     const addresses = clients.map(({ role, id }) => ({ role, id }));
     return {
       name,
       incarnation,
-      lineage,
+      testimony: peer.kind === "client" ? undefined : witness?.testify(peer.name),
       token,
       instances: numbersOf({ instances: servers }),
       clients: addresses,
@@ -403,7 +412,7 @@ export class TcpTransport implements Transport {
   }
 
   #admitServer(connection: Connection, hello: Hello): Link {
-    const { name, incarnation, lineage = [], instances, contract } = hello;
+    const { name, incarnation, testimony, instances, contract } = hello;
     const neighbour = this.#neighbours.get(name);
     if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
     const { link, placement } = neighbour;
@@ -414,10 +423,14 @@ export class TcpTransport implements Transport {
         connection,
         `${name} and ${this.#options.name} belong to one node, but have different builds or configurations`,
       );
-    const mark = lineage[lineage.length - 1 - (incarnation - link.incarnation)];
-    const hasDiverged = mark !== undefined && link.mark !== undefined && mark !== link.mark;
+    const problem = testimony && this.#options.witness?.hear(name, testimony);
+    if (problem !== undefined) {
+      // A peer that has dialled draws the same conclusion from this process's testimony.
+      if (!this.#dials(name)) connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link));
+      throw new RefusedError(problem);
+    }
     // A client may outlive a restore of the whole cluster.
-    if ((incarnation < link.incarnation || hasDiverged) && !this.#owner.isClient) {
+    if (incarnation < link.incarnation && !this.#owner.isClient) {
       refuse(
         connection,
         `${name} does not remember its incarnation ${String(link.incarnation)}, so its data directory is an old copy`,
@@ -450,11 +463,11 @@ export class TcpTransport implements Transport {
   }
 
   /** Binds a link to the peer's end. Returns true if it was bound to an earlier one, whose streams are discarded. */
-  #bind(link: Link, { token, incarnation, lineage }: Hello): boolean {
+  #bind(link: Link, { token, incarnation }: Hello): boolean {
     const isReplaced = link.peerToken !== undefined && link.peerToken !== token;
     link.disconnect();
     if (isReplaced) link.reset("has restarted");
-    [link.peerToken, link.incarnation, link.mark] = [token, incarnation, lineage?.at(-1)];
+    [link.peerToken, link.incarnation] = [token, incarnation];
     return isReplaced;
   }
 

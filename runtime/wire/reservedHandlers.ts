@@ -53,3 +53,11 @@ export function resumptionOf(name: string): Resumption | undefined {
   const at = name.lastIndexOf("@");
   return at < 0 ? undefined : { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
 }
+
+/** Names a handler for a reader, who has declared none for the events that resume continuations. */
+export function describeHandler(name: string): string {
+  const resumption = resumptionOf(name);
+  if (resumption === undefined) return name;
+  const { kind, handler } = resumption;
+  return kind === "timer" ? `a timer of ${handler}` : `the code after the ${kind} of its request ${handler}`;
+}

@@ -1,12 +1,13 @@
 /** Runs one sample through a seeded sequence of faults, and checks safety and progress. */
 import { writeFileSync } from "node:fs";
+import { loadavg } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { connect, readJournal } from "riven/runtime";
 import { nodeOfProcess, requireProcess } from "../../runtime/cluster/clusterFile.ts";
-import { initCluster, queryCluster } from "../../runtime/process/operator.ts";
+import { initCluster, queryCluster, type ProcessStatus } from "../../runtime/process/operator.ts";
 import { historyInvariants } from "../../runtime/system/invariants.ts";
 import type { LogRecord } from "../../samples/twopc/protocol.ts";
 import { compileForRuns } from "../../tools/build/compileForRuns.ts";
@@ -286,9 +287,24 @@ class Campaign {
   }
 
   #recovered(): Promise<void> {
-    return this.#eventually("every process is running and connected", async () =>
-      (await queryCluster(this.#operator)).every((one) => one.state === "running" && one.disconnected.length === 0),
-    );
+    const isHealthy = (one: ProcessStatus): boolean => one.state === "running" && one.disconnected.length === 0;
+    const { cluster } = this.#operator;
+    let unhealthy: readonly ProcessStatus[] = [];
+    // Each query is a TLS handshake in the process that also runs the clients, so the whole cluster is asked only when the
+    // stragglers have recovered.
+    const isRecovered = async (): Promise<boolean> => {
+      const stragglers = cluster.processes.filter(({ name }) => name === unhealthy[0]?.name);
+      if (stragglers.length > 0) {
+        const statuses = await queryCluster({ ...this.#operator, cluster: { ...cluster, processes: stragglers } });
+        if (!statuses.every(isHealthy)) return ((unhealthy = statuses), false);
+      }
+      unhealthy = (await queryCluster(this.#operator)).filter((one) => !isHealthy(one));
+      return unhealthy.length === 0;
+    };
+    return this.#eventually("every process is running and connected", isRecovered).catch((error: Error) => {
+      error.message += ` The load average is ${loadavg()[0]?.toFixed(1) ?? ""}. ${JSON.stringify(unhealthy[0])}`;
+      throw error;
+    });
   }
 
   async #check({ program }: Workload): Promise<void> {

@@ -43,16 +43,16 @@ const PLANTED: Record<
     sample: "lock-server",
     faults: 3,
     only: { fault: "lost disk", victims: /^store/ },
+    // The peers would notice that the process has forgotten its incarnations, so their checks are removed too.
     plant: (bundle) =>
-      replacing(
-        /incarnation < link\.incarnation/,
-        "false",
-      )(
+      [
+        replacing(/incarnation < link\.incarnation/, "false"),
+        replacing(/if \(!isForgotten\)/, "if (true)"),
         replacing(
           /await directory\.open\(\);/,
           "$& if (!directory.record) { await directory.format(0); directory.admit(); }",
-        )(bundle),
-      ),
+        ),
+      ].reduce((text, plant) => plant(text), bundle),
     symptom: /an old holder does not write after a new one/,
   },
 };

@@ -5,11 +5,15 @@ import { findPredictedPlan, type Prediction } from "../../plugin/internal.ts";
 import {
   checkClusterFile,
   type ClusterFile,
+  type ClusterProcess,
   declaredMembership,
   type DeployedInstance,
   type Deployment,
   deployMembership,
+  type Membership,
+  nodeOfProcess,
   nodeShapeOf,
+  parseAddress,
   placeProcesses,
   printInstance,
   printLogical,
@@ -23,7 +27,10 @@ export const TARGETS = ["local", "kubernetes", "compose", "systemd"] as const;
 export type Target = (typeof TARGETS)[number];
 
 export interface PlanOptions {
-  readonly target: Target;
+  /** @defaultValue that of `before`, or `local` */
+  readonly target?: Target | undefined;
+  /** The file in use. Its nodes, configuration, partition count, placement and addresses are kept where they still apply. */
+  readonly before?: ClusterFile | undefined;
   /** @defaultValue the system's name */
   readonly name?: string | undefined;
   /** @defaultValue a random id */
@@ -61,40 +68,59 @@ export function hostOf(target: "kubernetes" | "compose", cluster: string, proces
   return target === "compose" ? process : `${cluster}-${process}-0.${cluster}`;
 }
 
-/** @throws Error when the system cannot be deployed with these options. */
-export function planCluster(program: Program, options: PlanOptions): ClusterFile {
-  const { target, partitions, port = PORT, hosts = ["127.0.0.1"] } = options;
-  const name = options.name ?? labelOf(program.system.name);
+/** Returns the membership of a program, in which the entries of an existing cluster file replace those of `run.ts`. */
+export function keepMembership(program: Program, before?: ClusterFile, partitions = before?.partitions): Membership {
   const declared = declaredMembership(program);
   const roles = program.system.roles.map(({ role, ids: nodes, configuration = [], configurations }) => {
     const areListed = configurations !== undefined && survivesJson(configurations);
     // In the file, the role's arguments would replace those that the system gives to single nodes.
     const isListed =
       configuration.length > 0 && survivesJson(configuration) && (areListed || configurations === undefined);
+    const { name } = roleOf(role);
     return [
-      roleOf(role).name,
-      { nodes, ...(isListed && { configuration }), ...(areListed && { configurations }) },
+      name,
+      before?.roles[name] ?? { nodes, ...(isListed && { configuration }), ...(areListed && { configurations }) },
     ] as const;
   });
-  const membership = {
+  const clients = Object.entries(declared.clients).map(([role, ids]) => [role, before?.clients[role] ?? ids] as const);
+  return {
     rewritten: declared.rewritten,
     ...(partitions !== undefined && { partitions }),
     roles: Object.fromEntries(roles),
-    clients: declared.clients,
+    clients: Object.fromEntries(clients),
   };
+}
+
+/** @throws Error when the system cannot be deployed with these options. */
+export function planCluster(program: Program, options: PlanOptions): ClusterFile {
+  const { before, port = PORT, hosts = ["127.0.0.1"] } = options;
+  const target = options.target ?? (before && namedTargetOf(before)) ?? "local";
+  const name = options.name ?? labelOf(program.system.name);
+  const membership = keepMembership(program, before, options.partitions);
   const deployment = deployMembership(program, membership);
   const servers = serverInstances(deployment);
   const loadOf = predictedLoads(deployment, options.prediction);
   const nodes = [...new Set(servers.map(({ node }) => node))].map((node) => {
     const instances = servers.filter((instance) => instance.node === node);
-    const count = Math.min(instances.length, options.processes ?? Infinity);
+    const loadOfAll = (hosted: readonly DeployedInstance[]): number =>
+      hosted.reduce((sum, instance) => sum + (loadOf?.(instance) ?? 0), 0);
+    const old = before?.processes.filter((one) => nodeOfProcess(one) === printLogical(node)) ?? [];
+    const placed = old.flatMap((one) => one.instances);
+    const most = options.processes ?? (old.length < placed.length ? old.length : Infinity);
+    const count = Math.min(instances.length, most);
+    // The data directories follow the placement, so it changes only if it must.
+    if (count === old.length && placed.toSorted().join() === instances.map(printInstance).sort().join()) {
+      return old.map((one) => {
+        const hosted = instances.filter((instance) => one.instances.includes(printInstance(instance)));
+        return { process: one.name, hosted, load: loadOfAll(hosted) };
+      });
+    }
     const packed =
       count === instances.length ? instances.map((one) => [one]) : balance(instances, count, loadOf ?? (() => 1));
     return packed.map((hosted, index) => {
       const { component, partition } = hosted[0] as DeployedInstance;
       const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
-      const load = hosted.reduce((sum, instance) => sum + (loadOf?.(instance) ?? 0), 0);
-      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, load };
+      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, load: loadOfAll(hosted) };
     });
   });
   // Without loads, a node gets one machine. Consecutive nodes get different machines, so the nodes of a role fail
@@ -114,9 +140,51 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     };
   });
   return checkClusterFile(
-    { riven: 1, name, id: options.id ?? randomUUID(), ...membership, processes },
+    {
+      riven: 1,
+      name,
+      id: options.id ?? randomUUID(),
+      ...membership,
+      processes: before === undefined ? processes : keepAddresses(processes, before, options),
+    },
     "that was planned",
   );
+}
+
+/** Returns the target whose host names a file has, if there is one. */
+function namedTargetOf({ name: cluster, processes }: ClusterFile): Target | undefined {
+  return (["kubernetes", "compose"] as const).find((target) =>
+    processes.every(({ name, address }) => parseAddress(address).host === hostOf(target, cluster, name)),
+  );
+}
+
+/**
+ * Gives each process its earlier address, unless the options ask for other hosts. A new process joins the machine of its
+ * node, on the next free ports.
+ */
+function keepAddresses(
+  planned: readonly ClusterProcess[],
+  before: ClusterFile,
+  { target, hosts }: PlanOptions,
+): readonly ClusterProcess[] {
+  const hostIn = ({ address }: ClusterProcess): string => address.slice(0, address.lastIndexOf(":"));
+  const choosesHosts = (target ?? namedTargetOf(before)) !== undefined;
+  const allowed = hosts ?? planned.map(hostIn);
+  const kept = before.processes.filter((one) => !choosesHosts || allowed.includes(hostIn(one)));
+  const taken = [...kept];
+  return planned.map((process) => {
+    const same = kept.find(({ name }) => name === process.name);
+    if (same !== undefined) return { ...same, instances: process.instances };
+    const sibling = kept.find((one) => nodeOfProcess(one) === nodeOfProcess(process));
+    const host = hostIn(choosesHosts ? process : (sibling ?? kept[0] ?? process));
+    const ports = taken.flatMap((one) =>
+      hostIn(one) === host ? [parseAddress(one.address).port, one.monitor ?? 0] : [],
+    );
+    const port = Math.max(ports.length === 0 ? parseAddress(process.address).port : 0, ...ports.map((one) => one + 1));
+    const added = { ...process, address: `${host}:${String(port)}`, monitor: port + 1 };
+    taken.push(added);
+    return added;
+  });
 }
 
 /** Returns the predicted CPU time per command of each instance, or undefined if the prediction is for another plan. */

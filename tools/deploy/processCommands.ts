@@ -10,6 +10,8 @@ import {
   deployMembership,
   initCluster,
   jsonLog,
+  type Layout,
+  layoutOf,
   type Log,
   openClients,
   placeProcesses,
@@ -131,11 +133,17 @@ export async function replace(
 export interface Version {
   readonly contract: Contract;
   readonly schema: ProtocolSchema | undefined;
+  /** The components that store state. */
+  readonly stored: Layout["components"];
 }
 
 /** @throws Error when the cluster file does not fit the program. */
 export function describeVersion(program: Program, file: ClusterFile, build: string): Version {
   const deployment = deployMembership(program, file);
   placeProcesses(deployment, file);
-  return { contract: contractOf(deployment, build), schema: deployment.schema };
+  return {
+    contract: contractOf(deployment, build),
+    schema: deployment.schema,
+    stored: layoutOf(deployment).components,
+  };
 }

@@ -1,4 +1,5 @@
 /** Transfers logs between the data directories of stopped processes. */
+import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import {
@@ -7,9 +8,12 @@ import {
   type ClusterFile,
   DamagedLogError,
   diskFiles,
+  findAgeProblem,
+  findStampProblem,
   GATHERED,
   type Layout,
   lockDirectory,
+  nextGeneration,
   nodeOfInstance,
   nodeOfProcess,
   printInstance,
@@ -18,6 +22,7 @@ import {
   readProcessRecord,
   readRecords,
   requireProcess,
+  testimonyOf,
   writeLayout,
   writeProcessRecord,
 } from "../../runtime/index.ts";
@@ -46,8 +51,22 @@ async function withLocks<T>(directories: readonly string[], work: () => T): Prom
 
 function openSource(directory: string, { id }: ClusterFile): Source {
   const [record, layout] = [readProcessRecord(directory), readLayout(directory)];
-  if (record?.cluster === id && layout !== undefined) return { directory, layout, record };
-  throw new Error(`${directory} is not the data directory of a process of this cluster. Nothing was changed.`);
+  if (record?.cluster !== id || layout === undefined)
+    throw new Error(`${directory} is not the data directory of a process of this cluster. Nothing was changed.`);
+  const problem = findStampProblem(record, layout);
+  if (problem !== undefined) throw new Error(`${directory} ${problem}`);
+  return { directory, layout, record };
+}
+
+/** @throws Error when one of the directories shows that another is an old copy. */
+function requireSameAge(sources: readonly Source[], help: string): void {
+  for (const { directory, record } of sources) {
+    for (const { record: other } of sources.filter((one) => one.record !== record)) {
+      const problem = findAgeProblem(record, testimonyOf(other, record.process), other.process);
+      if (problem !== undefined)
+        throw new Error(`${directory} is an old copy: ${problem}. Nothing was changed. ${help}`);
+    }
+  }
 }
 
 function requireEmpty(directory: string): void {
@@ -121,10 +140,12 @@ export async function moveInstance(file: ClusterFile, options: MoveOptions): Pro
   }
   return withLocks([from, to], () => {
     const source = openSource(from, file);
-    const blank: ProcessRecord = { ...source.record, process: name, instances: [], incarnation: 0 };
+    // Peers may remember an earlier process of this name.
+    const earlier = testimonyOf(source.record, name).recalls?.incarnation ?? 0;
+    const blank: ProcessRecord = { ...source.record, process: name, instances: [], incarnation: earlier, lineage: [] };
     const target =
       isNew && readProcessRecord(to) === undefined
-        ? { layout: restrict(source.layout, []), record: blank }
+        ? { directory: to, layout: restrict(source.layout, []), record: blank }
         : openSource(to, file);
     for (const [{ record }, expected, directory] of [
       [source, owner.name, from],
@@ -140,6 +161,7 @@ export async function moveInstance(file: ClusterFile, options: MoveOptions): Pro
           `${from} and ${to} were last used by different versions. Nothing was changed. Upgrade the whole node first.`,
         );
       requireIntact(source, logs);
+      requireSameAge([source, target], "Use the current directories.");
       // The node incarnation is a sum over the processes, and must not decrease if the source is removed.
       const incarnation = source.record.incarnation + target.record.incarnation;
       if (target.record === blank) {
@@ -155,7 +177,7 @@ export async function moveInstance(file: ClusterFile, options: MoveOptions): Pro
         starting,
         logs: [...new Set([...target.layout.logs, ...logs])],
       });
-      writeProcessRecord(to, { ...target.record, instances, incarnation });
+      writeProcessRecord(to, { ...target.record, instances, incarnation, lineage: [] });
       writeProcessRecord(from, { ...source.record, instances: owner.instances.filter((one) => one !== instance) });
     } else if (!target.record.instances.includes(instance))
       throw new Error(`Neither ${from} nor ${to} holds ${instance}.`);
@@ -198,10 +220,11 @@ function withMove(file: ClusterFile, { instance, process: name, address }: MoveO
 /**
  * Copies the directories of all processes, `<from>/<process>`, into one directory for `riven repartition` or `riven migrate`.
  *
+ * @param acceptDataLoss Accepts directories that are old copies.
  * @returns the number of logs.
- * @throws Error when a directory is missing, in use or damaged, or `to` is not empty.
+ * @throws Error when a directory is missing, in use, damaged or an old copy, or `to` is not empty.
  */
-export function gather(file: ClusterFile, from: string, to: string): Promise<number> {
+export function gather(file: ClusterFile, from: string, to: string, acceptDataLoss = false): Promise<number> {
   requireEmpty(to);
   return withLocks(
     file.processes.map(({ name }) => join(from, name)),
@@ -220,8 +243,10 @@ export function gather(file: ClusterFile, from: string, to: string): Promise<num
         requireIntact(source);
         return source;
       });
+      if (!acceptDataLoss) requireSameAge(sources, "Use the current directory, or add --accept-data-loss.");
       const [first] = sources as [Source, ...Source[]];
-      const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types]);
+      const describe = ({ layout }: Source): string =>
+        JSON.stringify([layout.components, layout.types, layout.migrations]);
       const other = sources.find((source) => describe(source) !== describe(first));
       if (other !== undefined)
         throw new Error(
@@ -230,7 +255,18 @@ export function gather(file: ClusterFile, from: string, to: string): Promise<num
       for (const { directory, layout } of sources) copyLogs(directory, to, layout.logs);
       const logs = sources.flatMap(({ layout }) => layout.logs).sort();
       const incarnation = sources.reduce((sum, { record }) => sum + record.incarnation, 0);
-      writeProcessRecord(to, { ...first.record, process: GATHERED, instances: [], incarnation });
+      const generation = sources
+        .flatMap(({ record }) => record.generation ?? [])
+        .sort()
+        .at(-1);
+      writeProcessRecord(to, {
+        cluster: file.id,
+        process: GATHERED,
+        instances: [],
+        incarnation,
+        generation,
+        admitted: true,
+      });
       writeLayout(diskFiles, to, {
         ...first.layout,
         logs,
@@ -252,6 +288,8 @@ export function scatter(file: ClusterFile, from: string, to: string): Promise<nu
   requireEmpty(to);
   return withLocks([from], () => {
     const layout = readLayout(from);
+    if (![GATHERED, undefined].includes(readProcessRecord(from)?.process))
+      throw new Error(`${from} holds only one process. Nothing was changed. Run riven cluster gather first.`);
     if (layout === undefined) throw new Error(`There is no durable state in ${from}.`);
     const placed = file.processes.flatMap(({ instances }) => instances);
     for (const [component, { partitions }] of Object.entries(layout.components)) {
@@ -266,13 +304,15 @@ export function scatter(file: ClusterFile, from: string, to: string): Promise<nu
     if (unplaced !== undefined)
       throw new Error(`No process hosts ${printInstance(addressOfLog(unplaced))}. Nothing was changed.`);
     requireIntact({ directory: from, layout });
-    const incarnation = readProcessRecord(from)?.incarnation ?? 0;
+    const { incarnation = 0, generation: previous } = readProcessRecord(from) ?? {};
+    const generation = nextGeneration(previous, `${new Date().toISOString()}-${randomBytes(3).toString("hex")}`);
     for (const { name, instances } of file.processes) {
       const logs = logsOf(layout, instances);
       copyLogs(from, join(to, name), logs);
-      // The new key functions are recorded at the next start. riven repartition has checked the entries against them.
-      writeLayout(diskFiles, join(to, name), { ...restrict(layout, logs), placement: undefined });
-      writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, incarnation, admitted: true });
+      const stamp = `${generation} ${name}`;
+      writeLayout(diskFiles, join(to, name), { ...restrict(layout, logs), stamp });
+      const history = { incarnation, generation, stamps: [stamp] };
+      writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, ...history, admitted: true });
     }
     return layout.logs.length;
   });

@@ -28,18 +28,35 @@ export function mergeComponent(replicates: readonly string[], shares: readonly P
   return { fields: new Map(united), journals: shares.flatMap(({ journals }) => journals) };
 }
 
-/** @throws MaintenanceRefusal when two partitions have the same entry, which merging them would hide. */
-export function refuseDuplicates({ owners }: ComponentRoute, shares: readonly PartitionState[]): void {
+/**
+ * Finds the entries that two partitions have, which merging them would hide.
+ *
+ * @param discards Deletes every copy but the owner's, or else the first.
+ * @throws MaintenanceRefusal when there is such an entry, unless `discards` is set.
+ */
+export function resolveDuplicates(
+  { owners }: ComponentRoute,
+  shares: readonly PartitionState[],
+  discards: boolean,
+): void {
   for (const [name, owner] of Object.entries(owners ?? {})) {
+    const entries = shares.flatMap(({ fields }, index) =>
+      listEntries(owner, partOf(fields.get(memberOf(name)), name), shares.length).map((entry) => ({
+        ...entry,
+        isOwned: entry.partitions.includes(index),
+      })),
+    );
     const seen = new Set<string>();
-    for (const { keys } of shares.flatMap(({ fields }) =>
-      listEntries(owner, partOf(fields.get(memberOf(name)), name), 1),
-    )) {
+    for (const { keys, container } of entries.toSorted((a, b) => Number(b.isOwned) - Number(a.isOwned))) {
       const identity = JSON.stringify(keys.map((key) => [typeof key, String(key)]));
-      if (seen.has(identity)) {
-        throw new MaintenanceRefusal(`${name} has the entry ${keys.map(String).join(", ")} on two partitions.`);
-      }
-      seen.add(identity);
+      if (!seen.has(identity)) seen.add(identity);
+      else if (!discards) {
+        throw new MaintenanceRefusal(
+          `${name} has the entry ${keys.map(String).join(", ")} on two partitions. riven repartition --accept-data-loss ` +
+            "keeps the copy on the partition that the current key function selects.",
+        );
+      } else if (container instanceof Map || container instanceof Set) container.delete(keys.at(-1));
+      else Reflect.deleteProperty(container, String(keys.at(-1)));
     }
   }
 }
@@ -100,7 +117,8 @@ function requireOwners(route: ComponentRoute, member: string): ReturnType<typeof
   );
   if (field === undefined || route.partitions === 1) return owners;
   throw new MaintenanceRefusal(
-    `The routing table does not say to which partition the entries of ${field} belong. Build the protocol again: riven build.`,
+    `The routing table does not say to which partition the entries of ${field} belong. Build the protocol again: riven build. ` +
+      "If only a key function has changed, and returns the same keys as before, add --accept-data-loss.",
   );
 }
 

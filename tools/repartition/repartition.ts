@@ -4,7 +4,9 @@
  * the old ones.
  */
 import {
+  compareKeyCode,
   componentName,
+  type DataProblem,
   type Deployment,
   describeProblems,
   exchangeLogs,
@@ -13,9 +15,8 @@ import {
   type ExchangeResult,
   inspectData,
   layoutOf,
-  type LogExchange,
 } from "../../runtime/index.ts";
-import { refuseDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
+import { resolveDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 import { continueNumbering } from "./loggedForwards.ts";
@@ -25,6 +26,8 @@ export interface RepartitionOptions extends ExchangeOptions {
   readonly deployment: Deployment;
   /** Restricts the command to the components of this name. */
   readonly component?: string | undefined;
+  /** Keeps one copy of an entry that two partitions have, and accepts a key function that moves no entry that can be checked. */
+  readonly acceptDataLoss?: boolean | undefined;
   readonly progress?: ((text: string) => void) | undefined;
 }
 
@@ -54,7 +57,8 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
     const { deployment, data, progress } = options;
     const { stored } = exchange;
     const expected = layoutOf(deployment);
-    const misplaced = findMisplaced(options, exchange);
+    const problems = inspectData(deployment, data, stored);
+    const misplaced = findMisplaced(options, problems);
     const components = { ...stored.components };
     const moves: ComponentMove[] = [];
     for (const [index, address] of misplaced.entries()) {
@@ -64,12 +68,16 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
       if (before === undefined || after === undefined || route === undefined) continue;
       progress?.(`${name} (${String(index + 1)} of ${String(misplaced.length)}) ...`);
       components[name] = after;
+      // Entries whose owners cannot be computed would otherwise rule out even a harmless change to a key function.
+      const found = problems.filter((problem) => problem.kind === "misplaced" && problem.component === name);
+      const isVouchedFor = found.every(({ text }) => text === compareKeyCode(name, before, after));
+      if (options.acceptDataLoss === true && isVouchedFor) continue;
       withSubject(name, () => {
         const partitions = takePartitions(exchange, data, address);
         if (partitions.length === 0) return;
         // If the keys or replicated fields have changed, one new entry may contain several old ones.
         if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
-          refuseDuplicates(route, partitions);
+          resolveDuplicates(route, partitions, options.acceptDataLoss === true);
         }
         const state = mergeComponent(before.replicates, partitions);
         const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
@@ -85,13 +93,12 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
 /** Lists the components whose state must move. @throws Error when no component has the name that was given. */
 function findMisplaced(
   { deployment, data, component: only }: RepartitionOptions,
-  { stored }: LogExchange,
+  problems: readonly DataProblem[],
 ): Deployment["instances"] {
   const names = new Set(deployment.instances.map(({ component }) => component));
   if (only !== undefined && !names.has(only)) {
     throw new Error(`There is no component ${only}. There are: ${[...names].join(", ")}.`);
   }
-  const problems = inspectData(deployment, data, stored);
   // `endCoordination` refuses pending decisions, whether or not they can be delivered.
   const others = problems.filter(({ kind }) => kind !== "misplaced" && kind !== "pending");
   const refusal = describeProblems(others, deployment, data);

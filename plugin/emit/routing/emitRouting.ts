@@ -28,6 +28,7 @@ import {
 } from "./keyFunctions.ts";
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { indented } from "../text/objects.ts";
+import type { KeyCode } from "./keyCode.ts";
 import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
@@ -50,12 +51,14 @@ export function emitRouting(
     viaPackage,
     messages,
     sources,
+    keyCode,
     checksOwnership = true,
   }: {
     readonly folder: string;
     readonly ending: ImportEnding;
     readonly viaPackage: ViaPackage;
     readonly sources: Sources;
+    readonly keyCode: KeyCode;
     readonly messages?: string | undefined;
     readonly checksOwnership?: boolean | undefined;
   },
@@ -64,7 +67,9 @@ export function emitRouting(
   const names = new RoutingNames(protocol, sources, folder, ending);
   const roles = rewrite.roles.flatMap(({ role: name, components }) => {
     const role = findRole(protocol, name);
-    return role === undefined || role.external ? [] : printRole(role, components, names, membersOf, checksOwnership);
+    return role === undefined || role.external
+      ? []
+      : printRole(role, components, names, membersOf, checksOwnership, keyCode);
   });
   const body = [
     "export const routing: RoutingTable = {",
@@ -90,10 +95,12 @@ function printRole(
   names: RoutingNames,
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
   checksOwnership: boolean,
+  keyCode: KeyCode,
 ): readonly string[] {
   const members = new Map(components.map((component) => [component, membersOf(role, component)]));
   const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
   const sharesOf = (component: Component): readonly string[] => [
+    ...[(component.partitioning && keyCode(component.partitioning)) ?? []].flat().map((code) => `keyCode: "${code}"`),
     ...(checksOwnership ? printShares(role, component, components, names, membersIn) : []),
     ...printSinks(role, component, components),
     ...components

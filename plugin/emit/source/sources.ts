@@ -17,11 +17,12 @@ export class Sources {
   private readonly program: ts.Program;
   private readonly root: string;
 
-  constructor(open: OpenProject) {
+  /** @param follows Decides by its specifier whether an import leads to one of the {@link modules}. */
+  constructor(open: OpenProject, follows = isRelative) {
     this.program = open.project.getProgram().compilerObject;
     this.checker = this.program.getTypeChecker();
     this.root = open.root;
-    const reached = [...modulesReached(open, isRelative).keys()];
+    const reached = [...modulesReached(open, follows).keys()];
     this.modules = new Set(reached.filter((file) => file !== open.plan?.compilerNode));
   }
 
@@ -30,7 +31,7 @@ export class Sources {
     return relativePath(this.root, file.fileName);
   }
 
-  rangeAt({ file: path, start, end }: Span): Range {
+  rangeAt({ file: path, start, end }: Pick<Span, "file" | "start" | "end">): Range {
     const file = this.program.getSourceFile(posix.join(this.root, path));
     if (file === undefined) throw new Error(`${path} is missing from the program.`);
     return { file, start, end };

@@ -41,26 +41,6 @@ describe("a partitioned, durable node", () => {
     cluster = await LocalCluster.plan(program, { partitions: 2 });
   });
 
-  it("refuses an old copy of a directory, even after restarts have raised its incarnation", async () => {
-    await cluster.up();
-    const [directory, copy] = [cluster.dataOf(SECOND), join(cluster.root, "copy")];
-    await cluster.stop(SECOND);
-    cpSync(directory, copy, { recursive: true });
-    await cluster.start(SECOND);
-    await until(async () => {
-      const status = await cluster.status(FIRST);
-      return status !== undefined && "seen" in status && status.seen[SECOND] === 2;
-    });
-    await cluster.stop(SECOND);
-    rmSync(directory, { recursive: true });
-    cpSync(copy, directory, { recursive: true });
-    await cluster.start(SECOND);
-    await cluster.stop(SECOND);
-    await cluster.start(SECOND);
-    await until(() => cluster.log.some((line) => line.includes("is an old copy")));
-    expect(await cluster.status(FIRST)).toMatchObject({ disconnected: [SECOND], seen: { [SECOND]: 2 } });
-  });
-
   it("serves only after riven cluster init, and reports that on its monitor", async () => {
     await cluster.start(FIRST);
     await expect(initCluster(cluster.operator)).rejects.toThrow(
@@ -250,7 +230,7 @@ it("moves an instance to a new process, and then reshards, without losing a coun
     cluster.file,
   );
   const stored = readLayout(cluster.dataOf("extra"));
-  expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored)[0]?.text).toMatch("a routing key calls");
+  expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored).at(-1)?.text).toMatch("the key function of");
   expect(contractOf(rekeyed, "").routing).not.toBe(contractOf(deployMembership(program, cluster.file), "").routing);
   const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");

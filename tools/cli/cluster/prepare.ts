@@ -18,7 +18,7 @@ import type { Outcome } from "../outcome.ts";
 import { loadProgram, outcomeOf, readCluster, withClusterOption, writeWhole, type ClusterOption } from "./options.ts";
 
 interface PlanCommandOptions extends ClusterOption {
-  readonly for: Target;
+  readonly for?: Target;
   readonly name?: string;
   readonly base?: true;
   readonly partitions?: number;
@@ -26,6 +26,7 @@ interface PlanCommandOptions extends ClusterOption {
   readonly port?: number;
   readonly hosts?: readonly string[];
   readonly force?: true;
+  readonly reset?: true;
 }
 
 export function declarePlan(cluster: Command, run: Run): void {
@@ -37,9 +38,10 @@ export function declarePlan(cluster: Command, run: Run): void {
     )
     .argument("[folder]", "the protocol's folder", ".")
     .addOption(
-      new Option("--for <target>", "where the processes will run, which decides their addresses")
-        .choices(TARGETS)
-        .default("local"),
+      new Option(
+        "--for <target>",
+        "where the processes will run, which decides their addresses (default: local)",
+      ).choices(TARGETS),
     )
     .option("--name <name>", "name of the cluster (default: that of the system)")
     .option("--base", "run the original protocol instead of the rewritten one")
@@ -51,7 +53,8 @@ export function declarePlan(cluster: Command, run: Run): void {
     .option("--processes <n>", "most processes for one node (default: one for each instance)", wholeNumber(1, 10_000))
     .option("--port <port>", "first port (default: 7400)", wholeNumber(1, 65_000))
     .option("--hosts <names>", "comma-separated machines, for systemd", (text) => text.split(","))
-    .option("--force", "replace an existing file, keeping the cluster's name and id")
+    .option("--force", "update an existing file, keeping its nodes, configuration and addresses")
+    .option("--reset", "replace an existing file, keeping only the cluster's name and id")
     .addHelpText(
       "after",
       "\nExamples:\n  riven cluster plan counter\n  riven cluster plan counter --for kubernetes --partitions 12 --processes 3\n" +
@@ -64,16 +67,21 @@ export function declarePlan(cluster: Command, run: Run): void {
 
 async function plan(folder: string, options: PlanCommandOptions, context: Context): Promise<Outcome> {
   const path = resolve(context.io.cwd, options.cluster);
-  if (existsSync(path) && options.force === undefined)
-    throw new UsageError(`${options.cluster} exists already.`, "Edit it, or replace it with --force.");
+  if (existsSync(path) && (options.force ?? options.reset) === undefined)
+    throw new UsageError(
+      `${options.cluster} exists already.`,
+      "Edit it, update it with --force, or replace it with --reset.",
+    );
   if ((options.for === "systemd") !== (options.hosts !== undefined))
     throw new UsageError("--for systemd and --hosts must be given together.");
   const program = await loadProgram(folder, context.io, options.base);
   return outcomeOf(context, () => {
     const before = existsSync(path) ? readClusterFile(path) : undefined;
+    const kept = options.reset ? undefined : before;
     const file = planCluster(program, {
       ...options,
       target: options.for,
+      before: kept,
       prediction: readPrediction(resolve(context.io.cwd, folder)),
       id: before?.id,
       name: options.name ?? before?.name,
@@ -82,8 +90,13 @@ async function plan(folder: string, options: PlanCommandOptions, context: Contex
     writeWhole(path, `${JSON.stringify(file, null, 2)}\n`);
     const rows = file.processes.map(({ name, address }) => [name, address, describeRestart(name, nodes)]);
     const summary = `Wrote ${options.cluster}: ${count(nodes.length, "node")} in ${String(rows.length)} ${rows.length === 1 ? "process" : "processes"}.`;
+    const note =
+      kept === undefined
+        ? ""
+        : "\nKept the file's nodes, clients, configuration, partition count and addresses, where they still apply. " +
+          "--reset takes them from run.ts and the options instead.";
     return {
-      text: `${renderTable([["process", "address", "after a crash"], ...rows], "", 3)}\n\n${summary}`,
+      text: `${renderTable([["process", "address", "after a crash"], ...rows], "", 3)}\n\n${summary}${note}`,
       result: { written: options.cluster, cluster: file, nodes },
     };
   });
@@ -160,10 +173,10 @@ export function declareDiff(cluster: Command, run: Run): void {
                 encoding: "utf8",
                 maxBuffer: Infinity,
               });
-              const described = /^\{"contract".*$/m.exec(stdout)?.[0];
+              const described = /^\{"contract".*"stored":.*$/m.exec(stdout)?.[0];
               if (status !== 0 || described === undefined)
                 throw new Error(
-                  `${bundle} cannot describe itself with ${file}: ${stderr.replace(/^error: /, "").trim() || "it is not a bundle."}`,
+                  `${bundle} cannot describe itself with ${file}: ${stderr.replace(/^error: /, "").trim() || "it is not a bundle of this version of Riven."}`,
                 );
               return { ...(JSON.parse(described) as Version), file: readClusterFile(path) };
             };

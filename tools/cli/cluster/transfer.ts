@@ -10,6 +10,7 @@ import { outcomeOf, readCluster, withClusterOption, writeWhole, type ClusterOpti
 interface TransferOptions extends ClusterOption {
   readonly from: string;
   readonly to: string;
+  readonly acceptDataLoss?: true;
 }
 
 export function declareMove(cluster: Command, run: Run): void {
@@ -70,7 +71,9 @@ const COPIES = {
 
 export function declareCopies(cluster: Command, run: Run): void {
   for (const [name, { work, summary, description, from, to, example }] of Object.entries(COPIES)) {
-    withClusterOption(withSharedOptions(cluster.command(name)))
+    const declared = withClusterOption(withSharedOptions(cluster.command(name)));
+    if (work === gather) declared.option("--accept-data-loss", "accept directories that are old copies");
+    declared
       .summary(summary)
       .description(`${description} The source is not changed.`)
       .requiredOption("--from <dir>", from)
@@ -84,6 +87,7 @@ export function declareCopies(cluster: Command, run: Run): void {
               readCluster(options, io),
               resolve(io.cwd, options.from),
               resolve(io.cwd, options.to),
+              options.acceptDataLoss,
             );
             return { text: `Copied ${count(logs, "log")} to ${options.to}.`, result: { logs } };
           }),

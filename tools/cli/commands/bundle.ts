@@ -20,7 +20,10 @@ export function declareBundle(program: Command, run: Run): void {
           const { io } = context;
           if (!options.out.endsWith(".mjs"))
             throw new Error(`The bundle is an ES module, so ${options.out} must end in .mjs.`);
-          const { text, build } = await bundleProgram(folder, io, await loadProgram(folder, io, options.base));
+          context.progress("Reading the protocol ...");
+          const loaded = await loadProgram(folder, io, options.base);
+          context.progress("Bundling ...");
+          const { text, build } = await bundleProgram(folder, io, loaded);
           writeWhole(resolve(io.cwd, options.out), text);
           const bytes = Buffer.byteLength(text);
           return {

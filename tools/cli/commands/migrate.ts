@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { deploy, digest } from "../../../runtime/index.ts";
+import { digest } from "../../../runtime/index.ts";
 import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../maintenance/migrate.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
@@ -10,13 +10,11 @@ import { loadDefault, loadSystem } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
-import { maintainData } from "../repartition/maintainData.ts";
+import { CLUSTER_HELP, deployOnData, maintainData, type DataOptions } from "../repartition/maintainData.ts";
 
-interface MigrateCommandOptions {
-  readonly data: string;
+interface MigrateCommandOptions extends DataOptions {
   readonly with?: string;
   readonly base?: true;
-  readonly partitions?: number;
   readonly dryRun?: true;
 }
 
@@ -32,7 +30,11 @@ export function declareMigrate(program: Command, run: Run): void {
         `either has no effect or is completed by the next command. ${SHAPE} See docs/reference/durability.md.`,
     )
     .argument("[folder]", "the protocol's folder, with the new types", ".")
-    .requiredOption("--data <dir>", "the data directory that was passed to riven run")
+    .requiredOption(
+      "--data <dir>",
+      "the data directory that was passed to riven run, or written by riven cluster gather",
+    )
+    .option("--cluster <file>", CLUSTER_HELP)
     .option("--with <file>", "the migration module; without it, stored values must already match the new types")
     .option("--base", "migrate the data of a system that runs with --base")
     .option("--partitions <n>", "the partition count that was passed to riven run", wholeNumber(1, MAX_PARTITIONS))
@@ -50,14 +52,13 @@ export function declareMigrate(program: Command, run: Run): void {
 async function migrateData(folder: string, options: MigrateCommandOptions, context: Context): Promise<Outcome> {
   const { io } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadSystem(path, io, options.base);
+  const program = await loadSystem(path, io, options.base);
   const migration = options.with === undefined ? undefined : await loadMigration(resolve(io.cwd, options.with), io);
   const [data, dryRun] = [resolve(io.cwd, options.data), options.dryRun === true];
   return maintainData(
     context,
     dryRun,
-    () =>
-      migrate({ deployment: deploy(system, { rewritten, partitions: options.partitions }), data, migration, dryRun }),
+    () => migrate({ deployment: deployOnData(program, options, io.cwd), data, migration, dryRun }),
     (result) => renderMigration(result, dryRun),
   );
 }

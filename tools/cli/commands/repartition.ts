@@ -1,18 +1,16 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { deploy } from "../../../runtime/index.ts";
 import { repartition } from "../../repartition/repartition.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadSystem } from "../loadModules.ts";
 import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
-import { maintainData } from "../repartition/maintainData.ts";
+import { CLUSTER_HELP, deployOnData, maintainData, type DataOptions } from "../repartition/maintainData.ts";
 import { renderRepartition } from "../repartition/renderRepartition.ts";
 
-interface RepartitionCommandOptions {
-  readonly data: string;
-  readonly partitions?: number;
+interface RepartitionCommandOptions extends DataOptions {
+  readonly acceptDataLoss?: true;
   readonly component?: string;
   readonly dryRun?: true;
 }
@@ -27,13 +25,18 @@ export function declareRepartition(program: Command, run: Run): void {
         "by the next run or repartition.",
     )
     .argument("[folder]", "the protocol's folder", ".")
-    .requiredOption("--data <dir>", "the data directory that was passed to riven run")
+    .requiredOption(
+      "--data <dir>",
+      "the data directory that was passed to riven run, or written by riven cluster gather",
+    )
+    .option("--cluster <file>", CLUSTER_HELP)
     .option(
       "--partitions <n>",
-      "new partition count of every partitioned component (default: as in rewritten/)",
+      "new partition count of every partitioned component (default: as in the cluster file or rewritten/)",
       wholeNumber(1, MAX_PARTITIONS),
     )
     .option("--component <name>", "repartition only the components with this name")
+    .option("--accept-data-loss", "keep only the owner's copy of an entry that two partitions have")
     .option("--dry-run", "read and check the data without writing it")
     .addHelpText(
       "after",
@@ -49,13 +52,21 @@ export function declareRepartition(program: Command, run: Run): void {
 async function repartitionData(folder: string, options: RepartitionCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadSystem(path, io);
-  const { partitions, component, dryRun } = options;
+  const program = await loadSystem(path, io);
+  const { component, dryRun, acceptDataLoss } = options;
   const data = resolve(io.cwd, options.data);
   return maintainData(
     context,
     dryRun === true,
-    () => repartition({ deployment: deploy(system, { rewritten, partitions }), data, component, dryRun, progress }),
+    () =>
+      repartition({
+        deployment: deployOnData(program, options, io.cwd),
+        data,
+        component,
+        dryRun,
+        acceptDataLoss,
+        progress,
+      }),
     (result) => renderRepartition(result, dryRun === true, colours),
   );
 }

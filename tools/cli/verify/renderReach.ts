@@ -1,4 +1,5 @@
 /** States what a passed verification did not exercise. */
+import { describeHandler, resumptionOf } from "../../../runtime/index.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 
@@ -15,8 +16,15 @@ export function hasGaps({
 }: Reach): boolean {
   const unreached = unreachedHandlers.length + unreachedForwards.length + unreachedPartitions.length;
   return (
-    unreached > 0 || rejected !== undefined || handlers.some(({ activations, failures }) => failures === activations)
+    unreached > 0 ||
+    rejected !== undefined ||
+    handlers.some(({ handler, activations, failures }) => failures === activations && !isDeadline(handler))
   );
+}
+
+/** A deadline rejects the awaited promise by design, so its failures show no gap. */
+function isDeadline(handler: string): boolean {
+  return resumptionOf(handler)?.kind === "deadline";
 }
 
 /** Returns one indented item for each gap, failing handler and caveat. */
@@ -31,7 +39,9 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     .filter(({ failures }) => failures > 0)
     .map(({ handler, activations, failures, example = "" }) => {
       const share = failures === activations ? "all" : `${String(failures)} of`;
-      return `${handler} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
+      const [role = "", name = ""] = handler.split(/\.(.*)/);
+      const subject = resumptionOf(name) === undefined ? handler : `In ${role}, ${describeHandler(name)}`;
+      return `${subject} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
     });
   return [
     ...unreached("handler", reach.unreachedHandlers),

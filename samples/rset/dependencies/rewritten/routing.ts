@@ -27,6 +27,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["table"],
           owners: { table: (keys: readonly [string]) => keys[0] },
+          keyCode: "80d8a3da501c6684",
           state: { table: { at: [0] } },
         },
       },

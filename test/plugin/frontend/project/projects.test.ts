@@ -91,3 +91,46 @@ test.each([
     expect(emitted("routing.ts")).toContain('import { lower as normal } from "@example/keys";');
   },
 );
+
+describe("the digest of the code that a key reaches", () => {
+  const FILES = {
+    "tsconfig.json": { compilerOptions: { ...OPTIONS, resolveJsonModule: true, paths: { "@app/*": ["./app/*"] } } },
+    "node_modules/hash/package.json": { name: "hash", version: "1.0.0" },
+    "node_modules/hash/index.d.ts": "export function hash(text: string): string;",
+    "app/prefix.ts": 'export const PREFIX = "a"; export const OTHER = "b";',
+    "app/names.json": { a: "b" },
+    "app/keys.ts": `import { pure } from "riven";
+      import { hash } from "hash";
+      import { PREFIX } from "@app/prefix.js";
+      import names from "./names.json" with { type: "json" };
+      const aliases = new Map<string, string>();
+      aliases.set("x", "y");
+      function cut(key: string): string { return key.length > 3 ? key.slice(-1) : key; }
+      export const normal = pure((key: string): string => hash(PREFIX + names.a + (aliases.get(key) ?? cut(key))));`,
+  };
+  const digestWith = (changes: Parameters<typeof writeFiles>[1] = {}): string | undefined => {
+    writeFiles(root, { ...FILES, ...storeProtocol({ keys: 'import { normal } from "../app/keys.js";' }), ...changes });
+    return /keyCode: "(\w+)"/.exec(emitted("routing.ts") ?? "")?.[1];
+  };
+  const keysWith = (old: string, text: string) => ({ "app/keys.ts": FILES["app/keys.ts"].replace(old, text) });
+
+  test("changes with a helper, a constant, an import, an initialisation, a JSON module or a package", () => {
+    const digests = [
+      {},
+      keysWith("-1", "+1"),
+      keysWith('"y"', '"z"'),
+      keysWith("{ PREFIX }", "{ OTHER as PREFIX }"),
+      { "app/prefix.ts": 'export const PREFIX = "c";' },
+      { "app/names.json": { a: "c" } },
+      { "node_modules/hash/package.json": { name: "hash", version: "2.0.0" } },
+    ].map((changes) => digestWith(changes));
+    expect(new Set(digests).size).toBe(digests.length);
+  });
+
+  test("ignores comments, formatting, types and unused code", () => {
+    const noise = "export const unused = 1;\n/** Cuts. */ export function cut<T extends string>(\nkey: T,\n)";
+    const text = keysWith("function cut(key: string): string", noise)["app/keys.ts"];
+    const changed = text.replace('"y"', "('y' as string)");
+    expect(digestWith({ "app/keys.ts": changed })).toBe(digestWith() ?? "none");
+  });
+});

@@ -1,0 +1,118 @@
+/**
+ * Identifies the code that routing keys call or read. Stored entries, and messages from other processes, reach the right
+ * partition only while that code is the same.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import type { OpenProject } from "../../frontend/project/project.ts";
+import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/references.ts";
+import type { Partitioning } from "../../model/component.ts";
+import { printKeySegment } from "../../model/printKeySegment.ts";
+import type { Protocol } from "../../model/protocol.ts";
+import { ModuleGraph, type Item } from "../source/moduleGraph.ts";
+import { Sources } from "../source/sources.ts";
+
+/** Returns undefined if the keys use no declaration of a module. */
+export type KeyCode = (partitioning: Partitioning) => string | undefined;
+
+export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
+  let scope: { readonly sources: Sources; readonly graph: ModuleGraph } | undefined;
+  const openScope = (): NonNullable<typeof scope> => {
+    // Unlike a component, a key also depends on the modules behind path aliases and workspace packages.
+    const sources = new Sources(open, (specifier) => specifier.split("/")[0] !== "riven");
+    const roles = protocol.roles.map((role) => sources.classOf(role));
+    return { sources, graph: new ModuleGraph(sources, roles) };
+  };
+  return ({ keys }) => {
+    // The names in a key omit their modules, so each distinct key lists its own declarations.
+    const uses = Object.values(keys).map((key) => {
+      const used: (readonly [file: string, name: string])[] = [];
+      const declared = (file: string, name: string): string => (used.push([file, name]), name);
+      for (const segment of key) printKeySegment(segment, { column: () => "column", declared });
+      return used;
+    });
+    const distinct = [...new Map(uses.map((used) => [used.join(), used])).values()].filter((used) => used.length > 0);
+    if (distinct.length === 0) return undefined;
+    const { sources, graph } = (scope ??= openScope());
+    const exported = ([path, name]: readonly [string, string]): ts.Symbol => {
+      const module = sources.checker.getSymbolAtLocation(sources.rangeAt({ file: path, start: 0, end: 0 }).file);
+      const symbol = module && (sources.checker.tryGetMemberInModuleExports(name, module) ?? module); // `export =`
+      if (symbol === undefined) throw new Error(`${path} is not a module.`);
+      return sources.target(symbol);
+    };
+    const texts = distinct.map((used) => JSON.stringify(describeReach(used.map(exported), sources, graph)));
+    return createHash("sha256").update(texts.sort().join()).digest("hex").slice(0, 16);
+  };
+}
+
+/** Describes declarations and all that they reach, without comments, formatting, types and file names. */
+function describeReach(roots: readonly ts.Symbol[], sources: Sources, graph: ModuleGraph): readonly unknown[] {
+  const reached: Item[] = [];
+  const numberOf = (item: Item): number => (reached.includes(item) ? reached.indexOf(item) : reached.push(item) - 1);
+  const targetsOf = (symbol: ts.Symbol | undefined, items: readonly Item[]): readonly unknown[] => [
+    ...items.filter((item) => !isErased(item)).map(numberOf),
+    ...(symbol?.declarations ?? []).slice(0, 1).flatMap((one) => describeForeign(one.getSourceFile(), symbol?.name)),
+  ];
+  const describe = (node: ts.Node): unknown => {
+    if (isWrapper(node)) return describe(node.expression);
+    if (ts.isIdentifier(node)) {
+      const symbol = isReference(node) ? referencedSymbol(node, sources.checker) : undefined;
+      const isImported = symbol !== undefined && sources.target(symbol) !== symbol;
+      const items = graph.edgesAt(node).map(({ target }) => target);
+      return [node.text, ...targetsOf(isImported ? sources.target(symbol) : undefined, items)];
+    }
+    const { text, operator } = node as { readonly text?: string; readonly operator?: ts.SyntaxKind };
+    const parts: unknown[] = [ts.SyntaxKind[node.kind], text, operator && ts.tokenToString(operator)];
+    if (ts.isVariableDeclarationList(node)) parts.push((node.flags & ts.NodeFlags.BlockScoped) === 0);
+    if (ts.isForStatement(node)) parts.push([node.initializer, node.condition].map(Boolean));
+    if (ts.isBindingElement(node)) parts.push(Boolean(node.propertyName));
+    ts.forEachChild(node, (child) => void (isErased(child) || parts.push(describe(child))));
+    return parts;
+  };
+  const described: unknown[] = [];
+  const entries = roots.map((root) => targetsOf(root, graph.itemsOf(root)));
+  while (described.length < reached.length) {
+    for (const item of reached.slice(described.length)) described.push(describe(item));
+    // The initialisation of a module may fill an object that a key reads.
+    const fills = (item: Item): boolean => graph.reach(item).some((one) => one.exposes && reached.includes(one.target));
+    if (described.length === reached.length)
+      graph.items.filter((item) => graph.acts(item) && fills(item)).map(numberOf);
+  }
+  return [entries, described];
+}
+
+function isErased(node: ts.Node): boolean {
+  const isOptionalMark = node.kind === ts.SyntaxKind.QuestionToken && !ts.isConditionalExpression(node.parent);
+  const isType = ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node);
+  const isSignature = ts.isFunctionDeclaration(node) && node.body === undefined;
+  return isOptionalMark || isType || isSignature || ERASED.has(node.kind);
+}
+
+const ERASED: ReadonlySet<ts.SyntaxKind> = new Set([
+  ts.SyntaxKind.TypeParameter,
+  ts.SyntaxKind.InterfaceDeclaration,
+  ts.SyntaxKind.TypeAliasDeclaration,
+  ts.SyntaxKind.ExportKeyword,
+]);
+
+/** The packages that describe the language, Node or Riven, whose functions do not change their results. */
+const PLATFORM = /^(typescript|@types\/node|riven)$/;
+
+/** Describes an import that has no TypeScript source: by its JSON, its JavaScript and the version of its package. */
+function describeForeign({ fileName, flags, isDeclarationFile, text }: ts.SourceFile, name = ""): readonly unknown[] {
+  if ((flags & ts.NodeFlags.JsonFile) !== 0) return [text.replaceAll(/("(?:\\.|[^"\\])*")|\s+/g, "$1")];
+  if (!isDeclarationFile) return [];
+  const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "");
+  const manifestOf = (path: string): { readonly name?: string; readonly version?: string } => {
+    const folder = posix.dirname(path);
+    const manifest = JSON.parse(read(posix.join(folder, "package.json")) || "{}") as { readonly name?: string };
+    return manifest.name !== undefined || folder === path ? manifest : manifestOf(folder);
+  };
+  // The name of a module's symbol is its path, which differs between machines.
+  const member = name.startsWith('"') ? "" : name;
+  if (PLATFORM.test(manifestOf(fileName).name ?? "")) return [member];
+  const code = fileName.replace("/node_modules/@types/", "/node_modules/").replace(/\.d\.([cm]?)ts$/, ".$1js");
+  return [member, read(code), code.includes("/node_modules/") ? manifestOf(code).version : undefined];
+}

@@ -85,6 +85,7 @@ export { readWholeLog } from "./storage/fileLog.ts";
 export { addressOfLog, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
 export {
   type ComponentLayout,
+  type DataProblem,
   type Layout,
   compareComponents,
   compareKeyCode,

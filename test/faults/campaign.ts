@@ -301,8 +301,9 @@ class Campaign {
       unhealthy = (await queryCluster(this.#operator)).filter((one) => !isHealthy(one));
       return unhealthy.length === 0;
     };
-    return this.#eventually("every process is running and connected", isRecovered).catch((error: Error) => {
-      error.message += ` The load average is ${loadavg()[0]?.toFixed(1) ?? ""}. ${JSON.stringify(unhealthy[0])}`;
+    return this.#eventually("every process is running and connected", isRecovered).catch((error: unknown) => {
+      if (error instanceof Violation)
+        error.message += ` The load average is ${loadavg()[0]?.toFixed(1) ?? ""}. ${JSON.stringify(unhealthy[0])}`;
       throw error;
     });
   }

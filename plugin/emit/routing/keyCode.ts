@@ -68,7 +68,9 @@ function describeReach(roots: readonly ts.Symbol[], sources: Sources, graph: Mod
     if (ts.isVariableDeclarationList(node)) parts.push((node.flags & ts.NodeFlags.BlockScoped) === 0);
     if (ts.isForStatement(node)) parts.push([node.initializer, node.condition].map(Boolean));
     if (ts.isBindingElement(node)) parts.push(Boolean(node.propertyName));
-    ts.forEachChild(node, (child) => void (isErased(child) || parts.push(describe(child))));
+    ts.forEachChild(node, (child) => {
+      if (!isErased(child)) parts.push(describe(child));
+    });
     return parts;
   };
   const described: unknown[] = [];
@@ -85,7 +87,8 @@ function describeReach(roots: readonly ts.Symbol[], sources: Sources, graph: Mod
 
 function isErased(node: ts.Node): boolean {
   const isOptionalMark = node.kind === ts.SyntaxKind.QuestionToken && !ts.isConditionalExpression(node.parent);
-  const isType = ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node);
+  const isType =
+    ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node) && node.kind !== ts.SyntaxKind.NullKeyword;
   const isSignature = ts.isFunctionDeclaration(node) && node.body === undefined;
   return isOptionalMark || isType || isSignature || ERASED.has(node.kind);
 }

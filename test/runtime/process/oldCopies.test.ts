@@ -35,9 +35,9 @@ async function runOnce(): Promise<readonly number[]> {
   await until(() => PAIRS.every(([a, b]) => recordOf(a)?.seen?.[b]?.incarnation === recordOf(b)?.incarnation));
   const client = await cluster.connect(counter.Client);
   const counts = await Promise.all(
-    [..."abcdefgh"].map((name) =>
-      client.ask(counter.Counters, "counters", "increment", { name }, { deadline: 60_000 }),
-    ),
+    "abcdefgh"
+      .split("")
+      .map((name) => client.ask(counter.Counters, "counters", "increment", { name }, { deadline: 60_000 })),
   );
   await client.close();
   await cluster.stop(FIRST, SECOND);

@@ -56,7 +56,7 @@ export function contractOf(deployment: Deployment, code: string): Contract {
 export function findIncompatibility(one: Contract, other: Contract): string | undefined {
   if (one.wire !== other.wire) return `the wire format has versions ${String(one.wire)} and ${String(other.wire)}`;
   if (one.routing !== other.routing)
-    return `the routing, a key function, the handlers or the membership differ (digests ${one.routing} and ${other.routing})`;
+    return `the routing, the handlers or the membership differ, or a key function does (digests ${one.routing} and ${other.routing})`;
   const changed = Object.keys(one.messages).find(
     (name) => !differByOptionalProperties(one.messages[name], other.messages[name], one, other, new Set()),
   );

@@ -166,7 +166,10 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   const onCommand = async (connection: Connection, json: unknown): Promise<void> => {
     const command = Object(json) as Command & { readonly process?: unknown };
     // Two starting processes ask each other, so this cannot wait for the other commands.
-    if (command.process === name && "testimony" in command) return witness.answer(connection, command);
+    if (command.process === name && "testimony" in command) {
+      witness.answer(connection, command);
+      return;
+    }
     if (connection.identities?.includes(OPERATOR) === false) refuse(connection, "only an operator may send commands");
     if (command.process !== name) refuse(connection, `the process at that address is ${name}`);
     if (

@@ -103,3 +103,18 @@ export interface WorkloadSpec {
 export function isTimerSchema(schema: Schema): boolean {
   return schema.kind === "opaque" && /^(?:NodeJS\.)?(?:Timeout|Immediate)$/.test(schema.type);
 }
+
+/**
+ * Tests for a type whose properties are all opaque, such as a logger with a property for each level. As a constructor argument, it
+ * may be any object, and the compiler assumes nothing about it.
+ */
+export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema): boolean {
+  const isOpaque = (schema: Schema): boolean =>
+    schema.kind === "union" ? schema.members.some(isOpaque) : schema.kind === "opaque" && !isTimerSchema(schema);
+  return (
+    name === undefined &&
+    index === undefined &&
+    properties.length > 0 &&
+    properties.every(({ schema }) => isOpaque(schema))
+  );
+}

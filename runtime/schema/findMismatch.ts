@@ -3,6 +3,7 @@
  * in the size of the value, even a hostile one.
  */
 import {
+  isOpaqueRecord,
   isTimerSchema,
   type Definitions,
   type NamedSchema,
@@ -32,8 +33,10 @@ export interface Mismatch {
  *   another member of a union. An opaque type has no such values.
  * - `argument`: plain data that may have undeclared properties, and collaborators. A collaborator cannot be copied, so
  *   its type must have a method and expose no mutable data.
+ * - `analysed`: an argument of a rewritten role. It must hold nothing that the compiler's description of its type lacks, so
+ *   whatever the type leaves open must be plain data.
  */
-export type Strictness = "data" | "message" | "argument";
+export type Strictness = "data" | "message" | "argument" | "analysed";
 
 /** Returns undefined when the value has the type. */
 export type Validator = (value: unknown) => Mismatch | undefined;
@@ -60,7 +63,15 @@ const compiledSchemas = new WeakMap<Schema, { readonly definitions: Definitions;
 
 /** Compiles a schema for checking many values. */
 export function createValidator(schema: Schema, definitions: Definitions, strictness: Strictness): Validator {
-  const context: Context = { definitions, strictness, references: new Map(), visited: undefined, depth: 0 };
+  const isAnalysed = strictness === "analysed";
+  const context: Context = {
+    definitions,
+    strictness: isAnalysed ? "argument" : strictness,
+    isAnalysed,
+    references: new Map(),
+    visited: undefined,
+    depth: 0,
+  };
   const validate = compile(schema, context);
   return (value) => {
     try {
@@ -101,7 +112,8 @@ function atAnyDepth(check: () => Mismatch | undefined, context: Context): Mismat
 
 interface Context {
   readonly definitions: Definitions;
-  readonly strictness: Strictness;
+  readonly strictness: Exclude<Strictness, "analysed">;
+  readonly isAnalysed: boolean;
   readonly references: Map<string, Validator>;
   /** The results of the current check, by recursive type and object. */
   visited: Map<string, Map<object, Mismatch | undefined>> | undefined;
@@ -110,8 +122,55 @@ interface Context {
 }
 
 const NEVER: Schema = { kind: "union", members: [] };
+const UNKNOWN: Schema = { kind: "unknown" };
 
 function compile(schema: Schema, context: Context): Validator {
+  const validate = compileDeclared(schema, context);
+  return context.isAnalysed ? (value) => validate(value) ?? findUndescribed(schema, value) : validate;
+}
+
+/** Checks the part of a value that its schema does not declare; see `declaredType` in the compiler. */
+function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unknown[] = []): Mismatch | undefined {
+  const isOpen = schema.kind === "unknown" || (schema.kind === "object" && schema.class === undefined);
+  const isContainer = isOpen || schema.kind === "object" || schema.kind === "array" || schema.kind === "tuple";
+  if (!isContainer || (schema.kind === "object" && isOpaqueRecord(schema)) || ancestors.includes(value))
+    return undefined;
+  const notPlain = (found: unknown): Mismatch => ({ path: [], expected: UNKNOWN, found });
+  if (typeof value !== "object" || value === null)
+    return schema.kind === "object" || typeof value === "function" || typeof value === "symbol"
+      ? notPlain(value)
+      : undefined;
+  const kind = kindOf(value);
+  if (schema.kind === "unknown" && (isDate(value) || ArrayBuffer.isView(value))) return undefined;
+  if (isOpen && (kind === "other" || (schema.kind === "object" && kind !== "record"))) return notPlain(value);
+  const inside = (inner: unknown): Mismatch | undefined => findUndescribed(UNKNOWN, inner, [...ancestors, value]);
+  if (kind === "map" || kind === "set") {
+    const entries = [...(value as Map<unknown, unknown>).entries()];
+    return inElements(entries, () => (entry) => {
+      const [key, inner] = entry as readonly unknown[];
+      return Object(key) === key ? notPlain(key) : inside(inner);
+    });
+  }
+  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
+    if (kind === "array" && name === "length") continue;
+    const isDeclared =
+      schema.kind === "object"
+        ? schema.properties.some((one) => one.name === name) ||
+          (schema.index !== undefined && matchesText(schema.index.key, name))
+        : kind === "array" && schema.kind !== "unknown" && /^\d+$/.test(name);
+    const mayBeUndeclared = kind === "array" ? schema.kind === "unknown" && /^\d+$/.test(name) : isOpen;
+    // Each partition would call a getter for itself.
+    if (property.get !== undefined) return below(name, notPlain(Reflect.get(property, "get")));
+    if (isDeclared) continue;
+    const mismatch = mayBeUndeclared
+      ? inside(property.value)
+      : { path: [], expected: NEVER, found: property.value as unknown };
+    if (mismatch !== undefined) return below(name, mismatch);
+  }
+  return undefined;
+}
+
+function compileDeclared(schema: Schema, context: Context): Validator {
   const fail = (found: unknown): Mismatch => ({ path: [], expected: schema, found });
   const where =
     (matches: (value: unknown) => boolean): Validator =>
@@ -164,7 +223,8 @@ function compile(schema: Schema, context: Context): Validator {
       const validate = compileObject(schema, context);
       if (schema.class !== undefined) {
         const fits = (value: object): boolean =>
-          classNameOf(classOf(value) ?? Object.prototype) === schema.class &&
+          // A mixin may give a subclass the name of its base.
+          lineageOf(value).lastIndexOf(schema.class ?? "") === 0 &&
           (context.strictness !== "argument" || isCopyable(value));
         return (value) =>
           typeof value === "object" && value !== null && fits(value) ? validate(value as Properties) : fail(value);
@@ -179,6 +239,11 @@ function compile(schema: Schema, context: Context): Validator {
     case "reference":
       return compileReference(schema, schema.name, context);
   }
+}
+
+function lineageOf(value: object): readonly string[] {
+  const prototype = classOf(value);
+  return prototype === undefined ? [] : [classNameOf(prototype), ...lineageOf(prototype)];
 }
 
 /** Tests for `{}`, or for a type with methods whose other properties are primitives. */

@@ -115,12 +115,13 @@ export function findArgumentProblem(
   schema: ProtocolSchema | undefined,
   role: string,
   values: readonly unknown[],
+  strictness: "argument" | "analysed" = "argument",
 ): string | undefined {
   const { parameters = [], rest } = roleSchemaOf(schema, role) ?? {};
   for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
     const value = parameter === rest ? values.slice(index) : values[index];
     if (value === undefined && parameter.optional === true) continue;
-    const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, "argument")(value);
+    const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, strictness)(value);
     if (mismatch !== undefined) return printMismatch(parameter.name, mismatch);
   }
   return undefined;

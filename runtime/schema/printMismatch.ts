@@ -56,6 +56,7 @@ function printSchema(schema: Schema): string {
     case "boolean":
       return `a ${schema.kind}`;
     case "unknown":
+      return "plain data";
     case "null":
       return schema.kind;
     case "undefined":

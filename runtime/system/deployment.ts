@@ -279,12 +279,30 @@ function checkMembers(
     // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
     const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
     const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
-    if (id === undefined || problem === undefined) return;
+    if (id === undefined || problem === undefined)
+      return rewritten?.components[name] === undefined
+        ? undefined
+        : checkAnalysedArguments(name, configurations, schema);
     if (problems.some(([, other]) => other !== problem))
       fail(`${name} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
     fail(
       `${name} cannot be constructed: ${problem}. Pass the arguments after the nodes: instances(${name}, nodes, …).`,
     );
+  }
+}
+
+/** @throws Error when an argument holds something that the compiler has not seen, and that could invalidate the rewrite. */
+function checkAnalysedArguments(
+  role: string,
+  configurations: Members["configurations"],
+  schema: ProtocolSchema | undefined,
+): void {
+  for (const [id, own] of configurations) {
+    const problem = findArgumentProblem(schema, role, own, "analysed");
+    if (problem !== undefined)
+      fail(
+        `${role} ${id} cannot be constructed: ${problem}. The rewrite relies on the parameter's type, so declare this part in the type, or omit it.`,
+      );
   }
 }
 

@@ -2,7 +2,13 @@
  * Turns declared types into abstract types. This is sound only where the runtime validates values: for messages,
  * constructor arguments and restored durable state.
  */
-import { isTimerSchema, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
+import {
+  isOpaqueRecord,
+  isTimerSchema,
+  type Definitions,
+  type NamedSchema,
+  type Schema,
+} from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
 import type { Heap, HeapObject, ObjectKind, Origin } from "./heap.ts";
 import * as types from "./types.ts";
@@ -47,6 +53,11 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
   const prototype = name === undefined ? undefined : declaration.prototypeOf?.(name);
   if (name !== undefined && prototype === undefined) return declaredType({ kind: "opaque", type: name }, declaration);
   if (schema.kind === "object" && name !== undefined && schema.properties.some(isImpossible)) return NOTHING;
+  if (schema.kind === "object" && origin === "constructor" && isOpaqueRecord(schema))
+    return declaredType(
+      { kind: "opaque", type: `{ ${schema.properties.map((one) => one.name).join(", ")} }` },
+      declaration,
+    );
   switch (schema.kind) {
     case "unknown":
       return heap.anyData(key, origin);

@@ -84,6 +84,85 @@ test("an argument may be a class instance only if its type has a method and no m
     expect(problem(schema)).toBe("m is an instance of Settings, but must be plain data");
 });
 
+describe("an argument of a rewritten role", () => {
+  class Fee {
+    amount = 1;
+    charge(): number {
+      return this.amount++;
+    }
+  }
+  const UNKNOWN: Schema = { kind: "unknown" };
+  const FEE: Schema = { kind: "object", class: "Fee", properties: [{ name: "amount", schema: NUMBER }] };
+  const charge: Schema = { kind: "opaque", type: "() => number" };
+  const strict = { strict: true };
+
+  it.each<readonly [string, Schema, unknown, string]>([
+    [
+      "an instance for `unknown`",
+      UNKNOWN,
+      { ids: [new Fee()] },
+      'm.ids["0"] is an instance of Fee, but must be plain data',
+    ],
+    ["a function in a map", UNKNOWN, new Map([["a", () => 1]]), "m[0] is a function, but must be plain data"],
+    [
+      "an undeclared instance",
+      object({ n: NUMBER }),
+      { n: 1, fee: new Fee() },
+      "m.fee is an instance of Fee, but must be plain data",
+    ],
+    [
+      "an instance for a record",
+      object({ amount: NUMBER, charge }),
+      new Fee(),
+      "m is an instance of Fee, but must be plain data",
+    ],
+    ["a primitive for `{}`", object({}), "a", 'm is "a", but must be plain data'],
+    [
+      "a getter",
+      object({ n: NUMBER }),
+      {
+        get n(): number {
+          return 1;
+        },
+      },
+      "m.n is a function, but must be plain data",
+    ],
+    [
+      "an undeclared property of an instance",
+      FEE,
+      Object.assign(new Fee(), strict),
+      "m.strict is not declared by the type",
+    ],
+    [
+      "a property of an array",
+      { kind: "array", element: STRING },
+      Object.assign(["a"], strict),
+      "m.strict is not declared by the type",
+    ],
+  ])("must not hold %s, which an unrewritten role accepts", (_, schema, value, problem) => {
+    expect(problemOf(schema, value, "argument")).toBeUndefined();
+    expect(problemOf(schema, value, "analysed")).toBe(problem);
+  });
+
+  it.each<readonly [string, Schema, unknown]>([
+    [
+      "undeclared plain data",
+      object({ n: NUMBER }),
+      { n: 1, more: [{ at: new Date(0) }, new Set([1]), new Uint8Array(1)] },
+    ],
+    ["an instance of the declared class", FEE, new Fee()],
+    ["any object for a type of functions", object({ charge }), new Fee()],
+    ["a declared function", object({ n: NUMBER, charge }), { n: 1, charge: () => 1 }],
+  ])("may hold %s", (_, schema, value) => {
+    expect(problemOf(schema, value, "analysed")).toBeUndefined();
+  });
+
+  it("must not be a subclass with the name of its base", () => {
+    const { Fee: Namesake } = { Fee: class extends Fee {} };
+    expect(problemOf(FEE, new Namesake(), "analysed")).toBeDefined();
+  });
+});
+
 describe("a template literal type", () => {
   it("matches what the corresponding regular expression matches", () => {
     const schema: Schema = { kind: "template", texts: ["", "-", "."], spans: [STRING, NUMBER] };

@@ -1,0 +1,244 @@
+/** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
+import { LastEncoding } from "../compiled/lastEncoding.ts";
+import { beginRequest, replyTo, type Outcome, type Request } from "../continuations/asks.ts";
+import type { Continuations } from "../continuations/continuations.ts";
+import type { HostedPromise } from "../continuations/hostedPromise.ts";
+import type { Participant } from "../coordination/participant.ts";
+import { partitionOf } from "../routing/partitionOf.ts";
+import type { InternalChannel } from "../routing/routingTable.ts";
+import { discriminantOf } from "../routing/variants.ts";
+import { InputError, printRejection } from "../schema/inputRules.ts";
+import type { StateActivity } from "../state/membraneTracker.ts";
+import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { Outbox, Target } from "../system/references.ts";
+import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
+import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
+import { decodeMessage, decodePayload, DecodingSite } from "../wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { holdsUnread } from "../wire/codec/unread.ts";
+import type { Description } from "../wire/description.ts";
+import type { Outgoing } from "../wire/message.ts";
+import type { HostChannels } from "./hostChannels.ts";
+import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
+
+/** The parts of a host that are read only in activations, because they are created after its object. */
+interface SendingHost {
+  readonly counters: HostCounters;
+  readonly channels: HostChannels | undefined;
+  readonly coordination: Participant | undefined;
+}
+
+export class HostOutbox implements Outbox {
+  /** The sender of the current message, which forwards inherit. */
+  sender: DeployedNode;
+
+  readonly #host: SendingHost;
+  readonly #options: ComponentHostOptions;
+  readonly #instance: DeployedInstance;
+  readonly #role: DeployedRole;
+  readonly #component: number;
+  readonly #continuations: Continuations;
+  /** The messages of the running activation, or undefined between activations. */
+  #messages: Outgoing[] | undefined;
+  #deadLetters: DeadLetter[] = [];
+  /** The next partition of each component to which messages rotate, by the number of its first instance. */
+  readonly #turns = new Map<number, number>();
+  /** Defined while the instance runs compiled code without views. */
+  #lastEncoding: LastEncoding | undefined;
+  /** True while handlers receive the parts of a payload that they only send on as bytes. */
+  #passesBytes = false;
+  /** True if the running activation may have received such a part. */
+  #mayHoldBytes = false;
+
+  constructor(
+    host: SendingHost,
+    options: ComponentHostOptions,
+    role: DeployedRole,
+    component: number,
+    continuations: Continuations,
+  ) {
+    this.#host = host;
+    this.#options = options;
+    this.#instance = options.instance;
+    this.#role = role;
+    this.#component = component;
+    this.#continuations = continuations;
+    this.sender = options.instance.node;
+  }
+
+  /** Enables the shortcuts that rely on compiled code logging every write. */
+  useCompiledLog(log: StateActivity): void {
+    const { comparesRoutingKeys, deployment } = this.#options;
+    this.#lastEncoding = new LastEncoding(log);
+    this.#passesBytes = comparesRoutingKeys !== true && !hasNestedVariant(deployment);
+  }
+
+  /**
+   * Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles.
+   *
+   * @param reads The properties that the handler reads, if it only sends the others on.
+   */
+  decoderOf(
+    handler: string,
+    isForwarded: boolean,
+    reads: readonly string[] | undefined,
+  ): (payload: Uint8Array) => unknown {
+    const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
+    const reading = this.#role.handlers.get(handler)?.shapes.reading;
+    if (reads === undefined || !this.#passesBytes) return (payload) => decode(payload, reading);
+    const passing = new DecodingSite(reads);
+    return (payload) => decode(payload, (this.#mayHoldBytes = this.#passesBytes) ? passing : reading);
+  }
+
+  /** Begins an activation, and returns the list that receives its messages. */
+  open(sender: DeployedNode, usesViews: boolean): Outgoing[] {
+    this.sender = sender;
+    if (usesViews) this.#lastEncoding = undefined;
+    this.#lastEncoding?.clear();
+    this.#mayHoldBytes = false;
+    return (this.#messages = []);
+  }
+
+  /** Refuses further sends. */
+  close(): void {
+    this.#messages = undefined;
+  }
+
+  /** Reports the dead letters of an activation that has committed. */
+  commit(): void {
+    if (this.#deadLetters.length > 0) for (const letter of this.#deadLetters.splice(0)) this.reportDeadLetter(letter);
+  }
+
+  rollback(): void {
+    this.#messages = undefined;
+    this.#deadLetters = [];
+  }
+
+  describe(): Description {
+    return [...this.#turns].sort(([a], [b]) => a - b);
+  }
+
+  /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
+  send(target: Target, handler: DeployedHandler, payload: unknown): HostedPromise | undefined {
+    const { ask } = handler;
+    const sent = this.#messages?.length ?? 0;
+    this.#send(target, handler, payload);
+    if (ask === undefined || this.#role.isApplication === true) return undefined;
+    // A request that was dropped counts as lost, and meets its deadline.
+    const [id, reply] = beginRequest(this.#continuations, ask, target);
+    const address = { component: this.#component, partition: this.#instance.partition, id };
+    const request = this.#messages?.[sent];
+    if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: address });
+    return reply;
+  }
+
+  reply(request: Request, outcome: Outcome): void {
+    const reply = replyTo(request, this.#instance.node, outcome);
+    if (reply !== undefined) this.#messages?.push(reply);
+  }
+
+  /** Sends a message of the coordination protocol. */
+  forward(message: Outgoing, channel: InternalChannel = "ordered"): void {
+    const stamped = this.#host.channels?.stamp(message, { channel, above: undefined }, undefined);
+    if (stamped !== undefined) this.#messages?.push(stamped);
+  }
+
+  /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
+  #send(target: Target, handler: DeployedHandler, written: unknown, isNarrowed = false): void {
+    if (this.#messages === undefined) {
+      throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
+    }
+    const { name, internal } = handler;
+    // Encoding may throw, so it runs even if another partition sends.
+    const encoded =
+      this.#lastEncoding?.encode(written, handler.shapes, internal) ??
+      encodePayload(written, handler.shapes.writing, internal);
+    const isInspected = (handler.key ?? handler.above) !== undefined;
+    const payload = isInspected && this.#mayHoldBytes && holdsUnread(written) ? this.#stopPassing(encoded) : written;
+    const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
+    if (sending?.leaves === false) return;
+    const { input } = handler;
+    const { name: role, external, isRelayed } = this.#role;
+    const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
+    if (problem !== undefined) {
+      if (!external || isRelayed === true || isNarrowed) this.#reject(target, handler.message, problem);
+      else this.#send(target, handler, input?.narrow(decodePayload(encoded)), true);
+      return;
+    }
+    if (handler.variant !== undefined && discriminantOf(payload, handler.variant) !== handler.variant.value) {
+      return this.#reject(target, handler.message, `payload.${handler.variant.path.join(".")} names no variant`);
+    }
+    if (encoded.length > MAX_PAYLOAD_BYTES) {
+      const reason = `it has ${String(encoded.length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;
+      if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // a forward must not be lost
+      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+      return;
+    }
+    const from = internal ? this.sender : this.#instance.node;
+    const partitions = target.instances[handler.component];
+    const partition =
+      partitions === undefined || partitions.length === 1
+        ? 0
+        : handler.key !== undefined
+          ? partitionOf(handler.key(payload as never, from), partitions.length)
+          : handler.rotates && sending?.fragment === undefined // The fragments of a message must meet.
+            ? this.#rotate(partitions)
+            : 0;
+    const destination = partitions?.[partition];
+    if (destination === undefined) {
+      const reason = `there is no ${printLogical(target)}`;
+      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+      return;
+    }
+    const { channels } = this.#host;
+    const stamp = undefined;
+    const fragment = sending?.fragment;
+    const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment };
+    const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
+    if (stamped !== undefined) this.#messages.push(stamped);
+  }
+
+  /** Decodes a payload whose route depends on it. Decoding such payloads on arrival is cheaper, so that resumes. */
+  #stopPassing(encoded: Uint8Array): unknown {
+    this.#passesBytes = false;
+    return decodePayload(encoded);
+  }
+
+  /** Takes the next of a component's partitions. Senders begin at different ones. */
+  #rotate(partitions: readonly DeployedInstance[]): number {
+    const component = partitions[0]?.number ?? 0;
+    const turn = (this.#turns.get(component) ?? this.#instance.number) % partitions.length;
+    this.#turns.set(component, turn + 1);
+    return turn;
+  }
+
+  /**
+   * Rejects a message of this instance. A message of a server is dropped instead of failing the activation, because a
+   * rewrite may already have committed an earlier fragment of that activation.
+   *
+   * @throws InputError when this is an external role.
+   */
+  #reject(target: Target, handler: string, problem: string): void {
+    const rejection = printRejection(printLogical(this.#instance), target.role, handler, problem);
+    this.reportRejection(rejection);
+    if (this.#role.external) throw new InputError(rejection);
+  }
+
+  /** Counts and reports a message that its handler does not accept. */
+  reportRejection(rejection: string): void {
+    this.#host.counters.rejected++;
+    this.#options.onRejected?.(rejection);
+  }
+
+  reportDeadLetter(letter: DeadLetter): void {
+    this.#host.counters.deadLetters++;
+    this.#options.onDeadLetter(letter);
+  }
+}
+
+/** A reference reads the discriminant of such a variant before the host sees the payload. */
+function hasNestedVariant({ roles }: Deployment): boolean {
+  return [...roles.values()].some(({ handlers }) =>
+    [...handlers.values()].some(({ variant }) => variant?.path[1] !== undefined),
+  );
+}

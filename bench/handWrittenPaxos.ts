@@ -68,6 +68,7 @@ async function startRuntime(): Promise<Contender> {
     partitions: PARTITIONS,
     clients: 64,
     inflight: 4,
+    plainTcp: true, // like the hand-written version
   });
   return {
     pids: running.pids,

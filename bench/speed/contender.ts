@@ -21,11 +21,6 @@ export interface Launch {
   readonly data: string;
 }
 
-export interface Request {
-  readonly seconds: number;
-  readonly isWarmUp: boolean;
-}
-
 const COMPILER = "tools/build/compileForRuns.ts";
 const CLIENTS = 64;
 const FIRST_LOAD = 64;
@@ -58,18 +53,18 @@ async function windowOf(seconds: number): Promise<RunResult> {
 async function adapt(): Promise<void> {
   running.load({ kind: "closed", inflight: load });
   const { commandsPerSecond } = await windowOf(STEP_SECONDS);
-  load = Math.round(Math.min(inFlight, 2 * load, Math.max(FIRST_LOAD, load / 2, commandsPerSecond * LATENCY_SECONDS)));
+  load = Math.round(Math.min(inFlight, 4 * load, Math.max(FIRST_LOAD, load / 2, commandsPerSecond * LATENCY_SECONDS)));
 }
 
-async function measure({ seconds, isWarmUp }: Request): Promise<RunResult> {
-  for (let step = 0; step < (isWarmUp ? seconds / STEP_SECONDS : 1); step++) await adapt();
-  const result = await windowOf(isWarmUp ? STEP_SECONDS : seconds);
+async function measure(seconds: number): Promise<RunResult> {
+  await adapt();
+  const result = await windowOf(seconds);
   running.load({ kind: "closed", inflight: 0 });
   await running.elapse(LATENCY_SECONDS);
   return result;
 }
 
-process.on("message", (request: Request) => void measure(request).then((result) => process.send?.(result)));
+process.on("message", (seconds: number) => void measure(seconds).then((result) => process.send?.(result)));
 process.once("disconnect", () => void running.stop());
 running.load({ kind: "closed", inflight: 0 });
 process.send?.("ready");

@@ -12,25 +12,30 @@ import { sideBySide, type Contender } from "./sideBySide.ts";
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 const SECONDS = Number(process.env["BENCH_SECONDS"] ?? 3);
 
-const PAXOS = { folder: "samples/paxos", inFlight: 2048, warmUpSeconds: 4 };
-const BATCHED = { ...PAXOS, folder: "samples/paxos-batched" };
+const PAXOS = { folder: "samples/paxos", inFlight: 2048, warmUpCommands: 200_000 };
+/** Most handlers run once per batch, so V8 optimizes them only after many more commands. */
+const BATCHED = { ...PAXOS, folder: "samples/paxos-batched", warmUpCommands: 1_000_000 };
 /** The last commit before the replica was divided and the hot path was compiled. */
 const BEFORE = { ...PAXOS, name: "as written, at f00520c", commit: "f00520c" };
 const UNCOMPILED = { environment: { RIVEN_COMPILE: "0" } };
-const PBFT = { folder: "samples/pbft", inFlight: 64, warmUpSeconds: 3 };
+const PBFT = { folder: "samples/pbft", inFlight: 64, warmUpCommands: 10_000 };
 
 /** The first contender of each comparison is its baseline. */
 const COMPARISONS: { readonly [name: string]: readonly Contender[] } = {
   ordering: [
     { ...PAXOS, ...UNCOMPILED, name: "as written" },
     { ...PAXOS, name: "as written, before the replica was divided", commit: "a34da7a5" },
-    { ...PAXOS, ...UNCOMPILED, name: "rewritten", rewritten: "bench/speed/paxos.rewritten.ts", warmUpSeconds: 22 },
+    { ...PAXOS, ...UNCOMPILED, name: "rewritten", rewritten: "bench/speed/paxos.rewritten.ts" },
   ],
-  compiled: [BEFORE, { ...PAXOS, name: "as written, compiled", warmUpSeconds: 14 }],
+  compiled: [
+    BEFORE,
+    { ...PAXOS, name: "as written, compiled" },
+    { ...PAXOS, name: "as written, compiled, TLS", tls: true },
+  ],
   batched: [BEFORE, { ...BATCHED, name: "batched" }, { ...BATCHED, name: "batched, TLS", tls: true }],
   pbft: [
     { ...PBFT, name: "as written" },
-    { ...PBFT, name: "rewritten", rewritten: "samples/pbft/rewritten/index.ts", warmUpSeconds: 12 },
+    { ...PBFT, name: "rewritten", rewritten: "samples/pbft/rewritten/index.ts" },
   ],
 };
 
@@ -46,11 +51,11 @@ for (const [name, contenders] of Object.entries(COMPARISONS)) {
     typeof value === "number" && !Number.isInteger(value) ? Number(value.toPrecision(3)) : value;
   const result = { benchmark: name, ...describeMachine(`npm run bench -- speed ${name}`), load: loadavg()[0], rows };
   writeFileSync(`bench/results/speed-${name}.json`, `${JSON.stringify(result, round, 2)}\n`);
-  for (const { name: contender, speedup, range, components } of rows) {
+  for (const { name: contender, speedup, range, components, isWarm } of rows) {
     const costs = Object.entries(components).map(([component, cost]) => `${component} ${cost.toFixed(1)}`);
     const [low, high] = range.map((one) => one.toFixed(2));
     console.log(
-      `${contender}: ${speedup.toFixed(2)} (${low ?? ""} to ${high ?? ""}). µs per command: ${costs.join(", ")}`,
+      `${contender}${isWarm ? "" : " (not warm)"}: ${speedup.toFixed(2)} (${low ?? ""} to ${high ?? ""}). µs per command: ${costs.join(", ")}`,
     );
   }
 }

@@ -6,19 +6,22 @@ import { join, resolve } from "node:path";
 import { temporaryDirectory } from "../../runtime/index.ts";
 import { median } from "../../tools/bench/statistics.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
-import type { Launch, Request } from "./contender.ts";
+import type { Launch } from "./contender.ts";
 
 export interface Contender extends Omit<Launch, "data"> {
   readonly name: string;
   /** Runs the sample and the runtime of this commit. */
   readonly commit?: string;
   readonly environment?: { readonly [name: string]: string };
-  readonly warmUpSeconds: number;
+  /** V8 optimizes a function after a number of calls, which takes longer on a busy machine. */
+  readonly warmUpCommands: number;
 }
 
 export interface Result {
   readonly name: string;
   readonly processes: number;
+  /** False if the warm-up ran out of time, so that the figures include unoptimized code. */
+  readonly isWarm: boolean;
   /** The CPU time per command of the busiest process, in each round. */
   readonly microseconds: readonly number[];
   /** The medians of the rounds. All processes share this machine, so the throughput is no peak. */
@@ -29,11 +32,15 @@ export interface Result {
   readonly components: { readonly [name: string]: number };
 }
 
+const WARM_UP_SECONDS = Number(process.env["BENCH_WARM_UP_SECONDS"] ?? 120);
+const WARM_UP_STEP_SECONDS = 3;
+
 export async function sideBySide(contenders: readonly Contender[], rounds: number, seconds: number): Promise<Result[]> {
   const scratch = temporaryDirectory("riven-speed-");
   // Syncs are free in memory. On a shared disk, they would mostly measure contention.
   const data = mkdtempSync("/dev/shm/riven-speed-");
   const children: ChildProcess[] = [];
+  const areWarm: boolean[] = [];
   const windows = contenders.map((): RunResult[] => []);
   try {
     for (const [i, contender] of contenders.entries()) {
@@ -41,11 +48,11 @@ export async function sideBySide(contenders: readonly Contender[], rounds: numbe
       const child = start(contender, join(scratch.path, String(i)), join(data, String(i)));
       children.push(child);
       await answerOf(child);
-      await windowOf(child, { seconds: contender.warmUpSeconds, isWarmUp: true });
+      areWarm.push(await warmUp(child, contender.warmUpCommands));
     }
     for (let round = 1; round <= rounds; round++) {
       for (const [i, child] of children.entries()) {
-        const window = await windowOf(child, { seconds, isWarmUp: false });
+        const window = await windowOf(child, seconds);
         const { name, cpuMicrosecondsPerCommand } = window.busiest;
         windows[i]?.push(window);
         const cost = `${name}, ${cpuMicrosecondsPerCommand.toFixed(1)} µs at ${window.commandsPerSecond.toFixed(0)}/s`;
@@ -59,7 +66,16 @@ export async function sideBySide(contenders: readonly Contender[], rounds: numbe
     rmSync(data, { recursive: true });
     scratch.release();
   }
-  return contenders.map(({ name }, i) => summarise(name, windows[i] ?? []));
+  return contenders.map(({ name }, i) => ({ ...summarise(name, windows[i] ?? []), isWarm: areWarm[i] === true }));
+}
+
+/** Returns whether the system completed the commands in time. */
+async function warmUp(child: ChildProcess, commands: number): Promise<boolean> {
+  const deadline = performance.now() + WARM_UP_SECONDS * 1000;
+  let completed = 0;
+  while (completed < commands && performance.now() < deadline)
+    completed += (await windowOf(child, WARM_UP_STEP_SECONDS)).commandsPerSecond * WARM_UP_STEP_SECONDS;
+  return completed >= commands;
 }
 
 function start(contender: Contender, checkout: string, data: string): ChildProcess {
@@ -85,12 +101,12 @@ function answerOf(child: ChildProcess): Promise<unknown> {
   });
 }
 
-function windowOf(child: ChildProcess, request: Request): Promise<RunResult> {
-  child.send(request);
+function windowOf(child: ChildProcess, seconds: number): Promise<RunResult> {
+  child.send(seconds);
   return answerOf(child) as Promise<RunResult>;
 }
 
-function summarise(name: string, windows: readonly RunResult[]): Result {
+function summarise(name: string, windows: readonly RunResult[]): Omit<Result, "isWarm"> {
   const servers = windows.map(({ processes }) => processes.filter(({ kind }) => kind === "protocol"));
   const componentOf = (process: string): string => process.replace(/\/.*#/, ".").replace(/\.\d+$/, "");
   const costs = (component?: string): readonly number[][] =>

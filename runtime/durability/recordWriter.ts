@@ -10,6 +10,7 @@ import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { lastRead } from "../wire/codec/lastRead.ts";
 import { encodeItems, items, type EncodingSite } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import { classNameOf, classOf, isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
@@ -279,6 +280,7 @@ export class RecordWriter implements ChangeListener {
 
   /** Omits holes, because one assignment can create billions of them. */
   #array(array: readonly unknown[]): void {
+    if (array === lastRead.batch) return this.#batch(array.length);
     let dense = 0;
     while (dense < array.length && dense in array) dense++;
     if (dense === array.length) {
@@ -292,6 +294,17 @@ export class RecordWriter implements ChangeListener {
     items.array(1 + 2 * indexes.length);
     items.value(array.length);
     for (const index of indexes) this.#pair(index, array[index]);
+  }
+
+  /** Writes the array of small records that has just arrived, without inspecting or encoding them again. */
+  #batch(length: number): void {
+    items.value(CONTAINER.array);
+    items.array(length);
+    for (let index = 0; index < length; index++) {
+      items.array(2);
+      items.value(CONTAINER.unchanging);
+      items.encoded(lastRead.elements(index, index + 1));
+    }
   }
 
   #record(record: Readonly<Record<string, unknown>>, properties: readonly string[], name: string | undefined): void {

@@ -50,8 +50,9 @@ export interface Resumption {
 
 /** Returns undefined for the name of a protocol's handler. */
 export function resumptionOf(name: string): Resumption | undefined {
+  if (!name.includes("@")) return undefined; // V8 compiles this search, but calls its runtime for `lastIndexOf`
   const at = name.lastIndexOf("@");
-  return at < 0 ? undefined : { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
+  return { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
 }
 
 /** Names a handler for a reader, who has declared none for the events that resume continuations. */

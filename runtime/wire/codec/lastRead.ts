@@ -1,6 +1,7 @@
 /**
- * Caches the byte ranges of the small records in the most recently decoded payload. Handlers often forward or store
- * these records, and since they are immutable, the encoder can copy their bytes instead of encoding them again.
+ * Caches the byte ranges of the small records in the most recently decoded payload, and of one batch: an array of such
+ * records. Handlers often forward or store these, and since they are immutable, the encoder can copy their bytes instead of
+ * encoding them again.
  *
  * Only one payload is cached, so stored records retain no buffers. A non-minimal encoding from another encoder is
  * copied as it is, and has the same meaning.
@@ -16,6 +17,10 @@ const SHORT_COPY = 48;
 const NO_RECORD = {};
 
 class LastRead {
+  /** The last array of the payload whose elements are all small records. */
+  batch: object = NO_RECORD;
+  /** The position of each of its elements, followed by its end. */
+  #bounds: readonly number[] = [];
   #source: Uint8Array = new Uint8Array(0);
   #count = 0;
   readonly #records = Array.from({ length: MAX_RECORDS }, (): object => NO_RECORD);
@@ -26,6 +31,17 @@ class LastRead {
   begin(source: Uint8Array): void {
     this.#source = source;
     this.#count = 0;
+    this.batch = NO_RECORD;
+  }
+
+  addBatch(batch: readonly unknown[], bounds: readonly number[]): void {
+    this.batch = batch;
+    this.#bounds = bounds;
+  }
+
+  /** Returns the bytes of the elements of the batch from `start` up to `end`. */
+  elements(start: number, end: number): Uint8Array {
+    return this.#source.subarray(this.#bounds[start], this.#bounds[end]);
   }
 
   /** @param record A small, frozen record that contains only such records and primitives other than undefined. */

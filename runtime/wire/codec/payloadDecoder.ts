@@ -189,7 +189,15 @@ function readSimple(first: number): unknown {
 function readArray(length: number, depth: number, site: DecodingSite | undefined): unknown {
   enter(depth);
   const array: unknown[] = [];
-  for (let i = 0; i < length; i++) array.push(read(depth + 1, site));
+  let bounds = length > 1 && site !== undefined ? [from.position] : undefined;
+  for (let i = 0; i < length; i++) {
+    const { weight } = from;
+    array.push(read(depth + 1, site));
+    // Only a small record has a weight in this range.
+    if (from.weight > weight && from.weight - weight <= FEW_PROPERTIES) bounds?.push(from.position);
+    else bounds = undefined;
+  }
+  if (bounds !== undefined) lastRead.addBatch(array, bounds);
   return Object.freeze(array);
 }
 

@@ -91,6 +91,9 @@ export const items = {
     }
   },
 
+  /** Writes an item that is encoded already. */
+  encoded: writeEncoded,
+
   /** Begins an array whose length is not known yet, and returns the argument of {@link closeArray}. */
   openArray(): number {
     writeByte(0x80);
@@ -226,9 +229,13 @@ function writeReceived(index: number): void {
 
 function writeUnread({ source, start, end }: Unread, depth: number): void {
   if (depth + UNREAD_DEPTH >= MAX_NESTING) throw REFUSED;
-  reserve(end - start);
-  out.slab.set(source.subarray(start, end), out.position);
-  out.position += end - start;
+  writeEncoded(source.subarray(start, end));
+}
+
+function writeEncoded(bytes: Uint8Array): void {
+  reserve(bytes.length);
+  out.slab.set(bytes, out.position);
+  out.position += bytes.length;
 }
 
 function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, site: EncodingSite | undefined): void {
@@ -252,6 +259,8 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
 function writeArray(value: readonly unknown[], depth: number, site: EncodingSite | undefined): void {
   const { length } = value;
   writeHead(0x80, length);
+  if (value === lastRead.batch && depth + 1 + FEW_PROPERTIES < MAX_NESTING)
+    return writeEncoded(lastRead.elements(0, length));
   for (let index = 0; index < length; index++) write(value[index], depth + 1, site);
 }
 

@@ -2,8 +2,8 @@
  * Measures the CPU time per command of each kind of continuation, and compares synchronous protocols with an earlier
  * runtime: `npm run bench -- continuations [commit]`. It writes bench/results/continuations.json.
  *
- * The sides alternate in short windows in one process, so that machine noise affects all of them. `control` is a second
- * copy of the earlier runtime, and shows how much noise remains.
+ * The sides alternate in short windows in one process, so that machine noise affects all of them. V8 optimizes two copies of
+ * one runtime differently, by up to a tenth, so the comparison averages several copies of each.
  */
 import { execSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -16,7 +16,8 @@ import type { Lockstep } from "./ownershipCost/lockstep.ts";
 
 const SAMPLES = ["voting", "twopc", "paxos"];
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 300);
-const WARM_UP_ROUNDS = 60;
+const WARM_UP_ROUNDS = 200;
+const COPIES = 4;
 const [baseline] = process.argv.slice(2);
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -56,8 +57,15 @@ async function sideOf(commit: string | undefined): Promise<Side> {
   }
 }
 
-/** Returns the median CPU time per command of each side, in microseconds, and its median ratio to the first side. */
-function compare(sides: readonly (readonly [name: string, running: Lockstep])[], commands: number): object[] {
+interface Row {
+  readonly name: string;
+  /** The median CPU time per command. */
+  readonly microseconds: number;
+  /** The median ratio to the first side. */
+  readonly ratio: number;
+}
+
+function compare(sides: readonly (readonly [name: string, running: Lockstep])[], commands: number): Row[] {
   const measured = sides.map(([name, running]) => ({ name, running, times: [] as number[] }));
   for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
     // A window pays for the garbage of its predecessor, so the order is random.
@@ -80,14 +88,19 @@ function compare(sides: readonly (readonly [name: string, running: Lockstep])[],
 }
 
 const current = await sideOf(undefined);
-const sides =
-  baseline === undefined ? {} : { earlier: await sideOf(baseline), control: await sideOf(baseline), current };
-const samples = SAMPLES.flatMap((sample) =>
-  compare(
-    Object.entries<Side>(sides).map(([name, side]) => [`${sample}, ${name}`, side.sample(sample)]),
+const copies: (readonly [name: string, side: Side])[] = [];
+for (let copy = 0; baseline !== undefined && copy < COPIES; copy++)
+  copies.push(["earlier", await sideOf(baseline)], ["current", await sideOf(undefined)]);
+const samples = (baseline === undefined ? [] : SAMPLES).map((sample) => {
+  const rows = compare(
+    copies.map(([name, side]) => [name, side.sample(sample)]),
     64,
-  ),
-);
+  );
+  const sumOf = (name: string): number => rows.reduce((sum, row) => sum + (row.name === name ? row.ratio : 0), 0);
+  const ratio = sumOf("current") / sumOf("earlier");
+  process.stdout.write(`${sample}, current to earlier: ${ratio.toFixed(3)}\n\n`);
+  return { sample, ratio, rows };
+});
 const styles = compare(current.styles(), 256);
 const result = {
   benchmark: "CPU time per command with and without continuations, without a network or a disk",

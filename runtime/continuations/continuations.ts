@@ -61,8 +61,16 @@ export interface ContinuationsOptions {
   readonly onStray: (error: Error) => void;
 }
 
+/** The handler with which an activation starts. */
+interface Start {
+  readonly message: string;
+  readonly drawTest?: DrawTest | undefined;
+}
+
 /** The name under which the observer sees continuations. No field can have it. */
 const CELLS = "#continuations";
+/** Every activation needs it, and V8 looks `globalThis` up at each use. */
+const GLOBALS = globalThis;
 const NO_FAILURES: readonly unknown[] = [];
 
 let current: Continuations | undefined;
@@ -94,8 +102,7 @@ export class Continuations {
   readonly #alarms = new Map<string, Alarm>();
   #outer: Continuations | undefined;
   #activation = 0;
-  #handler = "";
-  #drawTest: DrawTest | undefined;
+  #start: Start = { message: "" };
   #origin: Origin | undefined;
   #ran: Origin[] = [];
   #jobs: (readonly [Origin, () => void])[] = [];
@@ -110,20 +117,19 @@ export class Continuations {
   }
 
   /** Binds the modules to this host, for an activation or the constructor. */
-  enter(handler: string, drawTest?: DrawTest): void {
+  enter(start: Start): void {
     this.#outer = current;
     // oxlint-disable-next-line typescript/no-this-alias
     current = this;
     ambient.scope = this.#options.scope;
     this.#activation++;
-    this.#handler = handler;
-    this.#drawTest = drawTest;
+    this.#start = start;
     this.inputs.begin();
   }
 
   leave(): void {
     current = this.#outer;
-    if (current === undefined) ambient.scope = globalThis;
+    if (current === undefined) ambient.scope = GLOBALS;
   }
 
   get isRunning(): boolean {
@@ -132,13 +138,13 @@ export class Continuations {
 
   /** The test for the random ids of the running code. A continuation has that of its creator. */
   get drawTest(): DrawTest | undefined {
-    return this.#origin === undefined ? this.#drawTest : this.#origin.drawTest;
+    return (this.#origin ?? this.#start).drawTest;
   }
 
   /** The origin of the running code. */
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
-    const origin = new Origin(this.#handler, this.#activation, this.#drawTest);
+    const origin = new Origin(this.#start.message, this.#activation, this.#start.drawTest);
     this.#noteRun(origin);
     return (this.#origin = origin);
   }

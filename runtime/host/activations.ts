@@ -85,7 +85,7 @@ export class Activations {
     if (entry.isOneShot === true) durability?.timerFired();
     let result: unknown;
     let hasEnded = false;
-    continuations.enter(entry.message, entry.drawTest);
+    continuations.enter(entry);
     try {
       const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
       if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);

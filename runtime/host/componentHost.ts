@@ -426,7 +426,7 @@ export class ComponentHost {
       continuations.drain();
       return object;
     };
-    continuations.enter("constructor");
+    continuations.enter({ message: "constructor" });
     try {
       const object = this.#options.guard?.(run) ?? run();
       continuations.conclude();

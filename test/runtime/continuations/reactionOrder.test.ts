@@ -118,7 +118,7 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
     const expected = native.map(start);
     await new Promise(setImmediate);
     batch.forEach((text, index) => {
-      host.enter("program");
+      host.enter({ message: "program" });
       const lines = start(bound[index]);
       host.drain();
       host.leave();

@@ -3,12 +3,13 @@
  * runtime: `npm run bench -- continuations [commit]`. It writes bench/results/continuations.json.
  *
  * The sides alternate in short windows in one process, so that machine noise affects all of them. V8 optimizes two copies of
- * one runtime differently, by up to a tenth, so the comparison averages several copies of each.
+ * one runtime differently, so the comparison averages several copies of each.
  */
 import { execSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
 import { bundleModules } from "../tools/cluster/supervisor/bundleModules.ts";
@@ -17,9 +18,12 @@ import type { Lockstep } from "./ownershipCost/lockstep.ts";
 const SAMPLES = ["voting", "twopc", "paxos"];
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 300);
 const WARM_UP_ROUNDS = 200;
-const COPIES = 4;
+const COPIES = 3;
 const [baseline] = process.argv.slice(2);
 const root = fileURLToPath(new URL("..", import.meta.url));
+
+// Generated codecs with equal text would otherwise share their type feedback, which favours the side that runs first.
+setFlagsFromString("--no-compilation-cache");
 
 /** A runtime with the protocols that it runs. */
 interface Side {

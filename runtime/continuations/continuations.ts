@@ -69,8 +69,6 @@ interface Start {
 
 /** The name under which the observer sees continuations. No field can have it. */
 const CELLS = "#continuations";
-/** Every activation needs it, and V8 looks `globalThis` up at each use. */
-const GLOBALS = globalThis;
 const NO_FAILURES: readonly unknown[] = [];
 
 let current: Continuations | undefined;
@@ -129,7 +127,7 @@ export class Continuations {
 
   leave(): void {
     current = this.#outer;
-    if (current === undefined) ambient.scope = GLOBALS;
+    if (current === undefined) ambient.scope = globalThis;
   }
 
   get isRunning(): boolean {

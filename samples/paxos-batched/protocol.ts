@@ -1,6 +1,6 @@
 /**
  * Multi-Paxos with batching: the leader proposes the commands that have accumulated, up to 32 in one slot. Apart from
- * `Value`, `request`, `flush`, `beat` and `takeReady`, this is ../paxos/protocol.ts.
+ * `Value`, `BATCH`, `pending`, `request`, `flush`, `beat` and `takeReady`, this is ../paxos/protocol.ts.
  */
 import {
   After,

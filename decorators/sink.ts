@@ -16,7 +16,7 @@ export type Sink<T> = T & { readonly [IS_SINK]?: true };
 const MUTED = Symbol.for("riven.sinks.muted");
 
 /** The key under which a sink gives its object to another sink, as in `log.info.bind(log)`. */
-const TARGET = Symbol("target");
+const TARGET = Symbol.for("riven.sinks.target");
 
 /** Deeper data is cut off, which also ends a cycle. */
 const MAX_DEPTH = 16;
@@ -43,6 +43,11 @@ const MAX_DEPTH = 16;
  */
 export function sink<T extends object>(target: T): Sink<T> {
   return wrap(target, undefined) as Sink<T>;
+}
+
+/** Tests for a wrapper that {@link sink} has returned. */
+export function isSink(value: object): boolean {
+  return typeof value === "function" && TARGET in value;
 }
 
 /** Runs `work` without any call reaching the object behind a sink. */
@@ -87,6 +92,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
         target,
       );
     },
+    has: (method, name) => name === TARGET || name in method,
     set(_, name, value) {
       attempt((object) => Reflect.set(object, name, copy(value, 0)));
       return true;

@@ -33,14 +33,20 @@ const DEFINE = Object.fromEntries(
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks)\b/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert)\b/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|Module\()|\bAsk\b|\basks:/;
 
-/** `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. */
+/**
+ * `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. It also gives
+ * `assert.ok` a default message, because Node's own quotes the source file, and so would differ after a rewrite.
+ */
 const PRELUDE = [
   'var $riven = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis }); $riven.isLoaded = true;',
-  "var $rivenModule = (module, ...path) => new Proxy(module, { get(_, name) { const member = module[name];",
+  "var $rivenModule = (module, ...path) => new Proxy(module, {",
+  'apply: (ok, _, [value, message]) => ok(value, message ?? "The expression evaluated to a falsy value."),',
+  "get(_, name) { const member = module[name];",
+  'if (path[0].startsWith("assert") && /^(ok|strict)$/.test(String(name))) return $rivenModule(member, ...path);',
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
   'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
@@ -50,7 +56,7 @@ const PRELUDE = [
   '$riven.crypto ??= globalThis.crypto && $rivenModule(globalThis.crypto, "crypto");',
 ].join(" ");
 
-const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks))"`;
+const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|assert(?:/strict)?))"`;
 /** These match esbuild's output, whose form is fixed. */
 const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
 const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");

@@ -1,5 +1,6 @@
 import { ts, type Node, type PropertyDeclaration } from "ts-morph";
 import type { Analysed } from "../../core/analyse.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { ProjectAnalysis } from "../read/analyseRoles.ts";
 import type { Report } from "../reporter.ts";
@@ -18,6 +19,8 @@ export interface Check {
   /** Answers cached type queries about method bodies. */
   readonly ask: Ask;
   readonly report: Report;
+  /** The reports so far. */
+  readonly diagnostics: readonly Diagnostic[];
 }
 
 /** Lists the analysed handlers of roles. */

@@ -16,6 +16,7 @@ beforeAll(() => {
       exports.pause = async function () { await timers.setTimeout(1); return this === undefined; };`,
     "roles.ts": `import crypto, * as namespace from "node:crypto";
       import { performance as imported } from "node:perf_hooks";
+      import assert, { ok } from "node:assert/strict";
       import { Ask, Role } from "riven";
       import helper from "./pause.cjs";
       @Role({ external: true }) export abstract class Client {}
@@ -23,6 +24,8 @@ beforeAll(() => {
         @Ask() async look(): Promise<unknown[]> {
           const isOneReading = imported.now() === performance.now();
           const { pause } = helper;
+          const failures = [assert, assert.ok, ok].map((check) => { try { check(0); } catch (error) { return error.message; } });
+          assert.deepEqual(new Set(failures), new Set(["The expression evaluated to a falsy value."]));
           return [isOneReading, await pause(), crypto.randomUUID().length, namespace.createHash("md5").digest().length];
         }
       }`,

@@ -153,6 +153,9 @@ const installedPackages = (inputs: Set<string>, { withPackages = false, standalo
         if (pluginData === RESOLVING || kind === "entry-point") return undefined;
         if (namespace === COMMONJS) return { path, external: true };
         const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
+        // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
+        if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
+          return { path, external: true };
         if (!isInstalledJavaScript(found.path)) {
           // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer it.
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");

@@ -6,6 +6,7 @@
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { classOf, isDate, isInstance, kindOf } from "../../../runtime/index.ts";
 import { isBound } from "../../../decorators/binding.ts";
+import { isSink } from "../../../decorators/sink.ts";
 
 /** @throws TypeError if the value is not plain data, because its behaviour is then unknown. */
 export function canonicalText(value: unknown): string {
@@ -28,6 +29,7 @@ function print(value: unknown, seen: Map<object, number>, isMember = false): str
     case "object":
       return value === null ? "0n0" : printContainer(value, seen);
     case "function":
+      if (isSink(value)) return "s";
       // An arrow member is known by its code and its instance. The variables that it may have captured are not state.
       if (isMember) return `f${JSON.stringify(String(value))}`;
       throw new TypeError("A function is not plain data.");

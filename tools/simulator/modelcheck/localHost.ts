@@ -5,6 +5,7 @@
  * A generator or a closure cannot be serialised. While the instance may have a continuation, it is therefore described by its
  * last state without one, and by the inputs since then.
  */
+import { isSink } from "../../../decorators/sink.ts";
 import {
   ComponentHost,
   decodePayload,
@@ -193,7 +194,7 @@ export class LocalHost {
   /** Tests whether anything could still resume a continuation: a timer, a request, or a promise or resolver in the state. */
   #isSuspended(state: readonly unknown[]): boolean {
     let found = this.#clock.pending.some(({ handler }) => resumptionOf(handler) !== undefined);
-    walkReferences(state, (value) => (found ||= typeof value === "function" || OPAQUE in value));
+    walkReferences(state, (value) => (found ||= typeof value === "function" ? !isSink(value) : OPAQUE in value));
     return found;
   }
 

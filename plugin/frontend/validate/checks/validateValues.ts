@@ -8,6 +8,8 @@ import {
   type PropertyDeclaration,
 } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import { contains } from "../../../model/span.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
@@ -111,13 +113,15 @@ function isBound(field: PropertyDeclaration): boolean {
 function checkField(
   field: PropertyDeclaration | ParameterDeclaration,
   role: string,
-  { ask, report, open }: Check,
+  { ask, report, open, diagnostics }: Check,
 ): void {
   const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
   if (ask(field, "is plain data", () => notPlain(field.getType(), field, use) === undefined)) return;
   const type = field.getType();
 
   if (latticeOf(type) !== undefined) return; // see validateLattices
+  // A socket or a file has one error, at the call that opens it.
+  if (diagnostics.some(({ code, span }) => code === "RVN103" && contains(spanOf(field, open.root), span))) return;
   const problem = notPlain(type, field, use);
   if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);

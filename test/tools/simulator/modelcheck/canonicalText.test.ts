@@ -1,4 +1,4 @@
-import { GrowSet } from "riven";
+import { GrowSet, sink } from "riven";
 import { canonicalText } from "../../../../tools/simulator/modelcheck/canonicalText.ts";
 
 describe("canonicalText", () => {
@@ -45,6 +45,7 @@ describe("canonicalText", () => {
   it("equates indistinguishable values", () => {
     const [one, other] = [{ list: [1, 2] }, { list: [1, 2] }];
     expect(canonicalText(new Map([["x", one]]))).toBe(canonicalText(new Map([["x", other]])));
+    expect(canonicalText([sink(one)])).toBe(canonicalText([sink(console)]));
   });
 
   it("rejects values that are not plain data", () => {

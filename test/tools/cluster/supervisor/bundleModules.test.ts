@@ -1,0 +1,31 @@
+import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { bundleModules } from "../../../../tools/cluster/supervisor/bundleModules.ts";
+import { writeFiles } from "../../../support/writeFiles.ts";
+
+const folder = join(process.cwd(), "test/.tmp", `bundle-${String(process.pid)}`);
+const outfile = join(folder, "bundle.mjs");
+
+beforeAll(() => {
+  writeFiles(folder, {
+    "node_modules/lazy/index.js": 'exports.answer = 42; exports.validate = () => require("optional-peer");',
+    "usesPackage.ts": 'import { answer } from "lazy"; console.log(answer);',
+    "usesMissing.ts": 'require("optional-peer");',
+  });
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function bundle(file: string): Promise<unknown> {
+  const entry = `import ${JSON.stringify(join(folder, file))};`;
+  return bundleModules({ entry, outfile, tsconfig: undefined, standaloneRoot: folder });
+}
+
+it("bundles a package whose optional peer is not installed", async () => {
+  await bundle("usesPackage.ts");
+  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42\n");
+});
+
+it("refuses a missing package that the project itself loads", async () => {
+  await expect(bundle("usesMissing.ts")).rejects.toThrow('Could not resolve "optional-peer"');
+});

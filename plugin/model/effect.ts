@@ -198,7 +198,7 @@ export interface Position {
 export interface ValueFacts {
   /** The value is never an object. */
   readonly primitive: boolean;
-  /** Every object in it is a frozen part of the payload. */
+  /** Every object in it is a part of the payload that no code changes or compares by identity. */
   readonly received: boolean;
   /** It may be null or undefined. */
   readonly mayBeMissing?: true;

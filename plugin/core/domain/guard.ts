@@ -87,7 +87,10 @@ export function holds(terms: Terms, guard: Guard, { term, negated }: Conjunct): 
 /** Lists the conjuncts of `guard` that `base` does not imply. */
 export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjunct[] {
   if (guard.conjuncts === base.conjuncts) return [];
-  return guard.conjuncts.filter((one, i) => one !== base.conjuncts[i] && holds(terms, base, one) !== true);
+  // The marker of a loop says how the loop runs, which no other loop implies.
+  return guard.conjuncts.filter(
+    (one, i) => one !== base.conjuncts[i] && (one.ofLoop === true || holds(terms, base, one) !== true),
+  );
 }
 
 export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term {

@@ -241,6 +241,11 @@ export function isWritten({ written }: HeapObject, name?: string): boolean {
   return name === undefined ? written.size > 0 : written.has(name) || written.has(EVERY_KEY);
 }
 
+/** Tests whether no code can tell the object from a copy of it, by changing it or by its identity. */
+export function isValueLike(object: HeapObject): boolean {
+  return !isWritten(object) && object.comparedAt === undefined;
+}
+
 /** Lists the objects that are reachable through properties, elements and keys, beginning with `start`. */
 export function reachable(
   start: readonly HeapObject[],

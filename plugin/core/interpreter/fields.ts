@@ -1,6 +1,6 @@
 /** Describes a role's fields by the values that the heap has found in them, whatever their declared types say. */
 import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { isValueLike, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULL, NULLISH, present, union, type Type } from "../domain/types.ts";
 import { LATTICES } from "../library/riven.ts";
 import { primitiveOf } from "../memory/state.ts";
@@ -50,8 +50,9 @@ function shapeOfPresent(type: Type, depth: number): Shape {
   const { objects } = type;
   const [first] = objects;
   const gives = primitiveOf(type);
-  if (first === undefined || objects.every(({ kind, prototype }) => kind === "bytes" || prototype === "Date"))
-    return { kind: "scalar", ...(gives && { gives }) };
+  const isScalar = (object: HeapObject): boolean =>
+    (object.kind === "bytes" || object.prototype === "Date") && isValueLike(object);
+  if (first === undefined || objects.every(isScalar)) return { kind: "scalar", ...(gives && { gives }) };
   const lattice = latticeOf(first);
   const isUniform =
     (type.bits & ~(NULLISH | ABSENT)) === 0 &&

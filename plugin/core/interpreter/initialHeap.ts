@@ -3,7 +3,7 @@ import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
-import { isWritten, type HeapObject, type Origin } from "../domain/heap.ts";
+import type { HeapObject } from "../domain/heap.ts";
 import { isUnstable } from "../domain/terms.ts";
 import { primitive, UNDEFINED, union } from "../domain/types.ts";
 import { isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
@@ -20,27 +20,19 @@ import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
 import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
-/** Repeats an initialisation as long as it relies on heap objects whose description has changed. */
-function untilStable<T>(
-  world: World,
-  origin: Origin,
-  execute: () => { readonly run: Activation; readonly result: T },
-): { readonly run: Activation; readonly result: T } {
-  const { heap } = world;
+/** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
+function untilStable<T>({ heap }: World, execute: () => T): T {
   for (;;) {
     const { version } = heap;
     const outcome = execute();
-    const usesHeap =
-      outcome.run.events.some(({ kind }) => kind === "touch" || kind === "opaque") ||
-      [...heap.all()].some((object) => object.origin === origin && object.flags.has("copied") && isWritten(object));
-    if (heap.version === version || !usesHeap) return outcome;
+    if (heap.version === version) return outcome;
   }
 }
 
 /** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
 export function initializeModules(world: World, span: Span): void {
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
-  const { run } = untilStable(world, "module", () => {
+  const run = untilStable(world, () => {
     world.globals.clear();
     const own = new Activation(world, instance, "module", "", span);
     for (const code of world.program.modules) {
@@ -48,7 +40,7 @@ export function initializeModules(world: World, span: Span): void {
       // A module that throws stops the process, so the rest may assume that it did not.
       [own.exits, own.reachable] = [[], true];
     }
-    return { run: own, result: undefined };
+    return own;
   });
   world.decorators = finishDecorators(run);
   for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
@@ -122,7 +114,7 @@ export function constructRole(
 ): Constructed {
   const { heap, terms } = world;
   const { span } = role;
-  const { run, result } = untilStable(world, "constructor", () => {
+  const { run, result } = untilStable(world, () => {
     const own = new Activation(world, instance, "constructor", "new", span);
     // Each pass must allocate at the same sites, or the heap would never stop growing.
     own.instruction = role;

@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
-import { defaultPrototype, isNode, reachable, type HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, isNode, isValueLike, reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, NUMBER, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -377,7 +377,10 @@ function findFacts(run: Activation, value: Value): ValueFacts {
   ];
   return {
     primitive: false,
-    received: locals.size === 0 && placed.length === 0 && [...objects].every(({ origin }) => origin === "message"),
+    received:
+      locals.size === 0 &&
+      placed.length === 0 &&
+      [...objects].every((one) => one.origin === "message" && isValueLike(one)),
     flat: inner.length === 0,
     ...((bitsOf(value) & NULLISH) !== 0 && { mayBeMissing: true }),
     ...(isOnlyNode

@@ -1,6 +1,7 @@
 /** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
+import { beyond, type Guard } from "../domain/guard.ts";
 import { EVERY_KEY, holdsCode, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
@@ -25,7 +26,8 @@ interface Walk {
   readonly run: Activation;
   /** A `copy` describes the value a second time, and leaves it where it is. */
   readonly mode: "store" | "copy" | "escape";
-  readonly seen: Set<Local>;
+  /** The guards under which each object has been described. A description omits the entries that its guard excludes. */
+  readonly seen: Map<Local, readonly Guard[]>;
   /** The loops that have stored the enclosing objects. An object from outside one of them is stored repeatedly. */
   readonly loops?: readonly Iteration[];
   /** Notes that the property being stored holds an input of the constructor. */
@@ -39,14 +41,14 @@ interface Walk {
  * @param repeats The value is stored at several keys.
  */
 export function publish(run: Activation, value: Value, path: readonly Term[] | undefined, repeats = false): Type {
-  const type = visit({ run, mode: "store", seen: new Set() }, value, path);
+  const type = visit({ run, mode: "store", seen: new Map() }, value, path);
   if (repeats) share(run, type);
   return type;
 }
 
 /** Returns the type of a value, for a description without terms and places. Its local objects must not change afterwards. */
 export function summarise(run: Activation, value: Value): Type {
-  return visit({ run, mode: "copy", seen: new Set() }, value, undefined);
+  return visit({ run, mode: "copy", seen: new Map() }, value, undefined);
 }
 
 export function share(run: Activation, { objects }: Type): void {
@@ -133,8 +135,8 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       false,
     );
   }
-  if (seen.has(object)) return type;
-  seen.add(object);
+  if (isDescribed(walk, object)) return type;
+  seen.set(object, [...(seen.get(object) ?? []), run.guard]);
   if (object.closure !== undefined) {
     // One heap object cannot stand for closures with different bindings.
     const isAnother =
@@ -156,6 +158,10 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   return type;
 }
 
+function isDescribed({ run, seen }: Walk, object: Local): boolean {
+  return seen.get(object)?.some((guard) => beyond(run.terms, guard, run.guard).length === 0) === true;
+}
+
 function typeOfPrototype(walk: Walk, prototype: Value): Type {
   const { run } = walk;
   const varies = run.phase !== "handler" && prototype.kind === "choice" && isUnstable(peek(run, prototype));
@@ -163,7 +169,7 @@ function typeOfPrototype(walk: Walk, prototype: Value): Type {
     .map((leaf) =>
       leaf.kind === "data"
         ? { bits: 0, objects: leaf.objects }
-        : walk.seen.has(leaf.object)
+        : isDescribed(walk, leaf.object)
           ? pointerTo(leaf.object.site)
           : visit(walk, leaf, undefined),
     )
@@ -344,7 +350,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   const { heap, world } = run;
   const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
   const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
-  const typeOf = (value: Value): Type => visit({ run, mode: "escape", seen: new Set() }, value, undefined);
+  const typeOf = (value: Value): Type => visit({ run, mode: "escape", seen: new Map() }, value, undefined);
   const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
 
   function expose({ objects }: Type): void {

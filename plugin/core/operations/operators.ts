@@ -199,11 +199,10 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   checkKnown(run, left);
   checkKnown(run, right);
   const areObjects = !isPrimitive(left) && !isPrimitive(right);
-  if (areObjects)
-    noteComparison(
-      run,
-      [left, right].map((side) => objectsOf(run, side)),
-    );
+  // One column of the message is one object, however often it has been copied before.
+  const isOneColumn =
+    left.kind === "data" && right.kind === "data" && left.term === right.term && left.term.kind === "payload";
+  if (areObjects) noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (operator === "===" && isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
     return terms.literal(constantOf(subject.term) === constant);
@@ -228,8 +227,11 @@ export function objectsOf(run: Activation, value: Value): readonly HeapObject[] 
 /** Records a comparison by identity, and marks the objects that may occur on two of its sides. */
 export function noteComparison(run: Activation, sides: readonly (readonly HeapObject[])[]): void {
   run.record({ kind: "comparison" });
-  for (const object of sides.flat())
-    if (sides.filter((side) => side.includes(object)).length > 1) object.comparedAt ??= run.span;
+  for (const object of sides.flat()) {
+    if (object.comparedAt !== undefined || sides.filter((side) => side.includes(object)).length < 2) continue;
+    object.comparedAt = run.span;
+    run.heap.version += 1;
+  }
 }
 
 /** Notes that code can tell the instances of a prototype from records. */

@@ -8,6 +8,8 @@ export interface Ambient {
   scope: object;
   /** True once a loader has bound a module. */
   isLoaded?: true;
+  /** Prepares an argument of a function that would misread the runtime's views. Absent until the runtime is loaded. */
+  plainView?: (value: unknown) => unknown;
 }
 
 /** The loaders generate code that finds the object under this symbol, and that imports nothing. */

@@ -83,7 +83,10 @@ export function deployMembership(
     system.roles.map(({ role }) => roleOf(role).name),
     membership.roles,
   );
-  const hint = externals.length === 0 ? " Run riven build, and pass its output as rewritten." : "";
+  const hint =
+    externals.length === 0
+      ? " Run riven build, and pass its output as rewritten. To run the original, pass { ...system, schema }, with the schema of rewritten/schema.ts."
+      : "";
   requireSameNames(
     "external roles",
     externals.map(({ driver }) => driver.name),

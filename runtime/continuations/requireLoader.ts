@@ -2,11 +2,14 @@
 import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
+import { plainView } from "./plainView.ts";
 
 /** Matches comments and literals, whose text is not code. */
 const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 const NATIVE =
   /(?<![.\w$])(?:await |async (?!\()|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
+/** Matches the functions that would misread the state; see plainView.ts. */
+const READS_INTERNALS = /\b(?:structuredClone|(?:d|isD|notD)eep(?:Strict)?Equal)\b/;
 const BOUND = /\b__async\d*\(|\.scope\.(?:Promise|set[A-Z]|queueMicrotask)/;
 
 interface Usage {
@@ -26,6 +29,7 @@ const usages = new WeakMap<RoleClass, Usage>();
  * @throws Error when the class needs a loader and was loaded without one.
  */
 export function requireLoader(role: string, target: RoleClass, continues: boolean | "unknown"): boolean {
+  ambient.plainView = plainView;
   const usage = usages.get(target) ?? usageOf(target);
   usages.set(target, usage);
   const construct =
@@ -46,5 +50,6 @@ function usageOf(target: RoleClass): Usage {
   const isBound = code.includes("$riven") || BOUND.test(code);
   const native = isBound ? undefined : NATIVE.exec(code)?.[0].replace(/[ (]$/, "");
   const isImport = native !== undefined && native.startsWith("set") && ambient.isLoaded === true;
-  return { native: isImport ? undefined : native, continues: isImport || BOUND.test(code) };
+  const misreads = ambient.isLoaded === true ? undefined : READS_INTERNALS.exec(code)?.[0];
+  return { native: isImport ? undefined : (native ?? misreads), continues: isImport || BOUND.test(code) };
 }

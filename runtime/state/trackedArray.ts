@@ -2,6 +2,7 @@
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
+import { printable } from "./trackedRecord.ts";
 
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {
@@ -31,6 +32,8 @@ export class RangeChange implements Change {
   }
 }
 
+const STAND_IN = printable<unknown[]>([]);
+
 /**
  * The proxy's traps. The target is a placeholder, because a proxy of a frozen array could not return views of its
  * elements.
@@ -43,7 +46,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   ) {}
 
   static proxyFor(raw: unknown[], tracker: StateTracker, place?: Place): unknown[] {
-    return new Proxy<unknown[]>([], new TrackedArray(raw, tracker, place));
+    return new Proxy(STAND_IN, new TrackedArray(raw, tracker, place));
   }
 
   get(_target: unknown[], property: string | symbol): unknown {

@@ -1,4 +1,5 @@
 /** The view of a record or of an instance of a class in the state. */
+import { inspect } from "node:util";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
@@ -97,8 +98,17 @@ function isAccessor(object: object | null, name: string): boolean {
     : !("value" in property);
 }
 
-/** All proxies can share one target, because no trap modifies it. */
-const STAND_IN: RawRecord = {};
+/** Lets `inspect` print the container behind a proxy. It would otherwise bypass the traps, and print the empty target. */
+export function printable<T extends object>(target: T): T {
+  function value(this: { readonly [VIEWED]?: object }): unknown {
+    return this[VIEWED];
+  }
+  return Object.defineProperty(target, inspect.custom, { value, configurable: true });
+}
+
+/** All proxies with one prototype can share one target, because no trap modifies it. */
+const STAND_IN = printable<RawRecord>({});
+const standIns = new WeakMap<object, RawRecord>();
 
 /**
  * The proxy's traps. The target is a placeholder, because a proxy of a frozen record could not return views of its
@@ -118,7 +128,11 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   static proxyFor(raw: RawRecord, tracker: StateTracker, place?: Place): RawRecord {
     const prototype = Object.getPrototypeOf(raw) as object | null;
-    const standIn = prototype === Object.prototype ? STAND_IN : (Object.create(prototype) as RawRecord);
+    const standIn =
+      prototype === Object.prototype
+        ? STAND_IN
+        : (standIns.get(prototype ?? STAND_IN) ?? printable(Object.create(prototype) as RawRecord));
+    if (standIn !== STAND_IN) standIns.set(prototype ?? STAND_IN, standIn);
     return new Proxy(standIn, new TrackedRecord(raw, tracker, place));
   }
 

@@ -173,7 +173,7 @@ async function deletePods(): Promise<void> {
   for (const [processes, how] of [
     [["proposer-1-main-0"], ""],
     [["proposer-2-collector-0", "acceptor-2-main-0"], "--grace-period 0 --force"],
-    [["replica-1"], ""],
+    [["replica-1-executor-0"], ""],
   ] as const) {
     const before = await statuses();
     await kubectl(`delete pod ${processes.map((name) => `paxos-${name}-0`).join(" ")} ${how}`);

@@ -26,27 +26,33 @@ const GLOBALS = [
 ];
 /** A random id may select a partition, so `crypto` is bound even where a module keeps it under another name. */
 const DEFINE = Object.fromEntries(
-  [...GLOBALS.map((name) => [name, `$riven.scope.${name}`] as const), ["crypto", "$riven.crypto"] as const].flatMap(
-    ([name, bound]) => [name, `globalThis.${name}`].map((use) => [use, bound]),
-  ),
+  [
+    ...GLOBALS.map((name) => [name, `$riven.scope.${name}`] as const),
+    ...["crypto", "structuredClone"].map((name) => [name, `$riven.${name}`] as const),
+  ].flatMap(([name, bound]) => [name, `globalThis.${name}`].map((use) => [use, bound])),
 );
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert)\b/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|isDeepStrictEqual)\b/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
-const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|Module\()|\bAsk\b|\basks:/;
+const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
 
 /**
  * `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. It also gives
- * `assert.ok` a default message, because Node's own quotes the source file, and so would differ after a rewrite.
+ * `assert.ok` a default message, because Node's own quotes the source file, and so would differ after a rewrite. `$riven.viewing`
+ * wraps a function that would misread the views of the state.
  */
 const PRELUDE = [
   'var $riven = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis }); $riven.isLoaded = true;',
-  "var $rivenModule = (module, ...path) => new Proxy(module, {",
+  "$riven.viewing ??= (f) => (...args) => f(...args.map((arg) => $riven.plainView ? $riven.plainView(arg) : arg));",
+  "$riven.structuredClone ??= (value, options) => $riven.viewing((one) => globalThis.structuredClone(one, options))(value);",
+  // A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
+  'var $rivenModule = (module, ...path) => new Proxy(Object.getOwnPropertyDescriptor(module, "default")?.writable === false ? { ...module } : module, {',
   'apply: (ok, _, [value, message]) => ok(value, message ?? "The expression evaluated to a falsy value."),',
   "get(_, name) { const member = module[name];",
   'if (path[0].startsWith("assert") && /^(ok|strict)$/.test(String(name))) return $rivenModule(member, ...path);',
+  "if (/^(deep|notDeep|isDeep)(Strict)?Equal$/.test(String(name))) return $riven.viewing(member);",
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
   'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
@@ -56,7 +62,7 @@ const PRELUDE = [
   '$riven.crypto ??= globalThis.crypto && $rivenModule(globalThis.crypto, "crypto");',
 ].join(" ");
 
-const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|assert(?:/strict)?))"`;
+const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|util|assert(?:/strict)?))"`;
 /** These match esbuild's output, whose form is fixed. */
 const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
 const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");

@@ -51,7 +51,7 @@ export function libraryValue(run: Activation, given: string): Data {
   if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
   const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".");
   const why = name.includes("#")
-    ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\``
+    ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\`; wrap a logger or a metric in \`sink\``
     : `\`${own}\`, which is not known to be a function of the message and the state`;
   return run.foreign({ why, span: run.span, reported: false, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
 }

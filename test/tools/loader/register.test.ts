@@ -17,10 +17,23 @@ beforeAll(() => {
     "roles.ts": `import crypto, * as namespace from "node:crypto";
       import { performance as imported } from "node:perf_hooks";
       import assert, { ok } from "node:assert/strict";
+      import { inspect, isDeepStrictEqual } from "node:util";
       import { Ask, Role } from "riven";
       import helper from "./pause.cjs";
       @Role({ external: true }) export abstract class Client {}
+      class Account { cents = 5; spend(): void { this.cents--; } }
+      const fresh = () => ({ list: [{ n: 1 }], map: new Map([["a", new Set([1])]]), at: new Date(0), account: new Account() });
       @Role() export class Server {
+        private state = fresh();
+        @Ask() compare(): boolean[] {
+          assert.deepEqual(this.state, fresh());
+          const { list, account } = this.state;
+          return [
+            isDeepStrictEqual(this.state, fresh()),
+            isDeepStrictEqual(structuredClone(this.state), structuredClone(fresh())),
+            inspect([list, account]) === inspect([fresh().list, fresh().account]),
+          ];
+        }
         @Ask() async look(): Promise<unknown[]> {
           const isOneReading = imported.now() === performance.now();
           const { pause } = helper;
@@ -34,6 +47,7 @@ beforeAll(() => {
       const driver = class extends Client { request(): undefined {} };
       const running = await start({ system: system({ name: "s", roles: [instances(Server, ["s"])], clients: { driver } }) });
       console.log(JSON.stringify(await running.connect(Client).ask(Server, "s", "look", undefined, { deadline: 60_000 })));
+      console.log(JSON.stringify(await running.connect(Client).ask(Server, "s", "compare", undefined, { deadline: 60_000 })));
       await running.stop();`,
   });
 });
@@ -44,8 +58,8 @@ function run(...imports: readonly string[]): { readonly stdout: string; readonly
   return spawnSync(process.execPath, [...options, join(folder, "main.ts")], { encoding: "utf8" });
 }
 
-it("binds ES modules, CommonJS modules and their imports from Node", () => {
-  expect(run(register)).toMatchObject({ stdout: "[true,true,36,16]\n", stderr: "" });
+it("binds ES modules, CommonJS modules and their imports from Node, whose functions see the state as plain data", () => {
+  expect(run(register)).toMatchObject({ stdout: "[true,true,36,16]\n[true,true,true]\n", stderr: "" });
 });
 
 it("is named when a role starts without it", () => {

@@ -30,8 +30,16 @@ export { type DataDirectory, takeDataDirectory } from "./durability/dataDirector
 export { decodeRecord, encodeRecord } from "./durability/durableRecord.ts";
 export { DurableReplay, replayFields } from "./durability/durableReplay.ts";
 export { DurableState } from "./durability/durableState.ts";
-export { LOGGED } from "./coordination/outbox.ts";
-export { describeProblems, inspectData, listPendingForwards, readRecords } from "./durability/inspectData.ts";
+export { LOGGED, senderName } from "./coordination/outbox.ts";
+export {
+  describeLostLogs,
+  describeProblems,
+  inspectData,
+  listPendingForwards,
+  quote,
+  readRecords,
+} from "./durability/inspectData.ts";
+export { dependsOnSiblings, GATHER_AND_SCATTER } from "./durability/sharedLogs.ts";
 export type { JournalEntry } from "./durability/journals.ts";
 export { readJournal } from "./durability/readJournal.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
@@ -82,7 +90,7 @@ export { holdLock, lockDirectory } from "./storage/directoryLock.ts";
 export { type ExchangeOptions, type ExchangeResult, type LogExchange, exchangeLogs } from "./storage/exchange.ts";
 export { diskFiles, replaceFile } from "./storage/fileOperations.ts";
 export { readWholeLog } from "./storage/fileLog.ts";
-export { addressOfLog, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
+export { addressOfLog, findLogs, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
 export {
   type ComponentLayout,
   type DataProblem,
@@ -165,4 +173,4 @@ export { messageOf } from "./routing/variants.ts";
 export { isDate } from "./wire/codec/dates.ts";
 export { memberOf, partOf } from "./routing/fieldPaths.ts";
 export { walkReferences } from "./state/walkReferences.ts";
-export { GATHERED, requireWholeSystem } from "./storage/processFile.ts";
+export { GATHERED, holdsOneProcess, requireWholeSystem } from "./storage/processFile.ts";

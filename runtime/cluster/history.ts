@@ -44,7 +44,8 @@ export function findAgeProblem(
   witness: string,
 ): string | undefined {
   const [own = "", other = ""] = [history.generation, generation];
-  if (own < other) return `${witness} has a directory from a later riven cluster scatter`;
+  if (own < other)
+    return `${witness} has a directory from a later riven cluster scatter (if the cluster never ran on that one, put back the directory that ${witness} had before)`;
   if (own > other || recalls === undefined) return undefined;
   const { incarnation, lineage = [] } = history;
   const mark = lineage[lineage.length - 1 - (incarnation - recalls.incarnation)];

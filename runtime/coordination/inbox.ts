@@ -10,7 +10,7 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { describeMessage, type Description } from "../wire/description.ts";
 import type { Incoming } from "../wire/message.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
-import { LOGGED, senderName } from "./outbox.ts";
+import { LOGGED, senderName, type Release } from "./outbox.ts";
 import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 
@@ -33,12 +33,17 @@ export class Inbox implements Participant {
   /** The sender whose number the next record must hold. */
   #changed: string | undefined;
 
-  constructor({ instance }: CoordinationContext, senders: readonly DeployedInstance[]) {
+  constructor({ instance, onDisagreement }: CoordinationContext, senders: readonly DeployedInstance[]) {
     this.#names = new Map(senders.map((sender) => [sender.number, senderName(sender)]));
     this.#repeating = new Set(this.#names.keys());
     this.#unreleased = senders.length;
-    const release = (): void => {
-      if (--this.#unreleased === 0) this.gate.release();
+    const release = (payload: unknown): void => {
+      const { sender, sent } = payload as Release;
+      const applied = this.#numbers[sender] ?? 0;
+      // The sender would reuse numbers, and its new forwards would be skipped.
+      if (applied > sent)
+        onDisagreement(`has applied ${String(applied)} forwards of ${sender}, which has sent ${String(sent)}`);
+      else if (--this.#unreleased === 0) this.gate.release();
     };
     this.methods = new Map([[coordinationHandler("release", instance.component), release]]);
     this.own = [

@@ -19,6 +19,12 @@ export const LOGGED = { forwards: "#outbox", sent: "#sent", applied: "#applied" 
 /** A forward in the form in which the log stores it. `type` is the digest that its route had. */
 export type WrittenForward = readonly [handler: string, role: string, id: string, payload: Uint8Array, type: string];
 
+/** Tells the receiver that a sender has repeated its logged forwards, and the last number that it has used. */
+export interface Release {
+  readonly sender: string;
+  readonly sent: number;
+}
+
 /** Names a sender in the receiver's log. Instance numbers change with the layout. */
 export function senderName({ component, partition }: Pick<DeployedInstance, "component" | "partition">): string {
   return `${component}.${String(partition)}`;
@@ -49,8 +55,11 @@ export class Outbox implements Participant {
     this.#receiver = destination;
     this.own = this.#written.states;
     const handler = coordinationHandler("release", destination.component);
-    const release = { destination, handler, from: instance.node, payload: encodePayload({}), internal: true };
-    this.methods = new Map([[handler, () => context.forward(release, "acknowledged")]]);
+    const release = (): void => {
+      const payload = encodePayload({ sender: senderName(instance), sent: this.#written.last } satisfies Release);
+      context.forward({ destination, handler, from: instance.node, payload, internal: true }, "acknowledged");
+    };
+    this.methods = new Map([[handler, release]]);
     this.startHandlers = [handler];
   }
 

@@ -23,6 +23,8 @@ export interface CoordinationContext {
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
   readonly onDecided: () => void;
+  /** Stops the process, because its log does not belong with that of a sibling. */
+  readonly onDisagreement: (problem: string) => void;
   /** Returns the running activation's reading of `Date.now()`. */
   readonly readClock: () => number;
   /** Sets that reading. */

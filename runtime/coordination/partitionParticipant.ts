@@ -102,6 +102,8 @@ export class PartitionParticipant implements Participant {
     const clock = this.#clock;
     this.#clock = undefined;
     if (round <= this.#last) return nothing;
+    // A log that lacks earlier rounds must stay behind, so that the release exposes it.
+    if (this.own.length > 0 && round > this.#last + 1) return nothing;
     this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
     if (clock === undefined) return method;
@@ -156,14 +158,14 @@ export class PartitionParticipant implements Participant {
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }
 
-  /** @throws Error when this partition has applied a round that its coordinator never decided. */
+  /** Serves only at the coordinator's round. At any other, the replicated fields could differ from those of the other partitions. */
   #release({ round }: { readonly round: number }): void {
-    if (this.#last > round) {
-      throw new Error(
-        `This partition has applied round ${String(this.#last)}, but its coordinator has decided only ${String(round)}: their logs do not belong together.`,
+    if (this.#last === round) this.gate.release();
+    else {
+      this.#context.onDisagreement(
+        `has applied ${String(this.#last)} rounds, but its coordinator has decided ${String(round)}`,
       );
     }
-    this.gate.release();
   }
 
   get #last(): number {

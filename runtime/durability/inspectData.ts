@@ -3,6 +3,7 @@ import type { WrittenInput } from "../coordination/coordinatorParticipant.ts";
 import { join } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
 import { replayFields } from "./durableReplay.ts";
+import { dependsOnSiblings, GATHER_AND_SCATTER } from "./sharedLogs.ts";
 import { printInstance, type InstanceAddress } from "../wire/address.ts";
 import { listStrayEntries } from "../system/ownership.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
@@ -18,6 +19,7 @@ import {
   type DataProblem,
   type Layout,
   layoutOf,
+  readLayout,
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
@@ -215,6 +217,9 @@ export function describeProblems(
   const gathering = isPart ? " stop all processes, and between riven cluster gather and riven cluster scatter" : "";
   const misfit = `${refusal} Run the version that wrote it, or${gathering}`;
   const options = `<folder of the protocol> --data ${isPart ? "<gathered directory>" : quote(directory)}${partitionsOption(deployment)}`;
+  const hint = isPart
+    ? "\nOmit --with if the stored values fit. If an upgrade has reached only some processes, first start all of them once on the newer version."
+    : "";
   switch (first.kind) {
     case "foreign":
       return (
@@ -229,7 +234,7 @@ export function describeProblems(
     case "pending":
       return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
     case "changed":
-      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>`;
+      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>${hint}`;
     case "misplaced":
       return `${misfit} move the state: riven repartition ${options}${deployment.rewritten ? "" : " --partitions 1"}`;
   }
@@ -240,10 +245,14 @@ export function describeLostLogs(
   directory: string,
 ): string {
   const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
+  const layout = holdsOneProcess(directory) ? readLayout(directory) : undefined;
+  const needsSiblings = layout !== undefined && lost.some(({ instance }) => dependsOnSiblings(layout, instance));
   return [
     ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
     "Nothing was changed. Restore these files, restore the whole directory from a backup, or discard these logs: " +
-      `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`,
+      (needsSiblings
+        ? `${GATHER_AND_SCATTER}.`
+        : `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`),
   ].join("\n");
 }
 
@@ -259,6 +268,6 @@ function partitionsOption({ table }: Deployment): string {
 }
 
 /** Quotes a word for a shell, if necessary. */
-function quote(word: string): string {
+export function quote(word: string): string {
   return /^[\w/.#@:+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

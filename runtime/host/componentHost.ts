@@ -27,6 +27,7 @@ import { constructComponent, findMethods, handlersOfTimers, type Method } from "
 import type { Description, Rank } from "../wire/description.ts";
 import { Durability } from "../durability/durability.ts";
 import { createCounters, type ComponentHostOptions, type HostCounters, type HostTimer } from "./hostOptions.ts";
+import { describeDisagreement } from "../durability/sharedLogs.ts";
 import { Journals } from "../durability/journals.ts";
 import { createMembrane, stateOf } from "./createMembrane.ts";
 import type { StateMembrane } from "../state/membrane.ts";
@@ -460,7 +461,12 @@ export class ComponentHost {
     const readClock = (): number => this.#continuations.inputs.now();
     const setClock = (reading: number): void => this.#continuations.inputs.adopt(reading);
     const context = { instance, role: this.#role, incarnation, find, forward, run, onDecided, readClock, setClock };
-    return createCoordination(context, component);
+    const onDisagreement = (problem: string): void => {
+      const error = new Error(describeDisagreement(instance, problem));
+      if (this.#options.onCrash === undefined) throw error;
+      this.#options.onCrash(error);
+    };
+    return createCoordination({ ...context, onDisagreement }, component);
   }
 
   #openChannels(): HostChannels {

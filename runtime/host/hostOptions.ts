@@ -51,7 +51,8 @@ export interface ComponentHostOptions {
    */
   readonly onViolation?: ((error: OwnershipError) => void) | undefined;
   /**
-   * Is called once, when the instance stops because an activation that ran continuations cannot be committed.
+   * Is called once, when the instance stops because an activation that ran continuations cannot be committed, or
+   * because its log does not belong with that of a sibling.
    *
    * @defaultValue throws the error
    */

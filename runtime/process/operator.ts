@@ -1,5 +1,6 @@
 /** The commands with which an operator inspects, formats and readmits the processes of a running cluster. */
 import { parseAddress, nodeOfProcess, requireProcess, type ClusterProcess } from "../cluster/clusterFile.ts";
+import { GATHER_AND_SCATTER } from "../durability/sharedLogs.ts";
 import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
 import { dial, type Connection } from "../transport/connection.ts";
 import { greetingOf } from "../transport/handshake.ts";
@@ -162,16 +163,17 @@ export async function replaceProcesses(
     const { name, isDurable, sharesStateWith } = report;
     if (hasServed(report))
       throw new Error(`${name} has its data, so there is nothing to replace. Nothing was changed.`);
+    if (!sharesStateWith.every((other) => names.includes(other))) {
+      throw new Error(
+        `${name} shares durable replicated state with ${sharesStateWith.join(", ")}, and cannot start empty beside them. ` +
+          `Nothing was changed. Restore its directory. To lose only its own entries, leave it empty, ${GATHER_AND_SCATTER}. ` +
+          "To lose everything, empty their directories too and replace all of them together.",
+      );
+    }
     if (isDurable && !acceptDataLoss) {
       throw new Error(
         `Replacing ${name} discards durable state, including writes that were acknowledged. Nothing was changed. ` +
           "Restore its directory if you can; otherwise add --accept-data-loss.",
-      );
-    }
-    if (!sharesStateWith.every((other) => names.includes(other))) {
-      throw new Error(
-        `${name} shares durable replicated state with ${sharesStateWith.join(", ")}, and cannot start empty beside them. ` +
-          "Nothing was changed. Restore its directory, or empty their directories too and replace all of them together.",
       );
     }
   }

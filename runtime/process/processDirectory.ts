@@ -177,7 +177,8 @@ export class ProcessDirectory implements ProcessStore {
     if (record.instances.toSorted().join() !== expected.instances.toSorted().join()) {
       return (
         `holds ${record.instances.join(", ") || "no instance"}, but the cluster file places ${expected.instances.join(", ")} here. ` +
-        "Nothing was changed. riven cluster move transfers an instance with its data."
+        "Nothing was changed. If the directory comes from a backup, restore the cluster file of that time too. " +
+        "riven cluster move transfers an instance with its data, and edits the cluster file itself."
       );
     }
     const layout = existsSync(join(this.path, LAYOUT_FILE)) ? readLayout(this.path) : undefined;

@@ -3,6 +3,7 @@ import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
 import { nodeOfProcess, parseAddress, requireProcess, type ClusterFile } from "../cluster/clusterFile.ts";
 import { contractOf, type Contract } from "../cluster/contract.ts";
 import { deployMembership, placeProcesses, type Placement, type Program } from "../cluster/deployCluster.ts";
+import { memberOf } from "../routing/fieldPaths.ts";
 import { digest } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { openAccess, watchAccess, type AccessOptions } from "../transport/clusterAccess.ts";
@@ -227,7 +228,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
 
 /** Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged channels. */
 function sharersOf(
-  { roles }: Deployment,
+  { roles, table }: Deployment,
   placements: readonly Placement[],
   own: readonly DeployedInstance[],
 ): readonly string[] {
@@ -241,8 +242,11 @@ function sharersOf(
     );
     if (receiver !== undefined) return printInstance({ role, id, component: receiver.name, partition: 0 });
     const partitioned = deployed?.coordinates === undefined ? deployed : components[deployed.coordinates];
-    const isShared = partitioned?.coordinator !== undefined && partitioned.durable.length > 0;
-    return isShared ? printInstance({ role, id, component: partitioned.name, partition: 0 }) : undefined;
+    if (partitioned === undefined) return undefined;
+    const { coordinator, durable, name } = partitioned;
+    const replicates = table.roles[role]?.components[name]?.replicates ?? [];
+    const isShared = durable.some((field) => coordinator !== undefined || replicates.map(memberOf).includes(field));
+    return isShared ? printInstance({ role, id, component: name, partition: 0 }) : undefined;
   };
   const groups = new Set(own.flatMap((instance) => groupOf(instance) ?? []));
   return placements

@@ -27,6 +27,7 @@ import { stageComponent, mergeComponent } from "../repartition/componentState.ts
 import { encodePartitionState, type PartitionState } from "../repartition/partitionState.ts";
 import { withSubject, MaintenanceRefusal } from "../repartition/refusal.ts";
 import { isSameValue } from "../repartition/partitionField.ts";
+import { requireAgreement } from "../repartition/reconcile.ts";
 import { takePartitions } from "../repartition/readPartitions.ts";
 
 /** Takes the stored fields of one node, and returns all of its durable fields. */
@@ -75,6 +76,7 @@ export function migrate(options: MigrateOptions): Promise<MigrateResult> {
     const blocking = problems.filter(({ kind }) => kind === "foreign" || kind === "lost");
     const refusal = describeProblems(blocking, deployment, data);
     if (refusal !== undefined) throw new MaintenanceRefusal(refusal);
+    requireAgreement(data, stored);
     const changed = problems.filter((problem) => problem.kind === "changed");
     const alreadyApplied = migration !== undefined && stored.migrations.includes(migration.digest);
     if (alreadyApplied && changed[0] !== undefined) {

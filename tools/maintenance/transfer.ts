@@ -6,8 +6,14 @@ import {
   addressOfLog,
   checkClusterFile,
   type ClusterFile,
+  type ClusterProcess,
+  type InstanceAddress,
   DamagedLogError,
+  describeLostLogs,
   diskFiles,
+  exchangeLogs,
+  findLogs,
+  logPath,
   findAgeProblem,
   findStampProblem,
   GATHERED,
@@ -26,6 +32,7 @@ import {
   writeLayout,
   writeProcessRecord,
 } from "../../runtime/index.ts";
+import { listLostLogs, listPartitions, planRepairs, requireAgreement, stageRepairs } from "../repartition/reconcile.ts";
 
 interface Source {
   readonly directory: string;
@@ -38,7 +45,8 @@ async function withLocks<T>(directories: readonly string[], work: () => T): Prom
   const locks = [];
   try {
     for (const directory of directories) {
-      if (!existsSync(directory)) throw new Error(`There is no data directory ${directory}.`);
+      if (!existsSync(directory))
+        throw new Error(`There is no data directory ${directory}. If it is lost, create an empty one.`);
       locks.push(await lockDirectory(directory));
       if (existsSync(join(directory, "exchange.json")))
         throw new Error(`A maintenance command was interrupted in ${directory}. Run it again first.`);
@@ -218,43 +226,45 @@ function withMove(file: ClusterFile, { instance, process: name, address }: MoveO
 }
 
 /**
- * Copies the directories of all processes, `<from>/<process>`, into one directory for `riven repartition` or `riven migrate`.
+ * Copies the directories of all processes, `<from>/<process>`, into one directory whose logs agree with each other.
  *
- * @param acceptDataLoss Accepts directories that are old copies.
+ * @param acceptDataLoss Accepts old copies, empty directories, and logs that are lost or disagree, and repairs the copy.
  * @returns the number of logs.
- * @throws Error when a directory is missing, in use, damaged or an old copy, or `to` is not empty.
+ * @throws Error when a directory is missing or in use, data is lost and that was not accepted, or `to` is not empty.
  */
-export function gather(file: ClusterFile, from: string, to: string, acceptDataLoss = false): Promise<number> {
+export async function gather(file: ClusterFile, from: string, to: string, acceptDataLoss = false): Promise<number> {
   requireEmpty(to);
-  return withLocks(
+  const accept = (problem: string): void => {
+    if (!acceptDataLoss)
+      throw new Error(`${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss.`);
+  };
+  const { layout, repairs } = await withLocks(
     file.processes.map(({ name }) => join(from, name)),
     () => {
-      const sources = file.processes.map(({ name, instances }) => {
-        const source = openSource(join(from, name), file);
-        if (source.record.instances.toSorted().join() !== instances.toSorted().join())
-          throw new Error(
-            `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed.`,
-          );
-        const stray = source.layout.logs.find((path) => !logsOf(source.layout, instances).includes(path));
-        if (stray !== undefined)
-          throw new Error(
-            `${source.directory} has a log of ${printInstance(addressOfLog(stray))}, which ${name} does not host. Nothing was changed.`,
-          );
-        requireIntact(source);
-        return source;
-      });
+      const isEmpty = ({ name }: ClusterProcess): boolean =>
+        readProcessRecord(join(from, name)) === undefined && findLogs(join(from, name)).length === 0;
+      const empty = file.processes.filter(isEmpty);
+      const sources = file.processes.filter((one) => !empty.includes(one)).map((one) => openProcess(file, from, one));
+      const layout = mergeLayouts(from, sources);
+      for (const { name } of empty) accept(`${join(from, name)} is empty.`);
+      const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
+      for (const { text } of damaged) accept(text);
       if (!acceptDataLoss) requireSameAge(sources, "Use the current directory, or add --accept-data-loss.");
-      const [first] = sources as [Source, ...Source[]];
-      const describe = ({ layout }: Source): string =>
-        JSON.stringify([layout.components, layout.types, layout.migrations]);
-      const other = sources.find((source) => describe(source) !== describe(first));
-      if (other !== undefined)
-        throw new Error(
-          `${first.directory} and ${other.directory} were last used by different versions. Nothing was changed. Finish the upgrade first.`,
-        );
-      for (const { directory, layout } of sources) copyLogs(directory, to, layout.logs);
-      const logs = sources.flatMap(({ layout }) => layout.logs).sort();
-      const incarnation = sources.reduce((sum, { record }) => sum + record.incarnation, 0);
+      const vanished = listStoringInstances(layout).filter((one) =>
+        empty.some(({ instances }) => instances.includes(printInstance(one))),
+      );
+      const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
+      const directoryOf = (path: string): string =>
+        sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
+      const old = sources.filter((source) => isSuperseded(source, sources)).flatMap((source) => source.layout.logs);
+      const repairs = planRepairs({ layout, directoryOf, lost, old });
+      for (const { reason } of repairs) accept(reason);
+      diskFiles.makeDirectory(to);
+      for (const path of layout.logs) if (!lost.includes(path)) copyLogs(directoryOf(path), to, [path]);
+      const forgotten = empty.map(({ name }) =>
+        Math.max(...sources.map(({ record }) => testimonyOf(record, name).recalls?.incarnation ?? 0)),
+      );
+      const incarnation = [...sources.map(({ record }) => record.incarnation), ...forgotten].reduce((a, b) => a + b);
       const generation = sources
         .flatMap(({ record }) => record.generation ?? [])
         .sort()
@@ -267,14 +277,73 @@ export function gather(file: ClusterFile, from: string, to: string, acceptDataLo
         generation,
         admitted: true,
       });
-      writeLayout(diskFiles, to, {
-        ...first.layout,
-        logs,
-        marks: Object.fromEntries(sources.flatMap(({ layout }) => Object.entries(layout.marks))),
-        starting: sources.some(({ layout }) => layout.starting),
-      });
-      return logs.length;
+      // If the repairs are interrupted, the other commands find the lost logs missing, and refuse the directory.
+      const gathered = { ...layout, logs: [...new Set([...layout.logs, ...lost])].sort() };
+      writeLayout(diskFiles, to, gathered);
+      return { layout: gathered, repairs };
     },
+  );
+  if (repairs.length > 0) {
+    await exchangeLogs({ data: to }, (exchange) => {
+      stageRepairs(exchange, repairs);
+      return { layout, result: {} };
+    });
+  }
+  return layout.logs.length;
+}
+
+function openProcess(file: ClusterFile, from: string, { name, instances }: ClusterProcess): Source {
+  const source = openSource(join(from, name), file);
+  if (source.record.instances.toSorted().join() !== instances.toSorted().join())
+    throw new Error(
+      `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed. ` +
+        "Use the cluster file with which the directories last ran.",
+    );
+  const stray = source.layout.logs.find((path) => !logsOf(source.layout, instances).includes(path));
+  if (stray !== undefined)
+    throw new Error(
+      `${source.directory} has a log of ${printInstance(addressOfLog(stray))}, which ${name} does not host. Nothing was changed.`,
+    );
+  return source;
+}
+
+/** @throws Error when there is no source, or two were written by different versions. */
+function mergeLayouts(from: string, sources: readonly Source[]): Layout {
+  const [first] = sources;
+  if (first === undefined) throw new Error(`There is no durable state in ${from}.`);
+  const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types, layout.migrations]);
+  const other = sources.find((source) => describe(source) !== describe(first));
+  if (other !== undefined)
+    throw new Error(
+      `${first.directory} and ${other.directory} were last used by different versions. Nothing was changed. ` +
+        "Start every process once on the newer version, even if you mean to go back. If that version refuses the older " +
+        "directory, put an empty one in its place, and add --accept-data-loss.",
+    );
+  return {
+    ...first.layout,
+    logs: sources.flatMap(({ layout }) => layout.logs).sort(),
+    marks: Object.fromEntries(sources.flatMap(({ layout }) => Object.entries(layout.marks))),
+    starting: sources.some(({ layout }) => layout.starting),
+  };
+}
+
+function listStoringInstances({ components }: Layout): readonly InstanceAddress[] {
+  return Object.entries(components).flatMap(([name, layout]) => {
+    const { coordinator: component } = layout;
+    const partitions = listPartitions(name, layout);
+    return component === undefined
+      ? partitions
+      : [...partitions, ...partitions.slice(0, 1).map((first) => ({ ...first, component }))];
+  });
+}
+
+/** Tests whether a directory is an old copy. One that has never run proves nothing, because its scatter may have been abandoned. */
+function isSuperseded({ record }: Source, sources: readonly Source[]): boolean {
+  return sources.some(
+    ({ record: other }) =>
+      other !== record &&
+      other.lineage !== undefined &&
+      findAgeProblem(record, testimonyOf(other, record.process), other.process) !== undefined,
   );
 }
 
@@ -303,7 +372,9 @@ export function scatter(file: ClusterFile, from: string, to: string): Promise<nu
     const unplaced = layout.logs.find((path) => !logsOf(layout, placed).includes(path));
     if (unplaced !== undefined)
       throw new Error(`No process hosts ${printInstance(addressOfLog(unplaced))}. Nothing was changed.`);
-    requireIntact({ directory: from, layout });
+    const lost = listLostLogs(from, layout);
+    if (lost.length > 0) throw new Error(describeLostLogs(lost, from));
+    requireAgreement(from, layout);
     const { incarnation = 0, generation: previous } = readProcessRecord(from) ?? {};
     const generation = nextGeneration(previous, `${new Date().toISOString()}-${randomBytes(3).toString("hex")}`);
     for (const { name, instances } of file.processes) {

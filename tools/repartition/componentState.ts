@@ -127,6 +127,6 @@ function requireEqualReplicas(name: string, values: readonly unknown[]): unknown
   if (different < 0) return values[0];
   throw new MaintenanceRefusal(
     `The replica of ${name} on partition ${String(different)} differs from that on partition 0. ` +
-      "Start the system once with its previous number of partitions, so that the replicas converge.",
+      "riven cluster reconcile gives all partitions the same replica.",
   );
 }

@@ -19,6 +19,7 @@ import {
 import { resolveDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
+import { requireAgreement } from "./reconcile.ts";
 import { continueNumbering } from "./loggedForwards.ts";
 
 export interface RepartitionOptions extends ExchangeOptions {
@@ -59,6 +60,7 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
     const expected = layoutOf(deployment);
     const problems = inspectData(deployment, data, stored);
     const misplaced = findMisplaced(options, problems);
+    requireAgreement(data, stored);
     const components = { ...stored.components };
     const moves: ComponentMove[] = [];
     for (const [index, address] of misplaced.entries()) {

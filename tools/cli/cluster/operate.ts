@@ -1,8 +1,9 @@
-/** `riven cluster init`, `status` and `replace`, which ask the running processes. */
+/** `riven cluster init`, `status` and `replace`, which ask the running processes, and `reconcile`. */
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { init, replace, status } from "../../deploy/processCommands.ts";
 import { replaceLogs } from "../../maintenance/replaceLogs.ts";
+import { reconcile } from "../../repartition/reconcile.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
@@ -80,4 +81,30 @@ function replaceProcesses(
     ({ replaced, backup }) =>
       `Replaced ${replaced.join(", ")}. Any remaining files were moved to ${String(backup)}. The system can start again.`,
   );
+}
+
+export function declareReconcile(cluster: Command, run: Run): void {
+  withSharedOptions(cluster.command("reconcile"))
+    .summary("make the logs of each node agree again")
+    .description(
+      "Gives all partitions the replicated fields of the most advanced one, and aligns coordinators and logged forwards. " +
+        "It works on a whole system that is stopped. For a cluster, riven cluster gather --accept-data-loss does the same.",
+    )
+    .requiredOption("--data <dir>", "the data directory")
+    .option("--accept-data-loss", "confirm that a partition that is behind skips the rounds that it has missed")
+    .addHelpText("after", "\nExamples:\n  riven cluster reconcile --data data --accept-data-loss")
+    .action((options: { readonly data: string; readonly acceptDataLoss?: true }, command: Command) =>
+      run(command, (context) =>
+        maintainData(
+          context,
+          false,
+          () =>
+            reconcile({ data: resolve(context.io.cwd, options.data), acceptDataLoss: options.acceptDataLoss === true }),
+          ({ repaired, backup }) =>
+            repaired.length === 0
+              ? "The logs agree already."
+              : `Repaired ${repaired.join(", ")}. The old logs were moved to ${String(backup)}.`,
+        ),
+      ),
+    );
 }

@@ -72,7 +72,8 @@ const COPIES = {
 export function declareCopies(cluster: Command, run: Run): void {
   for (const [name, { work, summary, description, from, to, example }] of Object.entries(COPIES)) {
     const declared = withClusterOption(withSharedOptions(cluster.command(name)));
-    if (work === gather) declared.option("--accept-data-loss", "accept directories that are old copies");
+    if (work === gather)
+      declared.option("--accept-data-loss", "accept old copies, empty directories and lost logs, and repair the copy");
     declared
       .summary(summary)
       .description(`${description} The source is not changed.`)

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { declareClusterInit, declareReplace, declareStatus } from "../cluster/operate.ts";
+import { declareClusterInit, declareReconcile, declareReplace, declareStatus } from "../cluster/operate.ts";
 import { declareCerts, declareDiff, declarePlan } from "../cluster/prepare.ts";
 import { declareCopies, declareMove } from "../cluster/transfer.ts";
 import type { Run } from "../context.ts";
@@ -11,6 +11,7 @@ const COMMANDS = [
   declareStatus,
   declareDiff,
   declareReplace,
+  declareReconcile,
   declareMove,
   declareCopies,
 ];

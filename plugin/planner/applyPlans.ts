@@ -3,6 +3,7 @@
  * requests a rewrite; only the rules decide whether it is safe.
  */
 import { freshName } from "../analysis/slicing/freshNames.ts";
+import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
@@ -100,9 +101,15 @@ function applyPlan(
     };
   });
   const components = nameCoordinators(built);
+  const codeOf = (component: string): Role => {
+    const found = named.find(({ draft }) => draft.name === component);
+    if (found === undefined) throw new Error(`${role.name} has no component ${component}.`);
+    const forwarded = found.draft.forwarded.map((one, i) => ({ ...one, name: found.forwards[i]?.name ?? one.handler }));
+    return projectComponent(role, { ...found.draft, forwarded });
+  };
   for (const rule of compositionRules) {
     if (rule.needsValidPlan && hasError(diagnostics)) continue;
-    diagnostics.push(...rule.check({ protocol, role, plan, components }));
+    diagnostics.push(...rule.check({ protocol, role, plan, components, codeOf }));
   }
   const refused = hasError(diagnostics) && !force;
   return {

@@ -153,6 +153,8 @@ export interface Composition {
   readonly role: Role;
   readonly plan: RequestedPlan;
   readonly components: readonly Component[];
+  /** Returns the code that runs in a component: see `projectComponent`. */
+  readonly codeOf: (component: string) => Role;
 }
 
 /** A safety condition on a whole plan. It re-proves a fact that one step relied on and another step could invalidate. */

@@ -1,8 +1,8 @@
 /** The rule lists. The planner iterates over them and knows no rule by name. */
 import { partitionedSequence } from "./composition/partitionedSequence.ts";
-import { mergedSequences } from "./composition/mergedSequences.ts";
-import { soleLog } from "./composition/soleLog.ts";
-import { sequenceChains } from "./composition/sequenceChains.ts";
+import { soleOwner } from "./composition/soleOwner.ts";
+import { forwardedRecords } from "./composition/forwardedRecords.ts";
+import { channelShapes } from "./composition/channelShapes.ts";
 import { startupDurability } from "./composition/startupDurability.ts";
 import { asymmetric } from "./decoupling/asymmetric.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
@@ -40,11 +40,11 @@ export const partitioningRules: readonly PartitioningRule[] = [
 /** Every one of these rules must hold for the components of a plan. They are checked in this order. */
 export const compositionRules: readonly CompositionRule[] = [
   partitionedSequence,
-  mergedSequences,
+  soleOwner,
   startupDurability,
   durableHelpers,
-  sequenceChains,
+  channelShapes,
   sharedForwards,
   loggedForwards,
-  soleLog,
+  forwardedRecords,
 ];

@@ -26,11 +26,12 @@
  */
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Component, Forward } from "../../model/component.ts";
+import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import { findVolatile } from "../decoupling/refusals/separatedDurability.ts";
 import type { CompositionRule } from "../rule.ts";
 import { cannotMove } from "../wording.ts";
+import { isStateful } from "./channelGraph.ts";
 import { durableWritesOf } from "./startupDurability.ts";
 
 export const loggedForwards: CompositionRule = {
@@ -75,10 +76,6 @@ function findTwoLogs(role: Role, components: readonly Component[]): TwoLogs | un
         .map(({ from }) => ({ ...write, receiver, sender: from })),
     ),
   )[0];
-}
-
-function isStateful({ channel }: Forward): boolean {
-  return channel !== undefined && channel !== "once";
 }
 
 /** Returns a clause that says why the forwards cannot be logged. */

@@ -19,7 +19,7 @@ import { headline } from "../wording.ts";
  * - Neither is partitioned: the decoupling rule's proof applies.
  * - Only S is partitioned. If the channel is acknowledged, each instance of S waits for its own forwards, the instances share
  *   no cell, and an activation takes effect when R applies its forward, which defines one order. A channel that is merely
- *   ordered is refused, because two instances of S have no common order. `mergedSequences.ts` has the further conditions.
+ *   ordered is refused, because two instances of S have no common order. `channelShapes.ts` has the further conditions.
  * - Only R is partitioned: R may apply an earlier activation of S after a later one. Only a direct input of R that an output
  *   of S or R caused can observe this, so there must be no such input. R's durable state is also divided among several logs,
  *   and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R must not access state

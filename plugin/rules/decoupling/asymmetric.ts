@@ -7,7 +7,7 @@
  *   computed before it is forwarded.
  * - All fragments return to the same C1, which has one instance, and each activation returns at most one fragment.
  * - No output of C2 leads to a message for a component that follows C1's order, unless C1 waits for that component
- *   before it acknowledges. `composition/sequenceChains.ts` checks this once all components are known.
+ *   before it acknowledges. `composition/channelShapes.ts` checks this once all components are known.
  * - A returned fragment cannot throw, unless it is its whole handler.
  * - A durable write is not separated from the messages or the other durable state of its activation, unless the forward is
  *   logged (`composition/loggedForwards.ts`).

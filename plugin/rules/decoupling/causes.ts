@@ -48,7 +48,7 @@ function upstreamOf({ others }: DecouplingStep, component: OtherComponent): read
 }
 
 /** Closes a set of handlers under conflict order (a common field) and channel order (both are `@Fifo`). */
-function followersOf(view: Role, found: ReadonlySet<string>): readonly string[] {
+export function followersOf(view: Role, found: ReadonlySet<string>): readonly string[] {
   const uses = (name: string): ReadonlySet<string> => {
     const handler = findHandler(view, name);
     const footprint = handler === undefined ? undefined : inferFootprint(view, handler);

@@ -11,7 +11,7 @@
  *   the plan holds C1's outputs until C2 has applied all earlier forwards (`hold`), and no other component that C1
  *   waits for can cause a direct input.
  * - If C1 also forwards state to other components, no output of one leads to a message for another that follows C1's
- *   order. `composition/sequenceChains.ts` checks the conditions on other components once all are known.
+ *   order. `composition/channelShapes.ts` checks the conditions on other components once all are known.
  * - If C2 has direct inputs or timers, each activation forwards at most one fragment.
  * - A forwarded fragment cannot throw, unless it is its whole handler.
  * - A durable write is not separated from the messages or the other durable state of its activation, unless C1 holds its

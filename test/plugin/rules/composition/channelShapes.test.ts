@@ -1,7 +1,7 @@
 import type { Channel, Component, Forward } from "../../../../plugin/model/component.ts";
 import type { SendEffect } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
-import { sequenceChains } from "../../../../plugin/rules/composition/sequenceChains.ts";
+import { channelShapes } from "../../../../plugin/rules/composition/channelShapes.ts";
 import { handler, protocolOf, role, freshSpan } from "../../../support/model.ts";
 
 type Link = readonly [from: string, channel: Channel, to: string];
@@ -40,8 +40,8 @@ function refusalsOf(links: readonly Link[], replying: string): readonly string[]
     return { role: "Node", name, handlers: [name], forwards, partitioning: undefined, proofs: [] };
   });
   const plan = { role: node.name, span: node.nameSpan, components: [] };
-  return sequenceChains
-    .check({ protocol: protocolOf(node, client), role: node, plan, components })
+  return channelShapes
+    .check({ protocol: protocolOf(node, client), role: node, plan, components, codeOf: () => node })
     .map(({ code }) => code);
 }
 
@@ -72,17 +72,12 @@ test.each<[description: string, replying: string, ...links: readonly Link[]]>([
 });
 
 test.each<[description: string, replying: string, ...links: readonly Link[]]>([
-  ["the receiver itself", "receiver", ORDERED, ["sender", "ordered", "second"], ["receiver", "ordered", "second"]],
+  ["the receiver itself", "receiver", ORDERED, ["sender", "ordered", "second"]],
   ["the receiver of an unrelated channel", "third", ORDERED, ["second", "ordered", "third"]],
   ["the sender of an unrelated channel", "second", ORDERED, ["second", "ordered", "third"]],
   ["a component that waits for the sender", "second", ACKNOWLEDGED, ["second", "acknowledged", "sender"]],
-  [
-    "a component upstream of another one that the sender waits for",
-    "third",
-    ACKNOWLEDGED,
-    ["sender", "acknowledged", "second"],
-    ["third", "ordered", "second"],
-  ],
+  ["another component that waits for the receiver", "second", ACKNOWLEDGED, ["second", "acknowledged", "receiver"]],
+  ["a follower of a component that waits", "second", ACKNOWLEDGED, ["sender", "ordered", "second"]],
   [
     "an unrelated component whose stateless sends run in another receiver",
     "third",
@@ -92,4 +87,15 @@ test.each<[description: string, replying: string, ...links: readonly Link[]]>([
   ],
 ])("accepts outputs from %s", (_, replying, ...links) => {
   expect(refusalsOf(links, replying)).toEqual([]);
+});
+
+test.each<[description: string, ...links: readonly Link[]]>([
+  ["two kinds of channel into one component", ACKNOWLEDGED, ["second", "repeatable", "receiver"]],
+  ["two ordered senders", ORDERED, ["second", "ordered", "receiver"]],
+  ["a follower that forwards state", ORDERED, ["receiver", "acknowledged", "second"]],
+  ["a collector that forwards state", ["sender", "repeatable", "receiver"], ["receiver", "acknowledged", "second"]],
+  ["a component that waits for two others", ACKNOWLEDGED, ["sender", "acknowledged", "second"]],
+  ["a ring", ACKNOWLEDGED, ["receiver", "acknowledged", "second"], ["second", "acknowledged", "sender"]],
+])("refuses %s, even without outputs", (_, ...links) => {
+  expect(refusalsOf(links, "")).toEqual(["RVN227"]);
 });

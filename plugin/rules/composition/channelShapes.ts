@@ -1,0 +1,245 @@
+/**
+ * Allows only those graphs of stateful channels for which the argument below holds. A decoupling rule proves one channel in
+ * isolation. This rule reads the final graph, so the order in which the steps were decided does not matter.
+ *
+ * All forwards into a component use one kind of channel, which makes the component one of three things:
+ *
+ * - A **hub** receives acknowledged forwards, or none. It has one instance, or else it and all its senders are partitioned by
+ *   the same key (`partitionedSequence.ts`), and each key is a system of its own. A hub waits for at most one component, and
+ *   never, through others, for itself.
+ * - A **follower** receives ordered forwards, or is partitioned and receives the acknowledged forwards of a single instance. It
+ *   has one sender and forwards no state. No output of a component that is connected to it leads to one of its direct inputs.
+ * - A **collector** receives the unordered forwards of monotonic or hand-over decoupling. It forwards no state.
+ *
+ * If a hub or follower merges several sources, each activation forwards to it at most once. If several instances send to it,
+ * no start handler does.
+ *
+ * The hubs thus form trees. For an activation a that enters at a hub S, τ(a) is defined from the root outwards. If S waits for
+ * no hub, it is the instant at which a ran. Otherwise it is the first instant at which a has run and all forwards of its instance,
+ * up to its own, have taken effect in that hub. A fragment takes effect in a hub by the same definition. Ties keep the order of
+ * execution. A direct input of a collector takes effect when it is handled. One of a follower takes effect just after the last
+ * forward that its instance had applied, which may be before its message was sent.
+ * - Conflict order. Each cell has one owner (`soleOwner.ts`). τ preserves the order in which an instance of a hub runs its
+ *   activations and fragments. An activation has fragments in at most one hub, so no two hubs order it differently, and
+ *   no other source comes between its fragments. A follower applies the forwards of its one sender in that sender's order.
+ *   A collector is insensitive to order, and passes its own order on to nobody.
+ * - Causal and external order. A hub holds messages, replies, rejections, acknowledgements and all forwards to followers and
+ *   collectors until τ. The only forwards that it does not hold are those that define τ. No activation takes effect before it
+ *   consumes its message, except a direct input d of a follower. A cycle would have to leave d through a forward that d missed,
+ *   and return to d. The follower forwards no state, so the cycle could return only through a message, caused by an output of a
+ *   connected component. The precondition excludes that path. The follower's own outputs come after d, unless it is
+ *   partitioned, which `partitionedSequence.ts` covers. If the follower and its sender are alone, `stateMachine.ts` has
+ *   examined exactly those outputs of the sender that follow a forward.
+ * - Channel order. All `@Fifo` messages of a sender enter at one instance, whose order τ preserves, and no fragment sends one.
+ *
+ * `forwardedRecords.ts` extends the argument to crashes.
+ */
+import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
+import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Component, Forward } from "../../model/component.ts";
+import type { Region } from "../../model/effect.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
+import { contains } from "../../model/span.ts";
+import { mayBothHappen } from "../decoupling/refusals/splitRefusals.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { headline } from "../wording.ts";
+import { connected, edgesOf, isStateful, reachable, type Edge } from "./channelGraph.ts";
+import { cannotPartition } from "./partitionedSequence.ts";
+
+export const channelShapes: CompositionRule = {
+  name: "channel shapes",
+  precondition:
+    "Acknowledged channels form trees, and a component that may lag behind is a leaf with nothing to reveal the lag.",
+  needsValidPlan: true,
+  check: (composition) => {
+    const edges = edgesOf(composition.components);
+    for (const edge of edges) {
+      const fault = findFault(composition, edges, edge);
+      if (fault !== undefined) return [refuse(composition, edge, fault)];
+    }
+    return [];
+  },
+};
+
+interface Fault {
+  readonly summary: string;
+  readonly note: string;
+  readonly help: string;
+  /** The other forward that is involved. */
+  readonly beside?: Edge;
+  /** The component whose partitioning causes the fault. */
+  readonly partitioned?: Component;
+}
+
+/** Tests the conditions that the kind of an edge's receiver imposes. */
+function findFault(composition: Composition, edges: readonly Edge[], edge: Edge): Fault | undefined {
+  const { from, to, forward } = edge;
+  const mixed = edges.find((one) => one.to === to && one.forward.channel !== forward.channel);
+  if (mixed !== undefined) return twoSenders(edge, mixed);
+  const asFollower = (): Fault | undefined => {
+    const second = edges.find((one) => one.to === to && one.from !== from);
+    if (second !== undefined) return twoSenders(edge, second);
+    return findRelay(edges, edge) ?? findWitness(composition, edges, edge);
+  };
+  switch (forward.channel) {
+    case undefined:
+    case "once":
+      return undefined;
+    case "repeatable":
+    case "reliable":
+      return findRelay(edges, edge);
+    case "ordered":
+      return asFollower() ?? findInterleaving(composition.role, edges, edge);
+    case "acknowledged":
+      return (
+        findSecondWait(edges, edge) ??
+        (to.partitioning !== undefined && from.partitioning === undefined ? asFollower() : undefined) ??
+        findInterleaving(composition.role, edges, edge)
+      );
+  }
+}
+
+function twoSenders({ from, to, forward }: Edge, beside: Edge): Fault {
+  return {
+    summary: `the forwards of \`${beside.from.name}\` could overtake those of \`${from.name}\``,
+    note: `\`${forward.handler}\` counts as done before \`${to.name}\` applies its forward. A later \`${beside.forward.handler}\` could arrive there first, and see stale state.`,
+    help: `keep \`${forward.handler}\` and \`${beside.forward.handler}\` in one component.`,
+    beside,
+  };
+}
+
+/** Finds a forward by which a component that may lag behind passes state on. */
+function findRelay(edges: readonly Edge[], { from, to }: Edge): Fault | undefined {
+  const beside = edges.find((one) => one.from === to);
+  if (beside === undefined) return undefined;
+  return {
+    summary: `\`${to.name}\` may lag behind \`${from.name}\`, and forwards state itself`,
+    note: `\`${to.name}\` could run \`${beside.forward.handler}\` while a forward is in flight, and \`${beside.to.name}\` would record an order that contradicts that of \`${from.name}\`.`,
+    help: `merge \`${to.name}\` and \`${beside.to.name}\`, or make \`${to.name}\` a single instance with \`hold: true\`.`,
+    beside,
+  };
+}
+
+/** Finds another acknowledged channel of the sender, or one that closes a ring. */
+function findSecondWait(edges: readonly Edge[], { from, to }: Edge): Fault | undefined {
+  const waits = edges.filter(({ forward }) => forward.channel === "acknowledged");
+  const rival = waits.find((one) => one.from === from && one.to !== to);
+  if (rival !== undefined)
+    return {
+      summary: `\`${from.name}\` would wait for both \`${to.name}\` and \`${rival.to.name}\``,
+      note: `neither forward waits for the other, so one component could reveal an activation that the other has not applied.`,
+      help: `merge \`${to.name}\` and \`${rival.to.name}\`.`,
+      beside: rival,
+    };
+  if (!reachable(to, waits).includes(from)) return undefined;
+  return {
+    summary: `\`${from.name}\` and \`${to.name}\` would wait for each other`,
+    note: "each could hold its acknowledgement until it has that of the other.",
+    help: `merge \`${from.name}\` and \`${to.name}\`.`,
+  };
+}
+
+/** Finds a component whose output can cause a direct input of a follower. */
+function findWitness({ protocol, role }: Composition, edges: readonly Edge[], edge: Edge): Fault | undefined {
+  const { from, to, forward } = edge;
+  const third = connected(to, edges).filter((one) => one !== from && one !== to);
+  if (third.length === 0) return undefined;
+  const flow = inferMessageFlow(protocol);
+  const witness = [...third, from].find(
+    (one) => findPath(flow, role, outputsOf(role, edges, one), to.handlers) !== undefined,
+  );
+  if (witness === undefined) return undefined;
+  return {
+    summary: `a message caused by \`${witness.name}\` could overtake a forward from \`${from.name}\` to \`${to.name}\``,
+    note: `while the forward is in flight, an output of \`${witness.name}\` could reveal that \`${forward.handler}\` ran. A node that reacts by sending to \`${to.name}\` would see stale state.`,
+    help: `merge \`${to.name}\` and \`${witness.name}\`, or add \`hold: true\` to each component on the path to \`${to.name}\`.`,
+  };
+}
+
+/** Returns the code whose sends and replies originate in a component. */
+function outputsOf(role: Role, edges: readonly Edge[], { handlers, forwards }: Component): readonly Causes[] {
+  const entering = handlers.map((handler) => {
+    const moved = edges.flatMap(({ forward }) => (forward.handler === handler ? forward.effects : []));
+    const effects = findHandler(role, handler)?.body?.effects.map(({ id }) => id);
+    return { handler, effects: effects?.filter((id) => !moved.includes(id)) };
+  });
+  return [...entering, ...forwards.filter(isStateful)];
+}
+
+/** Finds a way for another source of the receiver to precede a start handler, or to come between two fragments. */
+function findInterleaving(role: Role, edges: readonly Edge[], { from, to, forward }: Edge): Fault | undefined {
+  const { handler } = forward;
+  const { trigger, body } = findHandler(role, handler) ?? {};
+  const mergesPartitions = from.partitioning !== undefined && to.partitioning === undefined;
+  const hasRivals = mergesPartitions || edges.some((one) => one.to === to && one.from !== from);
+  const rival = mergesPartitions ? "partition" : "component";
+  const blame = mergesPartitions ? { partitioned: from } : {};
+  if (hasRivals && trigger?.kind === "start")
+    return {
+      summary: `a forward could overtake that of \`${handler}\``,
+      note: `a forward of another ${rival} could reach \`${to.name}\` before that of \`${handler}\`, as if the node had not started.`,
+      help: "write one start handler for each component.",
+      ...blame,
+    };
+  const hasInputs = to.handlers
+    .map((name) => findHandler(role, name))
+    .some((one) => one?.trigger.kind !== "start" || one.body?.continues !== undefined);
+  const isSingle =
+    body !== undefined &&
+    !isInLoop(body.root, forward) &&
+    !to.forwards.some(
+      (one) =>
+        one !== forward &&
+        isStateful(one) &&
+        one.handler === handler &&
+        mayBothHappen(body, one.effects, forward.effects),
+    );
+  if (isSingle || !(hasRivals || hasInputs)) return undefined;
+  return {
+    summary: `\`${handler}\` would not run atomically`,
+    note: `one activation of \`${handler}\` forwards several times, and \`${to.name}\` could ${hasRivals ? `apply a forward of another ${rival}` : "run a handler of its own"} in between.`,
+    help: `make the moved statements of \`${handler}\` adjacent, or give them a loop of their own.`,
+    ...blame,
+  };
+}
+
+/** Tests whether a loop that stays upstream encloses a forward. A helper's body counts as part of its call site. */
+function isInLoop(region: Region, forward: Forward): boolean {
+  return region.children.some(
+    (child) =>
+      child.effects.some((id) => forward.effects.includes(id)) &&
+      !contains(forward.region, child.span) &&
+      (child.kind === "loop" || isInLoop(child, forward)),
+  );
+}
+
+function refuse({ plan }: Composition, { to, forward }: Edge, fault: Fault): Diagnostic {
+  const { summary, note, help, beside, partitioned } = fault;
+  const label = `this is forwarded to \`${to.name}\``;
+  if (partitioned !== undefined) {
+    const { name } = partitioned;
+    const span = plan.components.find((one) => one.name === name)?.into?.span ?? plan.span;
+    return createDiagnostic("RVN319", cannotPartition(name, summary), span, {
+      label: "the forwards of different partitions have no common order",
+      related: [{ message: label, span: forward.region }],
+      scenario: [note],
+      help,
+    });
+  }
+  return createDiagnostic(
+    "RVN227",
+    headline(summary, `a forward to \`${to.name}\` could be overtaken`),
+    forward.region,
+    {
+      label,
+      related:
+        beside === undefined
+          ? []
+          : [{ message: `this is forwarded to \`${beside.to.name}\``, span: beside.forward.region }],
+      scenario: [note],
+      help,
+    },
+  );
+}

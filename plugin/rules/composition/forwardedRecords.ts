@@ -1,0 +1,129 @@
+/**
+ * Allows a forward to write durable state only if nothing can reveal its activation before the record is stable. Let an
+ * activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes state in S, all code in S
+ * that may follow it there. The log of R knows nothing of that dependency.
+ *
+ * Precondition:
+ * - S forwards durable writes to no other component.
+ * - S waits for R, or else no dependant has an output: a send, a reply, a rejection or a forward to a third component.
+ * - If a changes state in S, then each effect that a dependant forwards to R is durable, or happens only together with a write
+ *   to each field that a may store. An append will do too, because it always makes a record.
+ * - If S has a log too, the forward is logged with a's record, and `loggedForwards.ts` replaces the last two conditions.
+ *
+ * Suppose that a crash loses a's record. R has then acknowledged no forward since a's, so S has released no output of a
+ * dependant: it waits for R alone (`channelShapes.ts`), or there is none. A later record of R is lost too, because the log keeps
+ * a prefix and a dependant forwards to the same instance (`partitionedSequence.ts`). Every other effect of a dependant in R
+ * depends on a's record or on a later one, so nothing that observed it has left R. The crash discards all volatile state. No
+ * trace of a or of its dependants remains, so the original may have lost their messages, and τ orders the other activations.
+ */
+import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
+import type { Forward } from "../../model/component.ts";
+import type { Effect } from "../../model/effect.ts";
+import { findHandler, type Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { followersOf } from "../decoupling/causes.ts";
+import { isDurable } from "../decoupling/refusals/separatedDurability.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { addHold, cannotMove } from "../wording.ts";
+import { edgesOf, isStateful, type Edge } from "./channelGraph.ts";
+import { durableWritesOf } from "./startupDurability.ts";
+
+export const forwardedRecords: CompositionRule = {
+  name: "forwarded records",
+  precondition: "Nothing reveals an activation before the durable write that it forwards is stable.",
+  needsValidPlan: true,
+  check: (composition) => {
+    const edges = edgesOf(composition.components);
+    return edges
+      .flatMap((edge) =>
+        storedBy(composition.role, edge.forward).flatMap((write) => check(composition, edges, edge, write)),
+      )
+      .slice(0, 1);
+  },
+};
+
+function check(composition: Composition, edges: readonly Edge[], edge: Edge, write: Effect): readonly Diagnostic[] {
+  const { role, components, codeOf } = composition;
+  const { from, to, forward } = edge;
+  const refuse = (summary: string, related: Related, note: string, help: string): readonly Diagnostic[] => [
+    createDiagnostic("RVN213", cannotMove(forward.handler, to.name, summary), write.span, {
+      label: `this durable write would run in \`${to.name}\``,
+      related: [related],
+      scenario: [note],
+      help,
+    }),
+  ];
+  const second = edges.find((one) => one.from === from && one.to !== to && storedBy(role, one.forward).length > 0);
+  if (second !== undefined)
+    return refuse(
+      "the node would have two logs",
+      { message: `this is forwarded to \`${second.to.name}\``, span: second.forward.region },
+      `a crash could lose this write and keep a later one in \`${second.to.name}\`.`,
+      `merge \`${to.name}\` and \`${second.to.name}\`.`,
+    );
+  if (durableWritesOf(role, from, components).length > 0) return [];
+
+  const code = codeOf(from.name);
+  const upstream = findHandler(code, forward.handler);
+  const changesState =
+    upstream === undefined || inferFootprint(code, upstream).accesses.some((one) => one.write !== undefined);
+  const dependants = changesState ? followersOf(code, new Set([forward.handler])) : [forward.handler];
+  const reveal = (span: Span, help: string): readonly Diagnostic[] =>
+    refuse(
+      "a message could reveal an unlogged write",
+      { message: "this does not wait for the record", span },
+      `an output could show that \`${forward.handler}\` ran. A crash before \`${to.name}\` logs the write would then undo it.`,
+      help,
+    );
+  const output = forward.channel === "acknowledged" ? undefined : findOutput(composition, edge, code, dependants);
+  if (output !== undefined) return reveal(output, `${addHold(to.name)}.`);
+  const early = to.forwards
+    .filter((one) => changesState && isStateful(one) && dependants.includes(one.handler))
+    .flatMap((one) => effectsAheadOf(role, one, write))[0];
+  return early === undefined
+    ? []
+    : reveal(early.span, `keep the state that \`${forward.handler}\` changes in one component.`);
+}
+
+/** Finds a send, a reply or a forward to a third component in the given handlers of the sender's code. */
+function findOutput(
+  { components }: Composition,
+  { to }: Edge,
+  code: Role,
+  handlers: readonly string[],
+): Span | undefined {
+  const forwards = components.flatMap((one) =>
+    one === to ? one.forwards.filter((other) => !isStateful(other)) : one.forwards,
+  );
+  return code.handlers
+    .filter(({ name }) => handlers.includes(name))
+    .flatMap(({ name, nameSpan, trigger, body }) => [
+      ...(body?.effects ?? []).filter(({ kind }) => kind === "send").map(({ span }) => span),
+      ...forwards.filter(({ handler }) => handler === name).map(({ region }) => region),
+      ...(trigger.kind === "message" && trigger.replies === true ? [nameSpan] : []),
+    ])[0];
+}
+
+/** Returns the effects of a forward that the receiver may release before an earlier record of `write` is stable. */
+function effectsAheadOf(role: Role, forward: Forward, write: Effect): readonly Effect[] {
+  const anchors = storedBy(role, forward).filter(
+    (one) =>
+      one.kind === "append" || (one.kind === "write" && write.kind === "write" && one.cell.field === write.cell.field),
+  );
+  const accompanies = (anchor: Effect, { guard, iterations = [] }: Effect): boolean =>
+    (anchor.iterations ?? []).every((loop) => iterations.includes(loop)) &&
+    anchor.guard.every((one) => guard.some(({ term, negated }) => term === one.term && negated === one.negated));
+  return effectsOf(role, forward).filter(
+    (effect) => !isDurable(role, effect) && !anchors.some((anchor) => accompanies(anchor, effect)),
+  );
+}
+
+function effectsOf(role: Role, { handler, effects }: Forward): readonly Effect[] {
+  return findHandler(role, handler)?.body?.effects.filter(({ id }) => effects.includes(id)) ?? [];
+}
+
+function storedBy(role: Role, forward: Forward): readonly Effect[] {
+  return effectsOf(role, forward).filter((effect) => isDurable(role, effect));
+}

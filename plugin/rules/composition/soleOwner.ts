@@ -1,0 +1,42 @@
+/**
+ * Gives each field that changes a single owner. Every other argument assumes that conflict order arises only within a
+ * component. A step compares just the components that it separates, so this rule compares the final code of all of them.
+ */
+import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { headline, verbOf } from "../wording.ts";
+
+export const soleOwner: CompositionRule = {
+  name: "sole owner",
+  precondition: "Only the component that writes a field accesses it.",
+  needsValidPlan: true,
+  check,
+};
+
+function check({ components, codeOf }: Composition): readonly Diagnostic[] {
+  if (components.length === 1) return [];
+  const accesses = components.flatMap(({ name }) => {
+    const code = codeOf(name);
+    return code.handlers.flatMap((handler) => inferFootprint(code, handler).accesses.map((one) => ({ ...one, name })));
+  });
+  for (const write of accesses.filter((one) => one.write !== undefined)) {
+    const { field } = write.cell;
+    const other = accesses.find(({ cell, name }) => cell.field === field && name !== write.name);
+    if (other === undefined) continue;
+    const message = headline(
+      `\`${field}\` would be needed in both \`${other.name}\` and \`${write.name}\``,
+      `two components would need \`${field}\``,
+    );
+    return [
+      createDiagnostic("RVN216", message, other.span, {
+        label: `this ${verbOf(other)} \`${field}\` in \`${other.name}\``,
+        related: [{ message: `this ${verbOf(write)} it in \`${write.name}\``, span: write.span }],
+        scenario: [`\`${other.name}\` would have its own copy of \`${field}\`, which misses this write.`],
+        help: `merge \`${other.name}\` and \`${write.name}\`.`,
+      }),
+    ];
+  }
+  return [];
+}

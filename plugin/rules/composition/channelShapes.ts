@@ -83,8 +83,8 @@ function findFault(composition: Composition, edges: readonly Edge[], edge: Edge)
     if (second !== undefined) return twoSenders(edge, second);
     return findRelay(edges, edge) ?? findWitness(composition, edges, edge);
   };
-  switch (forward.channel) {
-    case undefined:
+  const { channel = "once" } = forward;
+  switch (channel) {
     case "once":
       return undefined;
     case "repeatable":

@@ -1,7 +1,9 @@
 import { printKey } from "../../../analysis/keys/keyTerms.ts";
+import { forwardedColumns } from "../../../analysis/slicing/forwardedColumns.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { printTerm, type Term, termsWithin } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -28,10 +30,10 @@ export function refuse(
   request: readonly Related[] = requestedAt(step.by?.span ?? step.request, "the partitioning"),
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;
-  const byKey = route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${quoteKey(route)}` : subject;
-  // Users know a forwarded fragment by the handler that they wrote, not by its generated name.
   const rename = (text: string): string =>
-    step.fragments.reduce((result, { name, handler }) => result.replaceAll(`\`${name}\``, `\`${handler}\``), text);
+    generatedNames(step).reduce((result, [name, written]) => result.replaceAll(`\`${name}\``, written), text);
+  const byKey =
+    route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${rename(quoteKey(route))}` : subject;
   const reason = rename(summary);
   const message = headline(
     `${byKey}: ${reason}`,
@@ -45,6 +47,17 @@ export function refuse(
     related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
     scenario: scenario.map(rename),
     help: rename(help),
+  });
+}
+
+/** Pairs the generated names of fragments and forwarded locals with words that users find in their source. */
+function generatedNames({ original, fragments }: PartitioningStep): readonly (readonly [string, string])[] {
+  return fragments.flatMap((forward) => {
+    const handler = findHandler(original, forward.handler);
+    const locals = (handler === undefined ? [] : forwardedColumns(handler, forward))
+      .filter(({ column, carrier }) => column.path.join() !== carrier)
+      .map(({ column, carrier }) => [column.path.join(), `the local \`${carrier}\``] as const);
+    return [[forward.name, `\`${forward.handler}\``] as const, ...locals];
   });
 }
 

@@ -33,14 +33,14 @@ it.each([
   expect(componentOf(applied, "Ledger", "office").forwards).toMatchObject([{ handler: "put", channel: "ordered" }]);
 });
 
-it("accepts a handler that shares only state that has moved to a third component", () => {
+it("refuses a reply of a handler that follows the update in a third component", () => {
   const visit =
     "@On() visit(m: { id: string }, from: Ref<Client>): void { this.trail.push(m.id); from.reply({ n: 1 }); }";
   const source = ledger(
     "this.trail.push(m.id); this.book.push(m.id);",
     `private readonly trail: string[] = []; ${visit}`,
   );
-  expect(codesOf(applySource(source, `plan(Ledger, { log: { moves: ["trail"] }, ${OFFICE} })`))).toEqual([]);
+  expect(codesOf(applySource(source, `plan(Ledger, { log: { moves: ["trail"] }, ${OFFICE} })`))).toEqual(["RVN227"]);
 });
 
 it("accepts the handlers of a component that forwards only stateless sends upstream", () => {

@@ -22,7 +22,7 @@
  * - Conflict order. Each cell has one owner (`soleOwner.ts`). τ preserves the order in which an instance of a hub runs its
  *   activations and fragments. An activation has fragments in at most one hub, so no two hubs order it differently, and
  *   no other source comes between its fragments. A follower applies the forwards of its one sender in that sender's order.
- *   A collector is insensitive to order, and passes its own order on to nobody.
+ *   A collector is insensitive to order, and no other component observes its order.
  * - Causal and external order. A hub holds messages, replies, rejections, acknowledgements and all forwards to followers and
  *   collectors until τ. The only forwards that it does not hold are those that define τ. No activation takes effect before it
  *   consumes its message, except a direct input d of a follower. A cycle would have to leave d through a forward that d missed,

@@ -10,6 +10,7 @@ import { bitsOf, type Closure, type Data, type Value } from "../domain/values.ts
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { peek } from "../memory/observe.ts";
+import { UNSTABLE } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
@@ -42,6 +43,7 @@ interface Generic {
   hasGrown: boolean;
   isQuiet: boolean;
   mayThrow: boolean;
+  takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
   witness: Event | undefined;
 }
@@ -133,6 +135,7 @@ function callGeneric(
         hasGrown: true,
         isQuiet: true,
         mayThrow: false,
+        takesInput: false,
         witness: undefined,
       };
   generics.set(closure, generic);
@@ -176,7 +179,9 @@ function callGeneric(
     const value = generic.thrown.value(run, unknown, run.scope);
     run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
   }
-  return generic.result.value(run, unknown, run.scope);
+  const result = generic.result.value(run, unknown, run.scope);
+  // The result has no terms that could show an input of the initialisation.
+  return generic.takesInput && run.phase !== "handler" ? unanalysed(run, UNSTABLE, [result]) : result;
 }
 
 function closuresIn({ terms }: Activation, values: readonly Value[]): readonly Closure[] {
@@ -250,6 +255,7 @@ function execute(
   [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
   generic.isRunning = false;
   generic.isQuiet &&= isQuiet(events, mark);
+  generic.takesInput ||= events.some(({ kind }) => kind === "input" || kind === "opaque");
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
   generic.witness = run.record({ kind: "use", place: { path: [], after: 0, scope: undefined } });
 }

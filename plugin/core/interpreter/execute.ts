@@ -3,7 +3,7 @@ import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at } from "../domain/choices.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
 import {
@@ -196,8 +196,13 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       return libraryValue(run, instruction.name);
     case "closure": {
       const reference = run.local("function", run.site("function"));
+      const { site } = reference.object;
       reference.object.closure = { code: instruction.code, bindings: new Map(frame.bindings) };
-      return reference;
+      // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
+      const isStale = site.flags.has("copied") && isWritten(site);
+      return isStale
+        ? unanalysed(run, "a function whose properties change while other code may use it", [reference])
+        : reference;
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

@@ -92,7 +92,8 @@ export function renaming(
     const known = objects.get(object);
     if (known !== undefined) return known;
     const created = run.local(object.kind, object.site);
-    const copy: Local = { ...created.object, prototype: object.prototype, scope: scope(object.scope), sealed: true };
+    const prototype = typeof object.prototype === "object" ? value(object.prototype) : object.prototype;
+    const copy: Local = { ...created.object, prototype, scope: scope(object.scope), sealed: true };
     const result: Reference = { kind: "local", object: copy };
     objects.set(object, result);
     object.sealed = true;

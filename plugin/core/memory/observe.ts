@@ -47,9 +47,12 @@ function describe(walk: Walk, given: Value, within: Span | undefined, isResolved
   const value = isResolved ? given : resolve(run, given);
   const span = within && run.siteOf(value, within);
   switch (value.kind) {
-    case "choice":
+    case "choice": {
       if (value.size === 0) return flatten(run.terms, value).term;
-      return run.terms.select(value.on, describe(walk, value.yes, span, true), describe(walk, value.no, span, true));
+      const [yes, no] = [describe(walk, value.yes, span, true), describe(walk, value.no, span, true)];
+      // Objects with equal content may differ in class or identity, so whatever uses them still depends on the condition.
+      return yes === no ? run.terms.pure("?:", [value.on, yes, no]) : run.terms.select(value.on, yes, no);
+    }
     case "data": {
       if (span === undefined || value.objects.length === 0) return value.term;
       if (value.objects.some((object) => object === run.instance.root))

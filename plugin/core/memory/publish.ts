@@ -217,17 +217,16 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     )
       markUnstable(run, [site]);
     switch (entry.kind) {
-      case "put":
+      case "put": {
         if (isKeyed) heap.addKeys(site, visit(walk, entry.key, undefined));
         if (kind === "array" && name !== undefined && !INDEX.test(name)) heap.flag(site, "exotic");
         if (entry.hidden === true) heap.flag(site, "hidden");
-        if (kind !== "set" && (name === undefined || !isOverwritten(entries, i, name)))
-          put(
-            isPositional || kind !== "array" ? name : undefined,
-            isCertain,
-            inside(entry, entry.value, entry.key.term),
-          );
+        // An element may have moved before its index is written again.
+        const fixed = isPositional || kind !== "array" ? name : undefined;
+        if (kind !== "set" && (fixed === undefined || !isOverwritten(entries, i, fixed)))
+          put(fixed, isCertain, inside(entry, entry.value, entry.key.term));
         break;
+      }
       case "append": {
         const index =
           isPositional && positions[i]?.isExact === true && loopsOf(entry).length === 0

@@ -259,6 +259,7 @@ export function next(run: Activation, receiver: Value): { readonly value: Value;
   withSource(run, required(run, receiver), run.span, (source) => {
     [element, inputs] = [sample(run, source, []), [source.over.term, ...source.inputs]];
   });
-  const done = run.terms.opaque("the end of an iterator", inputs);
+  // The source holds only on the paths on which the collection has elements. The iterator's term says which those are.
+  const done = run.terms.opaque("the end of an iterator", [...inputs, peek(run, receiver)]);
   return { value: run.choose(done, run.undefined, element), done: boolean(run, done) };
 }

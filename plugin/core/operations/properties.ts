@@ -366,12 +366,12 @@ function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
       : one.objects.some((object) =>
           run.heap.lookup(object, nameOf(key)).objects.some(({ kind }) => kind === "accessor"),
         );
-  const found = mayHaveOwn
-    ? find(run, one, key)
-    : typeof prototypeOf(one) === "object"
-      ? inherited(run, one, key)
-      : undefined;
-  return found !== undefined && leavesOf(run.terms, found).some((leaf) => isAccessor(leaf)) ? found : undefined;
+  const mayBeAccessor = (value: Value | undefined): boolean =>
+    value !== undefined && leavesOf(run.terms, value).some(isAccessor);
+  const mayInherit = !mayHaveOwn && typeof prototypeOf(one) === "object" && mayBeAccessor(inherited(run, one, key));
+  // An own property hides an inherited accessor.
+  const found = mayHaveOwn || mayInherit ? find(run, one, key) : undefined;
+  return mayBeAccessor(found) ? found : undefined;
 }
 
 function isAccessor(leaf: Case): boolean {

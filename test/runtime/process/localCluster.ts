@@ -57,7 +57,8 @@ export class LocalCluster {
   static async plan(program: Program, options: Partial<PlanOptions> = {}): Promise<LocalCluster> {
     const cluster = new LocalCluster(program);
     cluster.file = await withFreePorts(planCluster(program, { target: "local", ...options }));
-    await issueCertificates(cluster.file, { directory: join(cluster.root, "certs"), clients: ["Client/web"] });
+    const clients = Object.entries(cluster.file.clients).flatMap(([role, ids]) => (ids === "any" ? `${role}/web` : []));
+    await issueCertificates(cluster.file, { directory: join(cluster.root, "certs"), clients });
     return cluster;
   }
 

@@ -82,6 +82,36 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
   });
 }
 
+/** Reports two slices that share some statements, although neither contains the other. Statements without effects can cause that. */
+function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
+  const slices = drafts.flatMap(({ name, forwarded }) =>
+    forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span })),
+  );
+  return slices.flatMap(({ name, handler, span }) => {
+    const other = slices.find(
+      (one) =>
+        one.handler === handler &&
+        one.span.file === span.file &&
+        span.start < one.span.start &&
+        one.span.start < span.end &&
+        span.end < one.span.end,
+    );
+    if (other === undefined) return [];
+    return [
+      createDiagnostic(
+        "RVN451",
+        `the plan moves statements of \`${handler}\` to both \`${name}\` and \`${other.name}\``,
+        other.span,
+        {
+          label: `these statements move to \`${other.name}\``,
+          related: [{ message: `these statements move to \`${name}\``, span }],
+          help: "remove the statements whose results are unused, or move both parts to one component.",
+        },
+      ),
+    ];
+  });
+}
+
 interface Choice {
   readonly step: DecouplingStep;
   readonly decided: Decided;
@@ -114,8 +144,9 @@ function decideCandidate(
   candidate: Candidate,
 ): Choice {
   const { step } = candidate;
-  const decided = decide(role, candidate);
-  const drafts = placeSlices(role, before, request, step, decided);
+  const proved = decide(role, candidate);
+  const drafts = placeSlices(role, before, request, step, proved);
+  const decided = { ...proved, diagnostics: [...proved.diagnostics, ...crossingSlices(drafts)] };
   const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
   const canPartition = (): boolean =>
     placed !== undefined &&

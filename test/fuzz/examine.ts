@@ -1,4 +1,5 @@
 /** Compiles and verifies one protocol with one plan. */
+import { dropSinks } from "../../plugin/analysis/footprints/dropSinks.ts";
 import { createDiagnostic } from "../../plugin/diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
@@ -71,7 +72,7 @@ export class Workbench {
 
   /** Lists the possible rewrites, regardless of any plan. */
   explore(): readonly RoleRewrites[] {
-    return inferRewrites(this.#protocol);
+    return inferRewrites(dropSinks(this.#protocol, []));
   }
 
   /** Produces the same result as {@link compilePlan}, without reading the protocol again. */
@@ -79,10 +80,11 @@ export class Workbench {
     const open = this.#open;
     open.plan?.replaceWithText(printPlan(plan, this.#columns));
     const requested = readPlans(open, roleDeclarations(open.sources));
-    const { rewrite, diagnostics } = applyPlans(this.#protocol, requested.plans, { force });
+    const protocol = dropSinks(this.#protocol, requested.plans);
+    const { rewrite, diagnostics } = applyPlans(protocol, requested.plans, { force });
     const errors = [...this.errors, ...requested.diagnostics, ...diagnostics].filter(isError);
     if (errors.length > 0 && !force) return { errors, files: [], rules: [] };
-    const emitted = emit(open, this.#protocol, rewrite, !force);
+    const emitted = emit(open, protocol, rewrite, !force);
     return { errors: [...errors, ...emitted.errors], files: emitted.files, rules: rulesOf(rewrite) };
   }
 }

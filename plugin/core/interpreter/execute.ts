@@ -164,7 +164,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   observer?.(run, instruction, isUnused(frame, instruction.to) ? undefined : value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
-  if (run.traces && isExpression && instruction.op !== "const")
+  if (run.traces && isExpression && instruction.op !== "const" && instruction.consumes !== true)
     run.record({ kind: "value", facts: run.probe(() => factsOf(run, value)) }, instruction.span);
 }
 

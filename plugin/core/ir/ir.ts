@@ -43,8 +43,11 @@ export interface Region {
 /** The arguments of a call: a list of values, or one fresh array that holds them if the source has a spread. */
 export type Arguments = readonly Temp[] | { readonly spread: Temp };
 
-/** `span` is the whole expression or statement that the instruction implements. */
-export type Instruction = { readonly span: Span } & (Computation | Memory | Call | Control);
+/**
+ * `span` is the whole expression or statement that the instruction implements. With `consumes`, it is instead an expression whose
+ * value the instruction tests, converts or iterates, so the result is not the value of that expression.
+ */
+export type Instruction = { readonly span: Span; readonly consumes?: true } & (Computation | Memory | Call | Control);
 
 type Computation =
   | { readonly op: "const"; readonly to: Temp; readonly value: Constant }

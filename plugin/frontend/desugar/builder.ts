@@ -14,6 +14,7 @@ import type {
 import type { Span } from "../../model/span.ts";
 import type { Bindings } from "./bindings.ts";
 import type { Mentions } from "./mentions.ts";
+import { unwrap } from "./nodes.ts";
 
 /** What the functions of one program share. The translations recurse into each other through it. */
 export interface Unit {
@@ -52,6 +53,7 @@ export class Builder {
   /** In a derived constructor, its `super(...)` call and the code that initialises the fields after it. */
   superCall: { readonly node: ts.Node; readonly initialize: (self: Temp) => void } | undefined;
   private body: Instruction[] = [];
+  private readonly evaluated = new Set<ts.Node>();
   private temps = 0;
   private labels = RETURN + 1;
 
@@ -73,7 +75,12 @@ export class Builder {
 
   compute(node: ts.Node, instruction: Without<Producer, "span" | "to">): Temp {
     const to = this.temp();
-    this.body.push({ ...instruction, to, span: this.unit.span(node) });
+    this.body.push({
+      ...instruction,
+      to,
+      span: this.unit.span(node),
+      ...(this.evaluated.has(node) && { consumes: true }),
+    });
     return to;
   }
 
@@ -92,7 +99,12 @@ export class Builder {
   }
 
   value(node: ts.Expression): Temp {
-    return this.unit.expression(this, node);
+    const nodes = [node, unwrap(node)];
+    // The code of a `finally` block is translated more than once.
+    for (const one of nodes) this.evaluated.delete(one);
+    const value = this.unit.expression(this, node);
+    for (const one of nodes) this.evaluated.add(one);
+    return value;
   }
 
   constant(node: ts.Node, value: Constant): Temp {
@@ -108,7 +120,13 @@ export class Builder {
   }
 
   isNullish(node: ts.Node, value: Temp): Temp {
-    return this.binary(node, "==", value, this.constant(node, undefined));
+    return this.compute(node, {
+      op: "binary",
+      operator: "==",
+      left: value,
+      right: this.constant(node, undefined),
+      consumes: true,
+    });
   }
 
   get(node: ts.Node, slot: Slot): Temp {

@@ -71,11 +71,12 @@ function isReadingOf(compound: Compound, index: number, term: Term): boolean {
   return readings.some((reading) => sameTerm(reading, written)) || isSplitOff(term, compound, index);
 }
 
-/** Rewrites `substring` as `slice`. They agree here, because the separators exist and are in order. */
+/** Rewrites `substring` as `slice`. They agree without negative positions, because the separators exist and are in order. */
 function withSlices(term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map(withSlices);
-  return { ...term, name: term.name === ".substring" ? ".slice" : term.name, args };
+  const isSlice = term.name === ".substring" && !args.some((arg) => arg.kind === "literal" && Number(arg.value) < 0);
+  return { ...term, name: isSlice ? ".slice" : term.name, args };
 }
 
 /** Recognises `id.split(":")[0]`, provided that no segment up to `index` can contain the separator. */

@@ -81,8 +81,17 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   }
 
   function set(): ClassifiedWrite {
-    const { value, tests, isWriteBack } = splitOwn(effect, locationOf(role, cell).at(-1) === "*", meaning);
-    if (value === undefined) return is({ kind: "nothing" });
+    // Writing back a cell that is absent creates it without a value.
+    const shape = shapeAt(role, cell);
+    const mayHoldNothing =
+      cell.keys.length > 0 && (shape === undefined || shape.kind === "opaque" || shape.optional === true);
+    const { value, tests, isWriteBack } = splitOwn(
+      effect,
+      locationOf(role, cell).at(-1) === "*" || mayHoldNothing,
+      meaning,
+    );
+    const mayCreate = mayHoldNothing && !view.guards.some(({ formula }) => isPresenceOf(formula, cell));
+    if (value === undefined) return mayCreate ? noJoin("overwrites") : is({ kind: "nothing" });
     const amount = addedTo(value, cell);
     // `n = ok ? n + 1 : n` is equivalent to `if (ok) n = n + 1`.
     const chosen = tests.map((formula) => guardOf(formula, span));

@@ -1,3 +1,4 @@
+import { comprehensionOf } from "../../model/comprehension.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
@@ -30,9 +31,10 @@ export function findNotOfKey(
     one.kind === "element" && iterations.some((iteration) => one.loop < iteration);
   /** The columns being visited. Two columns may determine each other. */
   const visiting = new Set<string>();
-  const determined = new Set<Term>();
-  const find = (one: Term): Term | undefined => {
-    if (determined.has(one) || known.some((key) => sameTerm(key.term, one))) return undefined;
+  const determined = { asValue: new Set<Term>(), asOperand: new Set<Term>() };
+  /** @param use A function can tell the order of a record's properties, which the record's columns do not determine. */
+  const find = (one: Term, use: keyof typeof determined = "asValue"): Term | undefined => {
+    if (determined[use].has(one) || known.some((key) => sameTerm(key.term, one))) return undefined;
     if (isIdentified && (one.kind === "payload" || one.kind === "sender" || isForwardedValue(one))) return undefined;
     if (isForwardedValue(one) || variesByIteration(one)) return one;
     switch (one.kind) {
@@ -40,7 +42,7 @@ export function findNotOfKey(
         const name = one.path.join(".");
         if (visiting.has(name)) return one;
         visiting.add(name);
-        const isKnown = isDetermined(handler, one.path, find);
+        const isKnown = isDetermined(handler, one.path, find, use === "asValue");
         visiting.delete(name);
         return isKnown ? undefined : one;
       }
@@ -56,10 +58,10 @@ export function findNotOfKey(
       case "pure":
       case "record":
         for (const part of subterms(one)) {
-          const found = find(part);
+          const found = find(part, one.kind === "pure" && comprehensionOf(one) === undefined ? "asOperand" : use);
           if (found !== undefined) return found;
         }
-        determined.add(one);
+        determined[use].add(one);
         return undefined;
     }
   };
@@ -123,7 +125,12 @@ export function nameAssumptions(
  * Tests whether a column is assumed to be a function of determined columns, or is an object whose columns are all
  * determined.
  */
-function isDetermined(handler: Handler, path: readonly string[], find: (term: Term) => Term | undefined): boolean {
+function isDetermined(
+  handler: Handler,
+  path: readonly string[],
+  find: (term: Term) => Term | undefined,
+  ignoresOrder: boolean,
+): boolean {
   const name = path.join(".");
   const columns = handler.payload?.columns ?? [];
   const assumptions = (handler.determines ?? []).filter(({ to }) => to === name);
@@ -132,6 +139,7 @@ function isDetermined(handler: Handler, path: readonly string[], find: (term: Te
     (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
   );
   return (
+    ignoresOrder &&
     inside.length > 0 &&
     inside.every((column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined)
   );

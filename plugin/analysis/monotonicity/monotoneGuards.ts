@@ -71,6 +71,16 @@ function holdsWhileMissing(
 export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boolean {
   const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState);
   const isConstant = (one: Term): boolean => !readsState(one);
+  const isBelow = (initial: Term, later: Term): boolean =>
+    initial.kind === "literal" &&
+    typeof initial.value === "number" &&
+    initial.value <= 0 &&
+    initial.value <= lowerBound(later, monotoneState) &&
+    !isMaximum(later, monotoneState);
+  // A maximum may become infinite, and the opposite infinity would then turn a sum into NaN.
+  const staysOrdered = (operands: readonly Term[]): boolean =>
+    !operands.some((one) => isMaximum(one, monotoneState)) ||
+    operands.filter((one) => !isBounded(one, monotoneState)).length === 1;
   switch (term.kind) {
     case "read":
       if (term.cell.keys.some(readsState)) return false;
@@ -82,26 +92,23 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
       if (first === undefined) return false;
       switch (term.name) {
         case "??":
-          return second !== undefined && isMonotone(first) && isLowest(second) && !isMaximum(first, monotoneState);
+          return second !== undefined && isMonotone(first) && isBelow(second, first);
         case "?:": {
           if (second === undefined || third === undefined) return false;
           const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
-          return (
-            present &&
-            readsState(first) &&
-            isMonotone(second) &&
-            (isUndefined(third) || (isLowest(third) && !isMaximum(second, monotoneState)))
-          );
+          return present && readsState(first) && isMonotone(second) && (isUndefined(third) || isBelow(third, second));
         }
         case "+":
           // On strings, `+` concatenates, which does not preserve order.
           return (
             second !== undefined &&
-            [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one)))
+            [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one))) &&
+            staysOrdered(term.args)
           );
         case "-":
+          return second !== undefined && isMonotone(first) && isConstant(second) && staysOrdered(term.args);
         case "/":
-          return second !== undefined && isMonotone(first) && (term.name === "-" ? isConstant : isPositive)(second);
+          return second !== undefined && isMonotone(first) && isPositive(second);
         case "*":
           return (
             second !== undefined &&
@@ -148,9 +155,38 @@ function isMaximum(term: Term, monotoneState: MonotoneState): boolean {
   return cellsRead(term).some((cell) => cell.aspect === "value" && monotoneState.value(cell) === "max");
 }
 
-/** Tests whether a term is a lower bound for every size and counter. */
-function isLowest(term: Term): boolean {
-  return term.kind === "literal" && typeof term.value === "number" && term.value <= 0;
+/** Returns a number below which a monotone term never is while it is present. */
+function lowerBound(term: Term, monotoneState: MonotoneState): number {
+  if (term.kind === "literal")
+    return typeof term.value === "number" ? term.value : isUndefined(term) ? Infinity : -Infinity;
+  if (term.kind !== "pure") return isBounded(term, monotoneState) ? 0 : -Infinity;
+  const bounds = term.args.map((one) => lowerBound(one, monotoneState));
+  switch (term.name) {
+    case "sum":
+    case ".length":
+      return 0;
+    case "??":
+    case "?:":
+      return Math.min(...bounds.slice(-2));
+    case "Math.max":
+      return Math.max(...bounds);
+    case "+":
+    case "*":
+    case "/":
+    case "Math.min":
+    case "Math.floor":
+    case "Math.ceil":
+      return bounds.every((bound) => bound >= 0) ? 0 : -Infinity;
+    default:
+      return -Infinity;
+  }
+}
+
+/** Tests for a finite literal, a size or a counter. */
+function isBounded(term: Term, monotoneState: MonotoneState): boolean {
+  if (term.kind === "literal") return Number.isFinite(term.value);
+  if (term.kind === "configuration") return term.isCount === true;
+  return term.kind === "read" && (term.cell.aspect === "size" || monotoneState.value(term.cell) === "count");
 }
 
 /** Tests whether a term must be a number when it is present. */

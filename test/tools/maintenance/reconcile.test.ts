@@ -27,14 +27,14 @@ describe("a cluster with a replicated field", () => {
   /** Returns the epochs that the partitions have at the start, and then opens the next one. */
   async function runOnce(next: number): Promise<readonly number[]> {
     await cluster.up();
-    const client = await cluster.connect(Editor as never, { tls: at("certs/Editor/web") });
+    const client = await cluster.connect(Editor, { tls: at("certs/Editor/web") });
     const call = async (message: string, payload: object, answer: string): Promise<number> => {
       const options = { answers: [answer], by: "id", deadline: 60_000 };
       const caller = client as unknown as { call(...args: unknown[]): Promise<{ payload: { epoch: number } }> };
       return (await caller.call(Register, "register", message, payload, options)).payload.epoch;
     };
     const epochs = await Promise.all(
-      [..."abcdefgh"].map((key) => call("write", { id: key, key, epoch: -1 }, "rejected")),
+      Array.from("abcdefgh").map((key) => call("write", { id: key, key, epoch: -1 }, "rejected")),
     );
     await call("open", { id: "open", epoch: next }, "opened");
     await client.close();

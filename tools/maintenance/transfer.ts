@@ -60,7 +60,9 @@ async function withLocks<T>(directories: readonly string[], work: () => T): Prom
 function openSource(directory: string, { id }: ClusterFile): Source {
   const [record, layout] = [readProcessRecord(directory), readLayout(directory)];
   if (record?.cluster !== id || layout === undefined)
-    throw new Error(`${directory} is not the data directory of a process of this cluster. Nothing was changed.`);
+    throw new Error(
+      `${directory} is not the data directory of a process of this cluster: its process.json or layout.json is missing or foreign. Nothing was changed.`,
+    );
   const problem = findStampProblem(record, layout);
   if (problem !== undefined) throw new Error(`${directory} ${problem}`);
   return { directory, layout, record };
@@ -297,7 +299,7 @@ function openProcess(file: ClusterFile, from: string, { name, instances }: Clust
   if (source.record.instances.toSorted().join() !== instances.toSorted().join())
     throw new Error(
       `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed. ` +
-        "Use the cluster file with which the directories last ran.",
+        "Check that no two directories are swapped, and use the cluster file with which they last ran.",
     );
   const stray = source.layout.logs.find((path) => !logsOf(source.layout, instances).includes(path));
   if (stray !== undefined)

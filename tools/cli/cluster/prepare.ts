@@ -93,7 +93,7 @@ async function plan(folder: string, options: PlanCommandOptions, context: Contex
     const note =
       kept === undefined
         ? ""
-        : "\nKept the file's nodes, clients, configuration, partition count and addresses, where they still apply. " +
+        : "\nKept the file's nodes, clients, configuration, partition count and addresses, where they still apply and no option replaces them. " +
           "--reset takes them from run.ts and the options instead.";
     return {
       text: `${renderTable([["process", "address", "after a crash"], ...rows], "", 3)}\n\n${summary}${note}`,

@@ -289,7 +289,7 @@ const WRITES: readonly (readonly [string, ...(readonly string[])])[] = [
   ["if (!this.flags.has(m.id)) this.flags.set(m.id, m.ok);", "blocker: first-wins"],
   ["this.names.set(m.id, this.names.get(m.id) ?? m.id);", "value m.id"],
   ["this.names.set(m.id, this.names.get(m.id)!);", "blocker: overwrites"],
-  ["if (this.names.has(m.id)) this.names.set(m.id, this.names.get(m.id)!);", "nothing"],
+  ["if (this.names.has(m.id)) this.names.set(m.id, this.names.get(m.id)!);", "nothing if has of names[m.id]"],
   ["this.busy = m.ok ? this.a.has(m.id) : this.busy;", "blocker: state-in-output"],
   ["this.log.push(m.id);", "blocker: appends"],
   ["this.a.add(m.id);", "element"],

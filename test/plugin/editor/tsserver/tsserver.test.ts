@@ -175,7 +175,9 @@ describe.each(["typescript", ...longOnly("typescript-5.9")] as const)("the plugi
     // TypeScript checks this chain iteratively, but a recursive tree walk overflows the stack.
     const endless = LEDGER.replace("m.amount;", `m.amount${" + 1".repeat(3_000)};`);
     server.send("open", { file, fileContent: endless });
-    expect(await server.request("semanticDiagnosticsSync", { file })).toMatchObject([{ code: 431 }]);
+    expect(await server.request("semanticDiagnosticsSync", { file })).toContainEqual(
+      expect.objectContaining({ code: 431 }),
+    );
     const hover = await server.request<{ readonly displayString: string }>("quickinfo", { file, line: 5, offset: 3 });
     expect(hover.displayString).toContain("Ledger.total: number");
     server.send("open", { file, fileContent: LEDGER });

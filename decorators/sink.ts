@@ -27,7 +27,8 @@ const MAX_DEPTH = 16;
  *
  * Nothing flows back through the wrapper. It passes copies of data and no functions, it discards exceptions, and each
  * property and result is another sink, whatever its type says. Calls take effect at once, and a rollback does not undo them.
- * The simulator and the verifier skip them.
+ * The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one,
+ * so pass the method's result instead.
  *
  * Call it at the top of a module or in a field initialiser. Keep the unwrapped object for code outside the handlers.
  *
@@ -111,6 +112,8 @@ function copy(value: unknown, depth: number): unknown {
   if (value instanceof Set) return new Set([...value].map(inner));
   if (value instanceof Date) return new Date(value.getTime());
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
+  // The method may hide secrets, and cannot run here, so the sink gets none of the properties.
+  if ("toJSON" in value) return value instanceof Error ? copyError(value) : "[an object with toJSON]";
   const entries = Object.keys(value).flatMap((name) =>
     isAccessor(value, name) ? [] : [[name, inner(Reflect.get(value, name))] as const],
   );

@@ -3,8 +3,8 @@ import { BOUND } from "../../decorators/binding.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 
 /**
- * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and nothing enumerates a
- * collection's properties.
+ * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and the property is not
+ * enumerable.
  */
 const VIEW = Symbol("riven.view");
 type Viewed = { [VIEW]?: object };
@@ -43,7 +43,7 @@ export function forgetView(raw: object): void {
 }
 
 export function rememberView(raw: object, view: object): object {
-  if (Object.isExtensible(raw)) (raw as Viewed)[VIEW] = view;
+  if (Object.isExtensible(raw)) Object.defineProperty(raw, VIEW, { value: view, writable: true, configurable: true });
   else views.set(raw, view);
   return view;
 }

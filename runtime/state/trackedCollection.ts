@@ -24,14 +24,37 @@ const ITERATOR_PROTOTYPE: unknown = Object.getPrototypeOf(Object.getPrototypeOf(
  * see an empty collection instead of throwing. {@link impersonate} makes `instanceof` hold.
  */
 export abstract class TrackedCollection<C extends RawCollection = RawCollection> {
-  overlay: Overlay<C> | undefined = undefined;
-  /** Defined while accesses to the collection are restricted. */
-  place: Place | undefined = undefined;
+  // A collection has no properties of its own, so `JSON.stringify` and `Object.keys` must find none.
+  readonly #raw: C;
+  readonly #tracker: StateTracker;
+  #overlay: Overlay<C> | undefined = undefined;
+  #place: Place | undefined = undefined;
 
-  constructor(
-    readonly raw: C,
-    protected readonly tracker: StateTracker,
-  ) {}
+  constructor(raw: C, tracker: StateTracker) {
+    this.#raw = raw;
+    this.#tracker = tracker;
+  }
+
+  get raw(): C {
+    return this.#raw;
+  }
+
+  protected get tracker(): StateTracker {
+    return this.#tracker;
+  }
+
+  get overlay(): Overlay<C> | undefined {
+    return this.#overlay;
+  }
+
+  /** Defined while accesses to the collection are restricted. */
+  get place(): Place | undefined {
+    return this.#place;
+  }
+
+  set place(place: Place | undefined) {
+    this.#place = place;
+  }
 
   /** Returns the value to report to the observer for `key`. */
   protected abstract contentOf(key: unknown): unknown;
@@ -84,13 +107,13 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   applyOverlay(): void {
     const { overlay } = this;
     if (overlay === undefined) return;
-    this.overlay = undefined;
+    this.#overlay = undefined;
     for (const key of overlay.removed) this.raw.delete(key);
     if (overlay.tail !== this.noTail) this.moveTail(overlay.tail);
   }
 
   dropOverlay(): void {
-    this.overlay = undefined;
+    this.#overlay = undefined;
   }
 
   protected contains(key: unknown): boolean {
@@ -151,9 +174,9 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   private startOverlay(): Overlay<C> {
     if (Object.isFrozen(this.raw)) this.raw.clear(); // a received collection throws a helpful error
-    this.overlay = { removed: new SmallSet(), tail: this.noTail };
+    this.#overlay = { removed: new SmallSet(), tail: this.noTail };
     this.tracker.recordOverlay(this);
-    return this.overlay;
+    return this.#overlay;
   }
 }
 
@@ -197,4 +220,5 @@ export function impersonate(
 ): void {
   const shared = Object.getOwnPropertyDescriptors(TrackedCollection.prototype);
   Object.setPrototypeOf(view.prototype, Object.create(original.prototype, shared) as object);
+  Object.defineProperty(view.prototype, "constructor", { value: original });
 }

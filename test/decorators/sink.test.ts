@@ -49,3 +49,15 @@ describe("sink", () => {
     expect(info.mock.calls).toEqual([["heard"]]);
   });
 });
+
+it("withholds the properties of an object with toJSON, which may hide secrets", () => {
+  class Credentials {
+    readonly password = "secret";
+    toJSON(): object {
+      return {};
+    }
+  }
+  const logged: unknown[] = [];
+  sink({ log: (entry: unknown) => logged.push(entry) }).log({ credentials: new Credentials() });
+  expect(logged).toEqual([{ credentials: "[an object with toJSON]" }]);
+});

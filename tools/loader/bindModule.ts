@@ -34,7 +34,7 @@ const DEFINE = Object.fromEntries(
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|isDeepStrictEqual)\b/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util)\b/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
 
@@ -45,14 +45,14 @@ const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk
  */
 const PRELUDE = [
   'var $riven = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis }); $riven.isLoaded = true;',
-  "$riven.viewing ??= (f) => (...args) => f(...args.map((arg) => $riven.plainView ? $riven.plainView(arg) : arg));",
+  "$riven.viewing ??= (f) => new Proxy(f, { apply: (_, self, args) => f.apply(self, args.map((arg) => $riven.plainView ? $riven.plainView(arg) : arg)) });",
   "$riven.structuredClone ??= (value, options) => $riven.viewing((one) => globalThis.structuredClone(one, options))(value);",
   // A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
   'var $rivenModule = (module, ...path) => new Proxy(Object.getOwnPropertyDescriptor(module, "default")?.writable === false ? { ...module } : module, {',
   'apply: (ok, _, [value, message]) => ok(value, message ?? "The expression evaluated to a falsy value."),',
   "get(_, name) { const member = module[name];",
   'if (path[0].startsWith("assert") && /^(ok|strict)$/.test(String(name))) return $rivenModule(member, ...path);',
-  "if (/^(deep|notDeep|isDeep)(Strict)?Equal$/.test(String(name))) return $riven.viewing(member);",
+  "if (/^((deep|notDeep|isDeep)(Strict)?Equal|inspect|format)$/.test(String(name))) return $riven.viewing(member);",
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
   'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',

@@ -17,7 +17,7 @@ beforeAll(() => {
     "roles.ts": `import crypto, * as namespace from "node:crypto";
       import { performance as imported } from "node:perf_hooks";
       import assert, { ok } from "node:assert/strict";
-      import { inspect, isDeepStrictEqual } from "node:util";
+      import { format, inspect, isDeepStrictEqual } from "node:util";
       import { Ask, Role } from "riven";
       import helper from "./pause.cjs";
       @Role({ external: true }) export abstract class Client {}
@@ -27,11 +27,10 @@ beforeAll(() => {
         private state = fresh();
         @Ask() compare(): boolean[] {
           assert.deepEqual(this.state, fresh());
-          const { list, account } = this.state;
           return [
             isDeepStrictEqual(this.state, fresh()),
             isDeepStrictEqual(structuredClone(this.state), structuredClone(fresh())),
-            inspect([list, account]) === inspect([fresh().list, fresh().account]),
+            [inspect, JSON.stringify, (x) => format("%o", x), (x) => Object.keys(x.map).join()].every((f) => f(this.state) === f(fresh())),
           ];
         }
         @Ask() async look(): Promise<unknown[]> {

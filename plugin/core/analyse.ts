@@ -98,7 +98,7 @@ export interface HandlerDeclaration extends Message {
   readonly moved?: readonly string[];
 }
 
-/** What starts an activation. */
+/** The input that starts an activation. */
 export interface Message {
   /** The type of the payload, `timerKey` for a one-shot timer, or undefined if the handler receives nothing. */
   readonly input: Schema | "timerKey" | undefined;

@@ -4,7 +4,7 @@
  */
 import { objectOf } from "./clusterFile.ts";
 
-/** What a directory records about its own past. */
+/** The history that a data directory records about itself. */
 export interface History {
   /** The latest process incarnation. */
   readonly incarnation: number;
@@ -23,7 +23,7 @@ export interface Sighting {
   readonly mark?: string | undefined;
 }
 
-/** What one process tells another: its own history, and the latest incarnation that it has seen of the other. */
+/** The report of one process to a peer: its own history, and the latest incarnation of the peer that it has seen. */
 export interface Testimony extends History {
   readonly recalls?: Sighting | undefined;
 }

@@ -19,7 +19,7 @@ import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck, Scope } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 
-/** What starts an activation: a handler, a coordination method, or an event that resumes a continuation. */
+/** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
 export interface Entry {
   readonly name: string;
   /** The name of the method, which differs from that of a variant's route. */

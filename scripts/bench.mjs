@@ -10,10 +10,12 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     all: {
       about: "throughput of every sample before and after rewriting (overnight); takes sample names and --pairs <n>",
       command: tsx("bench/scaleOut.ts", "all"),
+      takesNames: true,
     },
     short: {
       about: "a ten-minute subset of `all`, written to riven-bench",
       command: tsx("bench/scaleOut.ts", "short"),
+      takesNames: true,
     },
     report: { about: "regenerates the result pages from the result files", command: tsx("bench/report.ts") },
     analysis: {

@@ -28,12 +28,13 @@ export function run(commands, env = {}) {
 /**
  * Runs the tasks named at the start of the command line, and passes them the remaining arguments.
  *
- * @param tasks Maps each name to `{ about, command, before?, env? }`. `before` lists commands that take no arguments.
+ * @param tasks Maps each name to `{ about, command, before?, env?, takesNames? }`. `before` lists commands that take no
+ *   arguments. After a task that `takesNames`, every word is an argument, even if a task has the same name.
  * @param defaults The tasks to run when the command line is empty.
  */
 export function dispatch(usage, tasks, defaults = []) {
   const argv = process.argv.length > 2 ? process.argv.slice(2) : defaults;
-  const end = argv.findIndex((argument) => !Object.hasOwn(tasks, argument));
+  const end = argv.findIndex((argument, i) => !Object.hasOwn(tasks, argument) || tasks[argv[i - 1]]?.takesNames);
   const [names, args] = end < 0 ? [argv, []] : [argv.slice(0, end), argv.slice(end)];
   if (names.length === 0) {
     const width = Math.max(...Object.keys(tasks).map((name) => name.length));

@@ -2,7 +2,7 @@
  * Compares the throughput of the samples before and after rewriting. `npm run bench -- all` takes a night and writes to
  * bench/results. `npm run bench -- short` takes ten minutes and writes to riven-bench, so that it does not replace
  * better results. Both accept entry names and a number of rounds: `npm run bench -- all voting paxos --pairs 3`.
- * docs/internals/benchmarks.md describes the method.
+ * The goals are for plain TCP. With `--tls`, the results go to riven-bench as well. docs/internals/benchmarks.md describes the method.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -14,7 +14,10 @@ import { prepare, removeGenerated } from "./scaleOut/prepare.ts";
 import { writeReport } from "./scaleOut/report.ts";
 import { SUITE, type Entry } from "./scaleOut/suite.ts";
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { pairs: { type: "string" } } });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { pairs: { type: "string" }, tls: { type: "boolean", default: false } },
+});
 const [mode = "", ...names] = positionals;
 if (mode !== "all" && mode !== "short")
   throw new Error("Expected all or short: npm run bench -- all, npm run bench -- short.");
@@ -28,7 +31,8 @@ if (!Number.isSafeInteger(PAIRS) || PAIRS < 1) throw new Error("--pairs takes a 
 /** Small enough that the machine can run forty processes when one of them is saturated. */
 const CPU_SHARE = 0.06;
 
-const RESULTS = mode === "all" ? "./results" : "../riven-bench";
+const isStored = mode === "all" && !values.tls;
+const RESULTS = isStored ? "./results" : "../riven-bench";
 /** Standalone benchmarks that a full run includes. */
 const CONTEXT = ["messageCost.ts", "handWrittenPaxos.ts", "leaderChange.ts", "etcd/main.ts"];
 
@@ -48,13 +52,14 @@ async function measure(entry: Entry): Promise<boolean> {
       ...LENGTH,
       pairs: PAIRS,
       together: entry.together === true,
+      plainTcp: !values.tls,
       clients: 64,
       clientProcesses: 1,
       seeds: [],
     },
     limited: true,
     data: entry.data,
-    command: `npm run bench -- ${mode} ${entry.name} --pairs ${String(PAIRS)}`,
+    command: `npm run bench -- ${mode} ${entry.name} --pairs ${String(PAIRS)}${values.tls ? " --tls" : ""}`,
     log,
     progress: log,
     save: (soFar) => {
@@ -80,8 +85,8 @@ for (const entry of chosen) {
   // A failed entry does not stop the others.
   if (!(await measure(entry))) process.exitCode = 1;
 }
-if (mode === "all") writeReport();
-for (const file of mode === "all" && names.length === 0 ? CONTEXT : []) {
+if (isStored) writeReport();
+for (const file of isStored && names.length === 0 ? CONTEXT : []) {
   const program = fileURLToPath(new URL(file, import.meta.url));
   if (spawnSync(process.execPath, [...process.execArgv, program], { stdio: "inherit" }).status !== 0)
     process.exitCode = 1;

@@ -42,6 +42,8 @@ export interface LinkOwner {
   /** True in a client process, whose messages need credit. */
   readonly isClient: boolean;
   readonly maxQueueBytes: number;
+  /** Multiplies the interval of heartbeats, and the time for which a peer may be silent. @defaultValue 1 */
+  readonly heartbeatScale?: number | undefined;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
   receive(delivery: Delivery): void;
@@ -246,14 +248,16 @@ export class Link {
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
     this.idleTicks++;
-    this.#ticksSinceStatus++;
+    const step = 1 / (this.#owner.heartbeatScale ?? 1);
+    this.#ticksSinceStatus += step;
     this.#ticksWithoutProgress = queue.end > queue.acknowledged || !connection ? this.#ticksWithoutProgress + 1 : 0;
-    this.silentTicks = connection?.wasHeard === true ? 0 : this.silentTicks + 1;
+    this.silentTicks = connection?.wasHeard === true ? 0 : this.silentTicks + step;
     if (connection === undefined) return false;
     connection.wasHeard = false;
     if (this.silentTicks >= SILENCE_TICKS) this.disconnect("it sent no heartbeat for three seconds");
+    this.#ticksSinceSent += step;
     return (
-      ++this.#ticksSinceSent >= HEARTBEAT_TICKS || handled !== this.#sent?.handled || received !== this.#sent.received
+      this.#ticksSinceSent >= HEARTBEAT_TICKS || handled !== this.#sent?.handled || received !== this.#sent.received
     );
   }
 

@@ -27,7 +27,7 @@ import {
 } from "./transport.ts";
 
 /** What a process presents in every handshake. */
-export interface Endpoint {
+export interface Endpoint extends Pick<LinkOwner, "heartbeatScale"> {
   readonly deployment: Deployment;
   /** The cluster's id. */
   readonly cluster: string;
@@ -128,6 +128,7 @@ export class TcpTransport implements Transport {
       log: this.#log,
       isClient: instances.some(({ role }) => deployment.roles.get(role)?.external === true),
       maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
+      heartbeatScale: options.heartbeatScale,
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (delivery) => this.#deliver(delivery),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),

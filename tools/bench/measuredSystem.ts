@@ -85,6 +85,8 @@ export class MeasuredSystem {
       inflight: Math.ceil(SEARCH.from / settings.clients),
       clientProcesses: settings.clientProcesses,
       giveUpSeconds: GIVE_UP_SECONDS,
+      plainTcp: settings.plainTcp,
+      heartbeatScale: Math.ceil(1 / settings.cpuShare),
       data,
       log,
     });

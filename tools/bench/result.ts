@@ -29,6 +29,8 @@ export interface Settings {
   readonly pairs: number;
   /** True if all contenders run concurrently in a round instead of alternating. */
   readonly together?: boolean;
+  /** True if the processes talk over plain TCP instead of TLS. */
+  readonly plainTcp?: boolean;
   /** The minimum length of a reported window. Peak windows are twice as long. */
   readonly seconds: number;
   readonly warmUpSeconds: number;

@@ -96,6 +96,7 @@ export class RunningSystem {
       generated,
       partitions,
       giveUpSeconds,
+      heartbeatScale: options.heartbeatScale,
       data: this.data,
       clients,
       inflight,

@@ -61,7 +61,7 @@ const METRICS: { readonly [name: string]: Metric } = {
   riven_mailbox_messages: single("Queued messages.", ({ runtime }) => runtime.depth),
   riven_mailbox_delay_seconds: single(
     "The longest wait of a message in the latest turn.",
-    ({ transport }) => transport.admission.delay / 1000,
+    ({ transport }) => transport.delay / 1000,
   ),
   riven_admission_closed: single("1 while clients receive no credit.", ({ transport }) =>
     Number(transport.admission.isClosed),

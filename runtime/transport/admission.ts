@@ -19,8 +19,6 @@ interface Source {
 }
 
 export class Admission {
-  /** The time that the messages of the latest turn waited, in milliseconds. */
-  delay = 0;
   #isOverloaded = false;
   /** The two highest pressures of peers, so that no peer hears its own pressure back. */
   #highest: Source | undefined;
@@ -39,10 +37,9 @@ export class Admission {
     return this.#isOverloaded;
   }
 
-  /** Records the state at the end of a turn. */
+  /** Records the state at the end of a turn, whose messages waited for `delay` milliseconds. */
   update(delay: number, held: number, sources: Iterable<Source>): void {
     const { isClosed } = this;
-    this.delay = delay;
     this.#isOverloaded = delay > TARGET_MILLISECONDS || held > MAX_HELD;
     [this.#highest, this.#first, this.#second] = [undefined, 0, 0];
     for (const source of sources) {

@@ -42,8 +42,8 @@ export interface LinkOwner {
   /** True in a client process, whose messages need credit. */
   readonly isClient: boolean;
   readonly maxQueueBytes: number;
-  /** Multiplies the interval of heartbeats, and the time for which a peer may be silent. @defaultValue 1 */
-  readonly heartbeatScale?: number | undefined;
+  /** Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. @defaultValue 1 */
+  readonly slowdown?: number | undefined;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
   receive(delivery: Delivery): void;
@@ -248,7 +248,7 @@ export class Link {
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
     this.idleTicks++;
-    const step = 1 / (this.#owner.heartbeatScale ?? 1);
+    const step = 1 / (this.#owner.slowdown ?? 1);
     this.#ticksSinceStatus += step;
     this.#ticksWithoutProgress = queue.end > queue.acknowledged || !connection ? this.#ticksWithoutProgress + 1 : 0;
     this.silentTicks = connection?.wasHeard === true ? 0 : this.silentTicks + step;

@@ -27,7 +27,7 @@ import {
 } from "./transport.ts";
 
 /** What a process presents in every handshake. */
-export interface Endpoint extends Pick<LinkOwner, "heartbeatScale"> {
+export interface Endpoint extends Pick<LinkOwner, "slowdown"> {
   readonly deployment: Deployment;
   /** The cluster's id. */
   readonly cluster: string;
@@ -101,6 +101,8 @@ const RECHECK_MILLISECONDS = 5;
 export class TcpTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
   readonly admission = new Admission();
+  /** The time that the messages of the latest turn waited, in milliseconds. */
+  delay = 0;
   readonly #options: TcpTransportOptions;
   readonly #owner: LinkOwner;
   readonly #log: Log;
@@ -128,7 +130,7 @@ export class TcpTransport implements Transport {
       log: this.#log,
       isClient: instances.some(({ role }) => deployment.roles.get(role)?.external === true),
       maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
-      heartbeatScale: options.heartbeatScale,
+      slowdown: options.slowdown,
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (delivery) => this.#deliver(delivery),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
@@ -256,7 +258,7 @@ export class TcpTransport implements Transport {
 
   flush({ depth, held }: Backlog): void {
     const arrivals = this.#arrivals;
-    const delay = arrivals[0] === undefined ? 0 : performance.now() - arrivals[0].time;
+    this.delay = arrivals[0] === undefined ? 0 : performance.now() - arrivals[0].time;
     let handled = 0;
     for (const { streams, offset, messages, deliveries } of arrivals) {
       if (deliveries > this.#deliveries - depth) break;
@@ -266,7 +268,7 @@ export class TcpTransport implements Transport {
     }
     arrivals.splice(0, handled);
     this.#held = held;
-    this.#updateAdmission(delay);
+    this.#updateAdmission();
     for (const link of this.#links) this.#flushLink(link, false);
   }
 
@@ -298,9 +300,9 @@ export class TcpTransport implements Transport {
     this.#options.receive(delivery);
   }
 
-  #updateAdmission(delay: number): void {
+  #updateAdmission(): void {
     if (this.#owner.isClient || this.#phase === "closed") return;
-    this.admission.update(delay, this.#held, this.#links);
+    this.admission.update(this.delay / (this.#options.slowdown ?? 1), this.#held, this.#links);
     if (!this.admission.isOverloaded) return;
     this.#recheck ??= setTimeout(() => {
       this.#recheck = undefined;
@@ -330,7 +332,7 @@ export class TcpTransport implements Transport {
   #tick(): void {
     const due = [...this.#links].filter((link) => link.tick());
     this.admission.tick();
-    this.#updateAdmission(this.admission.delay);
+    this.#updateAdmission();
     for (const link of this.#links) {
       this.#flushLink(link, due.includes(link));
       if (link.peer.kind === "client" && link.silentTicks > CLIENT_TICKS) this.#remove(link, "has not reconnected");

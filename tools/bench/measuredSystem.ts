@@ -86,7 +86,7 @@ export class MeasuredSystem {
       clientProcesses: settings.clientProcesses,
       giveUpSeconds: GIVE_UP_SECONDS,
       plainTcp: settings.plainTcp,
-      heartbeatScale: Math.ceil(1 / settings.cpuShare),
+      slowdown: Math.ceil(1 / settings.cpuShare),
       data,
       log,
     });

@@ -128,7 +128,7 @@ export class ChildProgram {
       log,
       name: plan.name,
       cluster: RUN_CLUSTER,
-      heartbeatScale: run.heartbeatScale,
+      slowdown: run.slowdown,
       contract: contractOf(deployment, RUN_CLUSTER),
       security: tls === undefined ? ("insecure-loopback" as const) : new Credentials(tls, RUN_CLUSTER),
       instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),

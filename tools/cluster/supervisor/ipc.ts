@@ -36,7 +36,7 @@ export interface RunPlan {
   readonly data: string;
   /** The timeout of a client operation, or undefined for none. */
   readonly giveUpSeconds: number | undefined;
-  readonly heartbeatScale?: number | undefined;
+  readonly slowdown?: number | undefined;
 }
 
 /** The name and the id of the cluster that a run forms. Each run has its own certificate authority. */

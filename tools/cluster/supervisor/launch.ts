@@ -30,12 +30,13 @@ export interface LaunchOptions extends RunOptions {
   /** Omits TLS, to measure its cost. Any local process can then take part in the run. */
   readonly plainTcp?: boolean | undefined;
   /**
-   * Multiplies the interval of heartbeats and their timeout. A benchmark that gives each process a fraction of a core models
-   * slower machines, on which heartbeats at the usual rate would take a larger share than they do in a deployment.
+   * Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. A benchmark that gives each
+   * process a fraction of a core sets it. Heartbeats would otherwise use much of that fraction, and the pauses that enforce it
+   * would look like overload.
    *
    * @defaultValue 1
    */
-  readonly heartbeatScale?: number | undefined;
+  readonly slowdown?: number | undefined;
   /** Replaces the built-in clients with a relay on this port, or on any free port if 0. See docs/reference/relay.md. */
   readonly relayPort?: number | undefined;
   /** Runs during the measured window, to kill and restart processes. The window stays open until it resolves. */

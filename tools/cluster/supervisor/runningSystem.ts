@@ -96,7 +96,7 @@ export class RunningSystem {
       generated,
       partitions,
       giveUpSeconds,
-      heartbeatScale: options.heartbeatScale,
+      slowdown: options.slowdown,
       data: this.data,
       clients,
       inflight,

@@ -65,6 +65,7 @@ function remarks(comparison: Comparison, rows: readonly Row[]): readonly string[
       ? `Peak: each process gets ${percent(settings.cpuShare)} of a core.`
       : `Peak throughput was not measured, because ${unlimitedBecause}.`,
     "µs CPU: per command in the busiest process, without limits. Latencies: p50, p99.",
+    ...(settings.plainTcp === true ? ["The processes talked over plain TCP."] : []),
     ...(settings.together === true ? ["All configurations ran concurrently in each round."] : []),
     ...rows.filter(({ disagrees }) => disagrees).map((row) => explainDisagreement(row, rows[0] ?? row, settings)),
     `${String(discarded)} of ${String(windows)} windows were discarded${discarded === 0 ? "" : `: ${reasons(comparison)}`}.`,

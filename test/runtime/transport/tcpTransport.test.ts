@@ -66,6 +66,14 @@ describe("a link", () => {
     await until(() => linkOf(bank, "Auditor")?.queuedBytes === 0);
   });
 
+  it.each([1, 4])("gives up on a silent peer after twelve ticks times its slowdown of %i", async (slowdown) => {
+    const link = linkOf((await connected({ slowdown })).bank, "Auditor");
+    let ticks = 0;
+    for (; link?.isConnected === true; ticks++) link.tick();
+    expect(ticks).toBeGreaterThan(11 * slowdown);
+    expect(ticks).toBeLessThanOrEqual(12 * slowdown + 1);
+  });
+
   it("holds messages for a process that has not started yet", async () => {
     const bank = await network.start(deployment, "Bank");
     const instances = select(deployment, "Auditor");

@@ -254,19 +254,17 @@ function sentTwoWays(
  * but only on partitions that have such an entry.
  */
 function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: PartitionedState): readonly ThrowSite[] {
-  const writes = role.handlers.flatMap((handler) => {
-    const isSummary = "why" in exactly(handler);
-    return (handler.body?.effects ?? []).flatMap((effect) =>
-      effect.kind === "write" ? [{ ...effect, isSummary }] : [],
-    );
-  });
+  const writes = role.handlers.flatMap((handler) =>
+    (handler.body?.effects ?? []).filter((effect) => effect.kind === "write").map((write) => ({ write, handler })),
+  );
   return effects.flatMap((effect): readonly ThrowSite[] => {
     if (effect.kind !== "write" || !fields.has(effect.cell.field)) return [];
     const { field, keys } = effect.cell;
-    const isFrozen = writes.some(({ cell, value, isSummary }) => {
+    const isFrozen = writes.some(({ write: { cell, value }, handler }) => {
       const onTheWay = keys.slice(cell.keys.length, -1);
       const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
       if (!isAbove || value === undefined) return false;
+      const isSummary = "why" in exactly(handler);
       // The dependences of a summary's opaque terms are unreliable.
       return (
         mayAliasPayload(value, onTheWay) || (isSummary && termsWithin(value).some(({ kind }) => kind === "opaque"))

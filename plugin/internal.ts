@@ -70,4 +70,4 @@ export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Blocker, findBlockers } from "./planner/findBlockers.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
-export { type PlanFile, compileWithFix, compileWithPlan, planFile } from "./withPlan.ts";
+export { type PlanFile, compileWithFix, compileWithoutPlan, compileWithPlan, planFile } from "./withPlan.ts";

@@ -52,6 +52,12 @@ export function compileWithPlan(
   });
 }
 
+/** Builds an analysed protocol as it is written, whether or not the project has a plan. */
+export function compileWithoutPlan(open: OpenProject, protocol: Protocol): CompileResult {
+  const { rewrite } = applyPlans(protocol, []);
+  return withOutput(open, { ...emptyResult(open.folder, []), root: open.root, protocol, rewrite });
+}
+
 /**
  * Applies the first quick fix that makes a refused plan legal by changing only the protocol. Fixes that add an assumption
  * are left to the author.

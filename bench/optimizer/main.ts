@@ -11,7 +11,7 @@ import { planFile } from "../../plugin/internal.ts";
 import { describeMachine } from "../../tools/bench/machine.ts";
 import { readResult } from "../../tools/bench/resultFiles.ts";
 import { median } from "../../tools/bench/statistics.ts";
-import { medianWindow, summarise } from "../../tools/bench/summary.ts";
+import { summarise } from "../../tools/bench/summary.ts";
 import { allocate, type Allocation } from "../../tools/optimizer/allocate.ts";
 import { plannedRoles } from "../../tools/optimizer/describeAllocation.ts";
 import { searchRole } from "../../tools/optimizer/search.ts";
@@ -28,10 +28,9 @@ import {
   riven,
   timed,
   type Planned,
-  withPartitions,
 } from "./subject.ts";
 import { storeWorkload } from "./workloads.ts";
-import { SUITE } from "../scaleOut/suite.ts";
+import { MODELLED, RESULTS, storedSystems } from "./stored.ts";
 
 const { values, positionals } = parseArgs({
   options: {
@@ -47,7 +46,6 @@ const isQuick = (name: string): boolean =>
 const modeOf = (name: string): readonly string[] => (isQuick(name) ? ["--quick"] : []);
 /** `--only` restricts the protocols to those whose names match a pattern. Such a run is printed, but not stored. */
 const isSelected = (name: string): boolean => new RegExp(values.only).test(name);
-const RESULTS = join(repository, "bench", "results");
 const STORES = "test/fixtures/optimizer";
 
 interface Outcome {
@@ -157,7 +155,7 @@ function choosesWell(): Promise<Outcome> {
     const copy = copyOf("samples/voting");
     const argv = ["--machines", "13", ...(oneAddress ? ["--one-address"] : []), ...modeOf("voting")];
     const chosen = (await plan(copy, ...argv)).plan ?? "";
-    const { open, roles, conditions, original, of } = await predictor(copy, false);
+    const { open, roles, conditions, of } = await predictor(copy, false);
     const protocol = roles[0]?.protocol ?? { roles: [], modules: [] };
     const [leader = [], participant = []] = roles.map((role) => searchRole({ ...role, oneAddress }).options);
     const textOf = (one: Allocation): string =>
@@ -173,6 +171,7 @@ function choosesWell(): Promise<Outcome> {
         ),
       )
       .filter(({ machines }) => machines > 4);
+    const original = await of();
     const speedups: number[] = [];
     for (const text of [chosen, ...all.map(textOf)])
       speedups.push(original.replayed.peak / (await of(text)).replayed.peak);
@@ -196,35 +195,16 @@ async function predictsStoredResults(): Promise<Outcome> {
   ];
   const errors = { priced: [] as number[], replayed: [] as number[] };
   let wrong = 0;
-  // Results on a disk, and with other nodes than the sample's, are outside the model.
-  for (const entry of SUITE.filter(
-    ({ name, data, nodes }) => data === "/dev/shm" && nodes === undefined && isSelected(name),
-  )) {
-    const comparison = readResult(join(RESULTS, entry.name));
-    // The stored result may be of an earlier version of the sample.
-    const names = comparison.contenders.at(-1)?.topology.map(({ component }) => component.split(".")[1]) ?? [];
-    const components = [...(entry.plan ?? planOf(entry.folder)).matchAll(/(\w+): \{\s*moves/g)];
-    if (components.some(([, name]) => !names.includes(name))) continue;
-    const { original, of } = await predictor(copyOf(entry.folder), isQuick(entry.name));
-    for (const { contender, partitions, costSpeedup } of summarise(comparison).slice(1)) {
-      const count = entry.partitions.length === 0 ? undefined : partitions;
-      const { priced, replayed } = await of(
-        entry.plan === undefined ? planOf(entry.folder, count) : withPartitions(entry.plan, count),
-      );
-      const [measured, byPrice, byReplay] = [
-        costSpeedup?.median ?? 0,
-        original.priced.peak / priced.peak,
-        original.replayed.peak / replayed.peak,
-      ];
+  for (const entry of MODELLED.filter(({ name }) => isSelected(name))) {
+    const { of } = await predictor(copyOf(entry.folder), isQuick(entry.name));
+    const [baseline, ...rewritten] = storedSystems(entry);
+    const original = await of(undefined, baseline?.inFlight);
+    for (const { partitions: count, plan: text, inFlight, speedup: measured, costOf } of rewritten) {
+      const { priced, replayed } = await of(text, inFlight);
+      const [byPrice, byReplay] = [original.priced.peak / priced.peak, original.replayed.peak / replayed.peak];
       const { load, name } = busiestOf(replayed);
-      const { processes = [], busiest } =
-        medianWindow(
-          comparison.trials.filter((trial) => trial.contender === contender),
-          "cost",
-        ) ?? {};
-      const own = processes.filter((one) => one.name.startsWith(`${load.role}/`) && one.name.includes(`#${name}.`));
-      const isRight =
-        Math.max(...own.map((one) => one.microsecondsPerCommand)) >= 0.9 * (busiest?.microsecondsPerCommand ?? 0);
+      const highest = Math.max(...replayed.processes.map((one) => costOf(one.load.role, one.name)));
+      const isRight = costOf(load.role, name) >= 0.9 * highest;
       wrong += Number(!isRight);
       errors.priced.push(errorOf(byPrice, measured));
       errors.replayed.push(errorOf(byReplay, measured));
@@ -277,8 +257,8 @@ function predictsSkewAndLowLoad(): Promise<Outcome> {
     },
   ];
   return table(["case", "predicted", "measured", "error"], cases, async ({ name, folder, files, text, inFlight }) => {
-    const { original, of } = await predictor(copyOf(folder, files), isQuick(name), inFlight);
-    const predicted = original.replayed.peak / (await of(text)).replayed.peak;
+    const { of } = await predictor(copyOf(folder, files), isQuick(name), inFlight);
+    const predicted = (await of()).replayed.peak / (await of(text)).replayed.peak;
     const measured = await measureSpeedup(folder, files, { ...files, "riven.plan.ts": text }, inFlight);
     return {
       isMet: errorOf(predicted, measured) <= 0.25,

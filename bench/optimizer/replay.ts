@@ -21,7 +21,8 @@ const selected = process.argv.slice(2);
 try {
   for (const [name, partitions] of Object.entries(SAMPLES)) {
     if (selected.length > 0 && !selected.includes(`samples/${name}`)) continue;
-    const { original, of } = await predictor(copyOf(`samples/${name}`), false);
+    const { of } = await predictor(copyOf(`samples/${name}`), false);
+    const original = await of();
     const { priced, replayed } = await of(planOf(`samples/${name}`, partitions));
     const result = {
       isCompiled,

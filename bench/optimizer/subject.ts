@@ -3,16 +3,21 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { compileWithPlan, openProject, type CompileResult, type Prediction } from "../../plugin/internal.ts";
+import {
+  compileProject,
+  compileWithPlan,
+  openProject,
+  type CompileResult,
+  type Prediction,
+} from "../../plugin/internal.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import { main } from "../../tools/cli/main.ts";
 import { RunningSystem } from "../../tools/cluster/supervisor/runningSystem.ts";
-import { evaluate, type Allocation, type Conditions } from "../../tools/optimizer/allocate.ts";
+import type { Conditions } from "../../tools/optimizer/allocate.ts";
 import { confirming, unconfirmed, type Measured } from "../../tools/optimizer/confirm.ts";
-import { priceExisting, profiledRoles, withoutPlan } from "../../tools/optimizer/optimize.ts";
+import { priceExisting, profiledRoles } from "../../tools/optimizer/optimize.ts";
 import { profile, programOf } from "../../tools/optimizer/profile.ts";
-import { optionOf } from "../../tools/optimizer/search.ts";
 
 export const repository = fileURLToPath(new URL("../../", import.meta.url));
 /** Lies inside the repository, so that the copies can import the package by name. */
@@ -109,38 +114,31 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
   const opened = openProject(folder);
   if (opened.diagnostics !== undefined) throw new Error(`${folder} cannot be opened.`);
   const open = opened.project;
-  const unplanned = withoutPlan(open);
+  const unplanned = compileProject(open);
   const program = programOf(open, unplanned.protocol, CLIENTS);
-  const taken = await profile({ ...program, folder, version: "", usesCache: false });
+  const taken = await profile({ ...program, open, protocol: unplanned.protocol, version: "", usesCache: false });
   const conditions: Conditions = { calibration: taken.calibration, inFlight, hops: taken.hops };
   const roles = profiledRoles(unplanned.protocol, taken, false);
   const replay = confirming({ ...program, open, profile: taken, inFlight, progress: () => undefined });
-  const predict = async (
-    priced: Allocation,
-    compiled: CompileResult,
-  ): Promise<{ priced: Measured; replayed: Measured }> => ({
-    priced: unconfirmed(priced, taken),
-    replayed: quick ? unconfirmed(priced, taken) : await replay(priced, () => compiled),
-  });
-  const whole = roles.map((one) => {
-    const components = unplanned.rewrite.roles.find(({ role }) => role === one.role.name)?.components ?? [];
-    return { option: optionOf(one, { requests: [], components, refusals: [] }), partitions: [1] };
-  });
-  return {
-    open,
-    roles,
-    conditions,
-    original: await predict(evaluate(whole, conditions), unplanned),
-    of: (text: string) => {
-      const compiled = compileWithPlan(
-        open,
-        unplanned.protocol,
-        { path: join(folder, "riven.plan.ts"), text },
-        { typeCheckOutput: false },
-      );
-      return predict(priceExisting(roles, compiled, conditions), compiled);
-    },
+  const compile = (text: string | undefined): CompileResult =>
+    text === undefined
+      ? unplanned
+      : compileWithPlan(
+          open,
+          unplanned.protocol,
+          { path: join(folder, "riven.plan.ts"), text },
+          { typeCheckOutput: false },
+        );
+  /** Predicts a plan, or without one the protocol as written. */
+  const of = async (text?: string, load = inFlight): Promise<{ priced: Measured; replayed: Measured }> => {
+    const compiled = compile(text);
+    const priced = priceExisting(roles, compiled, { ...conditions, inFlight: load });
+    return {
+      priced: unconfirmed(priced, taken),
+      replayed: quick ? unconfirmed(priced, taken) : await replay(priced, () => compiled),
+    };
   };
+  return { open, roles, conditions, compile, of };
 }
 
 type Files = { readonly [name: string]: string };

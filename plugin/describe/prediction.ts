@@ -49,6 +49,8 @@ export interface PredictedPlan {
 
 export interface PredictedComponent {
   readonly role: string;
+  /** The number of the role's nodes, each of which has this component. */
+  readonly nodes: number;
   readonly name: string;
   /** Empty for the main component and for a coordinator. */
   readonly moves: readonly string[];

@@ -71,7 +71,13 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
     const toClients = [...load.sends.keys(), ...[...load.receives.values()].flatMap(Object.keys)].some(
       (name) => !placed.some((other) => other.load.role === name.split(".")[0]),
     );
-    const links = Number(toClients) + total(placed, (other) => linksBetween(load, other.load) * other.partitions);
+    const links =
+      Number(toClients) +
+      total(placed, (other) => {
+        const { nodes, sharesKey } = linkBetween(load, other.load);
+        // A partition is the key's hash modulo the count, so a common divisor limits the pairs that ever meet.
+        return (nodes * other.partitions) / (sharesKey ? greatestCommonDivisor(partitions, other.partitions) : 1);
+      });
     const writes = flush(links, busiestPartition(load, partitions, calibration).messages);
     const own = {
       load,
@@ -101,12 +107,36 @@ function workOf(load: ComponentLoad, partitions: number, { calibration, correcti
   return busiestPartition(load, partitions, calibration).microseconds * (correction?.(load) ?? 1);
 }
 
-/** Returns the number of nodes whose component `b` exchanges hot messages with one instance of `a`. */
-function linksBetween(a: ComponentLoad, b: ComponentLoad): number {
+interface Link {
+  /** The number of nodes whose component `b` exchanges hot messages with one instance of `a`. */
+  readonly nodes: number;
+  /** True if each of these messages is routed by the key of the partition that sends it. */
+  readonly sharesKey: boolean;
+}
+
+const knownLinks = new WeakMap<ComponentLoad, Map<ComponentLoad, Link>>();
+
+function linkBetween(a: ComponentLoad, b: ComponentLoad): Link {
+  const known = knownLinks.get(a)?.get(b);
+  if (known !== undefined) return known;
   let nodes = Number(a.role === b.role && (a.upstream.includes(b.name) || b.upstream.includes(a.name)));
   for (const [message, receivers] of a.sends) if (b.receives.has(message)) nodes = Math.max(nodes, receivers);
   for (const [message, senders] of a.receives) if (b.sends.has(message)) nodes = Math.max(nodes, senders[b.role] ?? 0);
-  return nodes;
+  const kept = [...keysKept(a, b), ...keysKept(b, a)];
+  const link = { nodes, sharesKey: kept.length > 0 && kept.every(Boolean) };
+  knownLinks.set(a, (knownLinks.get(a) ?? new Map<ComponentLoad, Link>()).set(b, link));
+  return link;
+}
+
+/** Tests, for each hot message between two components, whether the receiver routes it by the sender's key. */
+function keysKept({ keyCopies }: ComponentLoad, { routedBy }: ComponentLoad): readonly boolean[] {
+  return keyCopies
+    .filter(([route]) => routedBy.has(route))
+    .map(([route, columns]) => columns.some((column) => column === routedBy.get(route)));
+}
+
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
 }
 
 function hasCoordinator({ coordinator }: ComponentLoad, partitions: number): boolean {
@@ -218,14 +248,18 @@ function fewestPartitions(load: ComponentLoad, bound: number, most: number, cond
   return Infinity;
 }
 
-/** Adds, removes or moves one partition at a time, while that lowers the highest loads. */
+/** Adds, removes or moves one partition at a time, or aligns the counts, while that lowers the highest loads. */
 function improve(start: Allocation, budget: number, conditions: Conditions): Allocation {
   // Unlike the maximum, this norm also falls when one of two equally busy components is relieved.
   const norm = ({ processes }: Allocation): number =>
     total(processes, ({ microseconds }) => (microseconds / start.peak) ** 32);
   for (let current = start; ;) {
     const fewer = neighbours(current.choices, -1);
-    const [best] = [...fewer, ...[current.choices, ...fewer].flatMap((choices) => neighbours(choices, 1))]
+    const [best] = [
+      ...fewer,
+      ...[current.choices, ...fewer].flatMap((choices) => neighbours(choices, 1)),
+      ...aligned(current.choices),
+    ]
       .filter((choices) => total(choices, machinesOf) <= budget)
       .map((choices) => evaluate(choices, conditions))
       .sort((a, b) => norm(a) - norm(b));
@@ -249,6 +283,22 @@ function neighbours(choices: readonly Choice[], change: 1 | -1): readonly (reado
       option.loads[i]?.isDivisible === true && count + change >= 1 && count + change <= MOST_PARTITIONS
         ? [choices.with(role, { option, partitions: partitions.with(i, count + change) })]
         : [],
+    ),
+  );
+}
+
+/** Rounds all counts to multiples of a number near one of them, which saves links between components that share a key. */
+function aligned(choices: readonly Choice[]): readonly (readonly Choice[])[] {
+  const counts = choices.flatMap(({ partitions }) => partitions).filter((count) => count > 1);
+  const units = counts.length < 2 ? [] : [...new Set(counts.flatMap((count) => [count - 1, count, count + 1]))];
+  return units.flatMap((unit) =>
+    [Math.floor, Math.round].map((round) =>
+      choices.map(({ option, partitions }) => ({
+        option,
+        partitions: partitions.map((count) =>
+          count === 1 ? 1 : Math.min(MOST_PARTITIONS, Math.max(1, round(count / unit)) * unit),
+        ),
+      })),
     ),
   );
 }

@@ -2,14 +2,14 @@
  * The sixth pass: builds a plan, records its components under the workload, and replays each alone in a fresh process. The
  * replay runs compiled code, as a deployment does, and replaces the priced work of the hosts. The transport and its flushes remain priced.
  */
-import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { type CompileResult, hotPathOf, type OpenProject, outputIndex } from "../../plugin/internal.ts";
+import type { CompileResult, OpenProject } from "../../plugin/internal.ts";
 import { median } from "../bench/statistics.ts";
 import type { Allocation, Conditions, Process } from "./allocate.ts";
 import type { Profile } from "./measure/measurements.ts";
 import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
 import { busiestPartition, inLog, inTransport, total, type ComponentLoad } from "./price.ts";
+import { builtFiles } from "./profile.ts";
 
 /** The CPU time for which a whole system is recorded. A shorter replay would mostly measure the JIT compiler. */
 const RECORDING_MICROSECONDS = 5e6;
@@ -64,14 +64,8 @@ function replayAll(
   options: Confirmation,
 ): Promise<readonly Windows[]> {
   const { workload, profile, inFlight, progress } = options;
-  const overlay = Object.fromEntries(compiled.files.map(({ path, text }) => [join(compiled.root, path), text]));
-  const rewrittenModule =
-    compiled.plans.length === 0 ? undefined : outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
-  const hotPath = process.env["RIVEN_COMPILE"] === "0" ? [] : hotPathOf(options.open, compiled).modules;
-  for (const { path, isGenerated, text } of hotPath) {
-    if (text !== undefined) overlay[isGenerated ? path : realpathSync(path)] = text;
-  }
-  const rewritten = { overlay, module: rewrittenModule };
+  const rewritten = builtFiles(options.open, compiled);
+  const rewrittenModule = rewritten.module;
   const affordable = Math.round(RECORDING_MICROSECONDS / profile.totalMicroseconds);
   const load = { commands: Math.max(COMMANDS.least, Math.min(COMMANDS.most, affordable)), inFlight };
   return withMeasuringProgram({ ...options, rewritten }, async ({ directory, run }) => {

@@ -15,14 +15,15 @@ import { hotKeyOf } from "./price.ts";
 export function describeAllocation(measured: Measured, original: Measured): PredictedPlan {
   const { machines, peak, range, processes, choices } = measured;
   const components = processes.map(({ load, name, partitions, microseconds }): PredictedComponent => {
-    const { requests = [], components: built = [] } =
-      choices.find(({ option }) => option.role === load.role)?.option.trial ?? {};
+    const option = choices.find((choice) => choice.option.role === load.role)?.option;
+    const { requests = [], components: built = [] } = option?.trial ?? {};
     const isCoordinator = name !== load.name;
     const [busiest] = isCoordinator ? [] : load.tasks.toSorted((a, b) => b.microseconds - a.microseconds);
     const hot = hotKeyOf(load, partitions);
     const request = requests.find((one) => one.name === name);
     return {
       role: load.role,
+      nodes: option?.nodes ?? 1,
       name,
       moves: request?.moves ?? [],
       by:

@@ -9,6 +9,7 @@ import {
   compileProject,
   type CompileResult,
   compileWithFix,
+  compileWithoutPlan,
   compileWithPlan,
   type OpenProject,
   planFile,
@@ -104,7 +105,7 @@ export async function optimize(request: Request): Promise<Optimized> {
     subject = name;
     return quick ? unconfirmed(allocation, profile) : replay(allocation, build);
   };
-  const original = await measure("the original", unchanged(options, listed), () => withoutPlan(open));
+  const original = await measure("the original", unchanged(options, listed), () => compileWithoutPlan(open, protocol));
   const measured = await measureFinalists({ request, options, budget, listed, original, measure, caveats });
   const winner = rank([...measured, original], ({ peak }) => peak)[0] ?? original;
   const best = describeAllocation(winner, original);
@@ -194,10 +195,6 @@ async function measureFinalists({
       break;
   }
   return measured;
-}
-
-export function withoutPlan(open: OpenProject): CompileResult {
-  return compileProject({ ...open, plan: undefined }, { typeCheckOutput: false });
 }
 
 export function profiledRoles(

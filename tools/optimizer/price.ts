@@ -9,20 +9,21 @@
 import { describeFragments, type Fragment } from "../../plugin/internal.ts";
 import { type Component, findHandler, type Role } from "../../plugin/model/index.ts";
 import { partitionOf } from "../../runtime/index.ts";
-import type { Calibration, HandlerProfile, HotValue, RoleProfile } from "./measure/measurements.ts";
+import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "./measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
-/** Prices as ratios to one message in a host. `npm run bench -- optimizer` tests them against measured systems. */
-const PRICES = {
+/** `npm run bench -- prices` fits these to the profiles of the samples and to their measured systems. */
+export const PRICES: Prices = {
+  message: 1,
   hundredBytes: 0.5,
   stateOperation: 0.15,
   timer: 0.3,
   record: 2,
-  /** The costs outside the host, which a profile does not include: framing, encryption, the kernel and the log file. */
   transportedMessage: 0.45,
   transportedHundredBytes: 0.25,
   writtenRecord: 0.5,
-} as const;
+  flush: 1,
+};
 
 /** A forward on a stateful channel is also numbered, retained and acknowledged. */
 const STATEFUL = 1.7;
@@ -60,7 +61,13 @@ export interface ComponentLoad {
   readonly receives: ReadonlyMap<string, { readonly [role: string]: number }>;
   /** The components that send it hot forwards. */
   readonly upstream: readonly string[];
+  /** The column that routes each hot message or forward to a partition, if a single column does. */
+  readonly routedBy: ReadonlyMap<string, string | undefined>;
+  /** The columns that hold the sending partition's key, for each hot message or forward that the component sends. */
+  readonly keyCopies: readonly (readonly [route: string, columns: readonly string[]])[];
 }
+
+const knownFragments = new WeakMap<readonly Component[], readonly Fragment[]>();
 
 /** @param divisible Names a component to be priced as if it had a key that spreads evenly. */
 export function loadsOf(
@@ -70,7 +77,8 @@ export function loadsOf(
   components: readonly Component[],
   divisible?: string,
 ): readonly ComponentLoad[] {
-  const fragments = describeFragments(role, components);
+  const fragments = knownFragments.get(components) ?? describeFragments(role, components);
+  knownFragments.set(components, fragments);
   const priced = role.handlers.flatMap(({ name }) => {
     const handler = handlerProfile(profile, name);
     const own = fragments.filter((fragment) => fragment.handler === name);
@@ -102,6 +110,9 @@ export function loadsOf(
       return [{ ...task, spread: isTimer ? entries : spreadOf(component, one) }];
     });
     const hot = own.filter(({ activations }) => activations > HOT);
+    const forwarded = priced.filter(
+      ({ fragment, activations }) => fragment.forward?.from === component.name && activations > HOT,
+    );
     return {
       role: role.name,
       name: component.name,
@@ -114,20 +125,35 @@ export function loadsOf(
       },
       sends: new Map(own.flatMap(({ sends }) => sends)),
       receives: new Map(
-        hot.flatMap(({ fragment, handler }) =>
-          fragment.forward
-            ? []
-            : [
-                [
-                  `${role.name}.${findHandler(role, fragment.handler)?.variant?.message ?? fragment.handler}`,
-                  handler.senders,
-                ],
-              ],
-        ),
+        hot.flatMap(({ fragment, handler }) => (fragment.forward ? [] : [[routeOf(role, fragment), handler.senders]])),
       ),
       upstream: [...new Set(hot.flatMap(({ fragment }) => fragment.forward?.from ?? []))],
+      routedBy: new Map(hot.map(({ fragment }) => [routeOf(role, fragment), columnOf(component, fragment)])),
+      keyCopies: [
+        ...own.flatMap(({ fragment, handler, sends }) =>
+          sends.map(([message]) => {
+            const copies = handler.sends[message]?.copies.filter(([from]) => from === columnOf(component, fragment));
+            return [message, copies?.map(([, to]) => to) ?? []] as const;
+          }),
+        ),
+        ...forwarded.map(({ fragment }) => {
+          const column = columnOf(component, { ...fragment, forward: undefined });
+          return [routeOf(role, fragment), column === undefined ? [] : [column]] as const;
+        }),
+      ],
     };
   });
+}
+
+/** Names the message or the forward that runs a fragment. */
+function routeOf(role: Role, { forward, handler }: Fragment): string {
+  return `${role.name}.${forward?.name ?? findHandler(role, handler)?.variant?.message ?? handler}`;
+}
+
+/** Returns the column that is a fragment's whole routing key, if there is one. */
+function columnOf(component: Component, fragment: Fragment): string | undefined {
+  const key = keyOf(component, fragment) ?? [];
+  return key.length === 1 && key[0]?.kind !== "applied" ? key.flatMap(columnsOf)[0] : undefined;
 }
 
 interface Priced {
@@ -170,7 +196,7 @@ function priceFragments(
     const timers = handler.timers * shareOf(fragment, (one) => one.setsTimers);
     const price =
       inHost(messages, bytes, calibration) +
-      calibration.message * (operations * PRICES.stateOperation + timers * PRICES.timer + records * PRICES.record);
+      cost({ stateOperation: operations, timer: timers, record: records }, calibration);
     return { fragment, sends, messages, bytes, records, price, activations: activationsOf(handler, fragment, sent) };
   });
   const price = total(counted, (one) => one.price);
@@ -179,9 +205,9 @@ function priceFragments(
   const forwardCost = ({ fragment, activations, messages, bytes }: (typeof counted)[number]): number => {
     if (fragment.forward === undefined) return 0;
     const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
-    const cost =
+    const once =
       inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
-    return fragment.forward.channel === undefined ? cost : cost * STATEFUL;
+    return fragment.forward.channel === undefined ? once : once * STATEFUL;
   };
   return counted.map((one) => {
     const { fragment, activations } = one;
@@ -195,7 +221,7 @@ function priceFragments(
         (handler.microseconds - computation) * share +
         computation * (fragment.functions ?? 0) +
         inTransport(one.messages, one.bytes, calibration) +
-        one.records * PRICES.writtenRecord * calibration.message +
+        inLog(one.records, calibration) +
         total(forwards, forwardCost),
       messages: one.messages + total(forwards, (forward) => forward.activations),
       sends: one.sends.filter(({ messages }) => messages > HOT).map(({ message, nodes }) => [message, nodes] as const),
@@ -222,16 +248,21 @@ function activationsOf(handler: HandlerProfile, fragment: Fragment, sent: number
 }
 
 /** Estimates the share of a replicated handler's time that its accesses to partitioned fields take. */
-function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], { message }: Calibration): number {
+function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], calibration: Calibration): number {
   const operations = total(Object.entries(handler.operations), ([field, count]) =>
     replicas.includes(field) ? 0 : count,
   );
-  const entries = operations * PRICES.stateOperation * message;
-  return entries === 0 ? 0 : entries / (entries + 2 * handler.activations * message);
+  const entries = cost({ stateOperation: operations }, calibration);
+  return entries === 0 ? 0 : entries / (entries + inHost(2 * handler.activations, 0, calibration));
 }
 
-function inHost(messages: number, bytes: number, { message }: Calibration): number {
-  return message * (messages + (bytes / 100) * PRICES.hundredBytes);
+/** Returns the microseconds that the given amounts of the priced items take. */
+export function cost(amounts: Partial<Omit<Prices, "flush">>, { message, prices = PRICES }: Calibration): number {
+  return message * total(Object.entries(amounts), ([item, amount]) => amount * prices[item as keyof Prices]);
+}
+
+function inHost(messages: number, bytes: number, calibration: Calibration): number {
+  return cost({ message: messages, hundredBytes: bytes / 100 }, calibration);
 }
 
 /** Returns a component's most frequent routing key, if it alone is more than half the fair share of a partition. */
@@ -242,13 +273,13 @@ export function hotKeyOf({ tasks }: ComponentLoad, partitions: number): HotValue
 }
 
 /** Returns the microseconds that the transport spends on messages in large batches. */
-export function inTransport(messages: number, bytes: number, { message }: Calibration): number {
-  return message * (messages * PRICES.transportedMessage + (bytes / 100) * PRICES.transportedHundredBytes);
+export function inTransport(messages: number, bytes: number, calibration: Calibration): number {
+  return cost({ transportedMessage: messages, transportedHundredBytes: bytes / 100 }, calibration);
 }
 
 /** Returns the microseconds that writing records to the log file takes, without waiting for the disk. */
-export function inLog(records: number, { message }: Calibration): number {
-  return message * records * PRICES.writtenRecord;
+export function inLog(records: number, calibration: Calibration): number {
+  return cost({ writtenRecord: records }, calibration);
 }
 
 type RoutingKey = NonNullable<Component["partitioning"]>["keys"][string];
@@ -260,13 +291,14 @@ function keyOf({ partitioning }: Component, { forward, handler }: Fragment): Rou
   return key?.length === 0 ? undefined : key;
 }
 
+function columnsOf(segment: RoutingKey[number]): readonly string[] {
+  if (segment.kind === "applied") return segment.args.flatMap(columnsOf);
+  return segment.kind === "literal" ? [] : [segment.kind === "sender" ? "from.id" : segment.path.join(".")];
+}
+
 function spreadOf(component: Component, { fragment, handler }: Priced): Spread {
   const key = keyOf(component, fragment);
   if (key === undefined) return FIRST;
-  const columnsOf = (segment: RoutingKey[number]): readonly string[] => {
-    if (segment.kind === "applied") return segment.args.flatMap(columnsOf);
-    return segment.kind === "literal" ? [] : [segment.kind === "sender" ? "from.id" : segment.path.join(".")];
-  };
   const values = key.flatMap(columnsOf).map((column) => hotValues(handler, column) ?? []);
   if (key.length === 1 && key[0]?.kind !== "applied") return { kind: "keys", hot: values[0] ?? [] };
   return { kind: "hottest", share: Math.min(1, ...values.map((hot) => hot[0]?.[1] ?? 0)) };
@@ -331,9 +363,9 @@ export function flushCost(
   links: number,
   messages: number,
   commandsPerIteration: number,
-  { flush }: Calibration,
+  { flush, prices = PRICES }: Calibration,
 ): number {
-  return flush * Math.min(links / Math.max(1, commandsPerIteration), messages / 2);
+  return prices.flush * flush * Math.min(links / Math.max(1, commandsPerIteration), messages / 2);
 }
 
 export function total<T>(items: readonly T[], count: (item: T) => number): number {

@@ -2,8 +2,14 @@
  * The first pass: measures what each handler of the original protocol costs and does under the workload. A profile is
  * cached under a digest of the source and the machine, so planning again gives the same result.
  */
+import { realpathSync } from "node:fs";
 import { cpus } from "node:os";
+import { join } from "node:path";
 import {
+  compileWithoutPlan,
+  type CompileResult,
+  hotPathOf,
+  outputIndex,
   deriveSchema,
   deriveWorkload,
   findModule,
@@ -25,7 +31,8 @@ import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringPr
 export const HOT = 0.05;
 
 export interface ProfileOptions extends ProgramOptions {
-  readonly folder: string;
+  readonly open: OpenProject;
+  readonly protocol: Protocol;
   /** Riven's version. */
   readonly version: string;
   readonly usesCache: boolean;
@@ -62,20 +69,40 @@ function resumptionsOf({ name, variant, body }: Role["handlers"][number]): reado
 
 /** @throws UsageError when the workload cannot be run, or completes no command. */
 export async function profile(options: ProfileOptions): Promise<Profile> {
-  const { folder, workload, version, usesCache } = options;
+  const { open, workload, version, usesCache } = options;
+  const { folder } = open;
   const modules = [...workload.roleModules, ...(workload.systemModule === undefined ? [] : [workload.systemModule])];
   const key = [
     version,
     process.version,
+    isCompiling(),
     cpus()[0]?.model,
     workload,
     modules.map((one) => hashFiles(readImportedFiles(one))),
   ];
   const known = usesCache ? (readCached(folder, "profile", key) as Profile | undefined) : undefined;
   if (known !== undefined) return known;
-  const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));
+  const rewritten = builtFiles(open, compileWithoutPlan(open, options.protocol));
+  const measured = await withMeasuringProgram({ ...options, rewritten }, ({ run }) =>
+    run({ kind: "profile", workload }),
+  );
   writeCached(folder, "profile", key, measured);
   return measured;
+}
+
+/** Returns the generated and the compiled files of a build, so that measurements run the code that a deployment runs. */
+export function builtFiles(open: OpenProject, compiled: CompileResult): NonNullable<ProgramOptions["rewritten"]> {
+  const overlay = Object.fromEntries(compiled.files.map(({ path, text }) => [join(compiled.root, path), text]));
+  const module =
+    compiled.plans.length === 0 ? undefined : outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
+  for (const { path, isGenerated, text } of isCompiling() ? hotPathOf(open, compiled).modules : []) {
+    if (text !== undefined) overlay[isGenerated ? path : realpathSync(path)] = text;
+  }
+  return { overlay, module };
+}
+
+function isCompiling(): boolean {
+  return process.env["RIVEN_COMPILE"] !== "0";
 }
 
 export function handlerProfile({ handlers }: RoleProfile, name: string): HandlerProfile | undefined {

@@ -31,6 +31,8 @@ function load(
     sends: new Map(),
     receives: new Map(),
     upstream: [],
+    routedBy: new Map(),
+    keyCopies: [],
   };
 }
 
@@ -90,6 +92,48 @@ it("stops adding partitions when the neighbour's flushes outweigh the gain", () 
     allocate(options, 64, { calibration: { message: 1, flush }, inFlight: 100, hops: 2 })[0]?.machines;
   expect(machinesWith(0)).toBe(21);
   expect(machinesWith(25)).toBeLessThan(14);
+});
+
+describe("two partitioned components that exchange messages", () => {
+  const flushing = { calibration: { message: 1, flush: 25 }, inFlight: 100, hops: 2 };
+  const optionsWith = (routedBy: string) => [
+    option(1, {
+      ...load("Front", "main", 90, true),
+      sends: new Map([["Back.work", 1]]),
+      keyCopies: [["Back.work", ["id"]]],
+    }),
+    option(1, {
+      ...load("Back", "main", 40, true),
+      tasks: load("Back", "main", 40, true).tasks.map((task) => ({ ...task, messages: 100 })),
+      receives: new Map([["Back.work", { Front: 1 }]]),
+      routedBy: new Map([["Back.work", routedBy]]),
+    }),
+  ];
+
+  it.each([
+    [8, 4],
+    [6, 4],
+    [7, 4],
+    [3, 3],
+  ])("have the links that the routing hash gives %i and %i partitions with one key", (front, back) => {
+    const keys = Array.from({ length: 1000 }, (_, key) => key).filter((key) => partitionOf(key, back) === 0);
+    const flushOf = (routedBy: string) =>
+      evaluate(
+        optionsWith(routedBy).map((one, i) => ({ option: one, partitions: [i === 0 ? front : back] })),
+        flushing,
+      ).processes[1]?.flush;
+    expect(flushOf("id")).toBeCloseTo(new Set(keys.map((key) => partitionOf(key, front))).size / 2);
+    expect(flushOf("owner")).toBeCloseTo(front / 2);
+  });
+
+  it("get counts that are multiples of each other if they share a key", () => {
+    const [best] = allocate(
+      optionsWith("id").map((one) => [one]),
+      22,
+      flushing,
+    );
+    expect(best?.choices.map(({ partitions }) => partitions[0])).toEqual([14, 7]);
+  });
 });
 
 it("counts a coordinator for each node, but only with several partitions", () => {

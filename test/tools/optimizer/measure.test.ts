@@ -13,6 +13,8 @@ it("counts the activations, messages and hops of a command, and the same ones ev
   expect(profile.hops).toBe(4);
   expect(voted?.activations).toBeCloseTo(3, 1);
   expect(voted?.senders).toEqual({ Participant: 3 });
+  expect(propose?.sends["Participant.vote"]?.copies).toContainEqual(["id", "id"]);
+  expect(propose?.sends["Participant.vote"]?.copies).not.toContainEqual(["from.id", "id"]);
   expect(propose?.sends["Participant.vote"]).toMatchObject({ messages: expect.closeTo(3, 1) as number, nodes: 3 });
   expect(voted?.columns["id"]).toEqual([]);
   expect(voted?.columns["from.id"]?.map(([, share]) => share.toFixed(2))).toEqual(["0.33", "0.33", "0.33"]);

@@ -123,7 +123,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     protocol,
     existing,
     program,
-    profile: await profile({ ...program, folder: path, version: io.version, usesCache: options.cache }),
+    profile: await profile({ ...program, open, protocol, version: io.version, usesCache: options.cache }),
     machines: machines ?? (options.check && "existing"),
     inFlight,
     oneAddress: options.oneAddress === true,

@@ -11,6 +11,9 @@ export interface RenderOptions {
   readonly colours: Colours;
 }
 
+/** The most unused moves that are shown for a role. `--json` lists all of them. */
+const ALTERNATIVES = 3;
+
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
   const { best, existing, nodes, curve, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
@@ -47,11 +50,9 @@ function outlook({ withMoreMachines: more, best, nodes, curve, budget }: Predict
 }
 
 function renderComponents({ components }: PredictedPlan, { dim }: Colours): string {
-  const rows = components.map(({ role, name, moves, by, partitions, load, microseconds }, i) => [
-    components[i - 1]?.role === role ? "" : role,
-    moves.length === 0
-      ? name
-      : `${name}: ${moves.length > 3 ? `${moves.slice(0, 2).join(", ")} and ${String(moves.length - 2)} more` : moves.join(", ")}`,
+  const rows = components.map(({ role, nodes, name, moves, by, partitions, load, microseconds }, i) => [
+    components[i - 1]?.role === role ? "" : `${role} × ${String(nodes)}`,
+    moves.length === 0 ? name : `${name}: ${abbreviate(moves, ", ")}`,
     by === null ? "" : `by ${by}, into ${String(partitions)}`,
     `${String(Math.round(load * 100))} %`,
     `${microseconds.toFixed(1)} µs`,
@@ -63,6 +64,12 @@ function renderComponents({ components }: PredictedPlan, { dim }: Colours): stri
   );
   const [head = "", ...lines] = renderTable(padded, "  ").split("\n");
   return [dim(head), ...lines].join("\n");
+}
+
+/** Lists up to three items, or else two and the number of the others. */
+function abbreviate(items: readonly string[], separator: string): string {
+  if (items.length <= 3) return items.join(separator);
+  return `${items.slice(0, 2).join(separator)} and ${String(items.length - 2)} more`;
 }
 
 function bottleneckOf(plan: PredictedPlan): string {
@@ -82,7 +89,13 @@ function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
   return [...new Set(unused.map(({ role }) => role))].map((role) => {
     const moves = unused
       .filter((one) => one.role === role)
-      .map((one) => one.moves.map((move) => `\`${move}\``).join(" with "));
+      .slice(0, ALTERNATIVES)
+      .map((one) =>
+        abbreviate(
+          one.moves.map((move) => `\`${move}\``),
+          " with ",
+        ),
+      );
     const why =
       best.components[best.bottleneck]?.role === role
         ? "The machines gain more in this plan."

@@ -73,6 +73,22 @@ export interface Calibration {
   readonly message: number;
   /** One write to a socket, with the wake-up and the read that it causes. */
   readonly flush: number;
+  /** Replaces the shipped prices, so that a benchmark can fit them. */
+  readonly prices?: Prices;
+}
+
+/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush. */
+export interface Prices {
+  readonly message: number;
+  readonly hundredBytes: number;
+  readonly stateOperation: number;
+  readonly timer: number;
+  readonly record: number;
+  /** The costs outside the host, which a profile does not include: framing, encryption, the kernel and the log file. */
+  readonly transportedMessage: number;
+  readonly transportedHundredBytes: number;
+  readonly writtenRecord: number;
+  readonly flush: number;
 }
 
 export interface RoleProfile {
@@ -110,7 +126,11 @@ export interface Traffic {
   readonly messages: number;
   readonly bytes: number;
   readonly nodes: number;
+  /** Pairs of a column of the received message and a column of the sent one that were always equal. */
+  readonly copies: readonly Copy[];
 }
+
+export type Copy = readonly [received: string, sent: string];
 
 /** A value that stays frequent throughout the run, with its share of the messages from 0 to 1. */
 export type HotValue = readonly [value: string | number | boolean, share: number];

@@ -7,14 +7,14 @@ import {
   resumptionOf,
 } from "../../../runtime/index.ts";
 import { median } from "../../bench/statistics.ts";
-import type { HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
+import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
 import { FIRST_MEASURED, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
 const TIMED_COMMANDS = [360, 3000, 30_000];
-const BUDGET_MICROSECONDS = 2.5e6;
+const BUDGET_MICROSECONDS = 2e6;
 /** These lengths are fixed, so that the counts do not vary with the speed of the machine. */
 const COUNTED_COMMANDS = { usual: 3000, expensive: 600 };
 /** Nodes whose times are this close count as equally busy, so that noise does not choose among them. */
@@ -117,6 +117,7 @@ class HandlerCounts {
   readonly totals = { activations: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
   readonly senders = new Map<string, Set<string>>();
   readonly sends = new Map<string, { messages: number; bytes: number; readonly nodes: Set<string> }>();
+  readonly copies = new Map<string, readonly Copy[]>();
   readonly operations = new Map<string, number>();
   readonly paths = new Map<string, number>();
   /** The occurrences of each value of each column, and the first and the last window in which it occurred. */
@@ -198,7 +199,9 @@ class Counter implements Probe {
     // A reply follows the key of its request.
     if (resumptionOf(handler) !== undefined) return;
     counts.totals.keyed++;
-    for (const [column, value] of [["from.id", from.id] as const, ...columnsIn(decodePayload(payload), [])]) {
+    const received = new Map([["from.id", from.id], ...columnsIn(decodePayload(payload), [])]);
+    for (const outgoing of this.#sent) noteCopies(counts.copies, received, outgoing);
+    for (const [column, value] of received) {
       const values = entry(counts.columns, column, () => new Map());
       const seen = entry(values, value, () => ({ count: 0, first: this.#window, last: 0 }));
       seen.count++;
@@ -215,10 +218,11 @@ class Counter implements Probe {
         microseconds: times.get(name) ?? 0,
         bytes: per(bytes),
         senders: record(counts.senders, ({ size }) => size),
-        sends: record(counts.sends, (one) => ({
+        sends: record(counts.sends, (one, message) => ({
           messages: per(one.messages),
           bytes: per(one.bytes),
           nodes: one.nodes.size,
+          copies: counts.copies.get(message) ?? [],
         })),
         operations: record(counts.operations, per),
         timers: per(timers),
@@ -238,6 +242,23 @@ class Counter implements Probe {
       };
     });
   }
+}
+
+/** Keeps the pairs of columns that are equal in this message too. */
+function noteCopies(
+  copies: Map<string, readonly Copy[]>,
+  received: ReadonlyMap<string, Value>,
+  { destination, handler, payload }: Outgoing,
+): void {
+  const message = `${destination.role}.${handler}`;
+  const known = copies.get(message);
+  if (known?.length === 0) return;
+  const sent = new Map(columnsIn(decodePayload(payload), []));
+  const pairs = known ?? [...received.keys()].flatMap((from) => [...sent.keys()].map((to): Copy => [from, to]));
+  copies.set(
+    message,
+    pairs.filter(([from, to]) => received.get(from) === sent.get(to)),
+  );
 }
 
 function columnsIn(value: unknown, path: readonly string[]): readonly (readonly [string, Value])[] {

@@ -64,6 +64,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     ownership: { about: "cost of the run-time ownership check", command: tsx("bench/ownershipCost.ts") },
     paxos: { about: "Multi-Paxos compared with a hand-written version", command: tsx("bench/handWrittenPaxos.ts") },
+    prices: {
+      about: "fits the optimizer's prices to the stored results of `all`",
+      command: tsx("bench/optimizer/prices.ts"),
+    },
     replay: {
       about:
         "CPU time per command of each component, replayed alone; takes samples/paxos, samples/paxos-batched or samples/pbft",

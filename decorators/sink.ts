@@ -1,4 +1,5 @@
 /** Sinks: objects that handlers write to, and from which nothing comes back. */
+import { ambient } from "./ambient.ts";
 
 declare const IS_SINK: unique symbol;
 
@@ -18,8 +19,8 @@ const MUTED = Symbol.for("riven.sinks.muted");
 /** The key under which a sink gives its object to another sink, as in `log.info.bind(log)`. */
 const TARGET = Symbol.for("riven.sinks.target");
 
-/** Deeper data is cut off, which also ends a cycle. */
-const MAX_DEPTH = 16;
+/** Deeper data is cut off, so that copying it cannot overflow the stack. */
+const MAX_DEPTH = 100;
 
 /**
  * Wraps a logger or a metric, so that handlers can use it without making it part of the protocol. A read of state that only
@@ -79,7 +80,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
       Reflect.apply(
         method as () => unknown,
         receiver,
-        args.map((arg) => copy(arg, 0)),
+        args.map((arg) => copy(arg)),
       ),
     );
   return new Proxy((...args: unknown[]) => wrap(apply(args), undefined), {
@@ -95,41 +96,70 @@ function wrap(target: unknown, receiver: unknown): unknown {
     },
     has: (method, name) => name === TARGET || name in method,
     set(_, name, value) {
-      attempt((object) => Reflect.set(object, name, copy(value, 0)));
+      attempt((object) => Reflect.set(object, name, copy(value)));
       return true;
     },
   });
 }
 
-/** Copies data without running any code of the objects that hold it. An instance of a class becomes a record. */
-function copy(value: unknown, depth: number): unknown {
-  if (depth > MAX_DEPTH) return undefined;
-  if (typeof value === "function") return Reflect.get(value, TARGET);
-  if (typeof value !== "object" || value === null) return value;
-  const inner = (part: unknown): unknown => copy(part, depth + 1);
-  if (Array.isArray(value)) return value.map(inner);
-  if (value instanceof Map) return new Map([...value].map(([key, entry]) => [inner(key), inner(entry)]));
-  if (value instanceof Set) return new Set([...value].map(inner));
-  if (value instanceof Date) return new Date(value.getTime());
-  if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
+/** Copies data without running any code of the objects that hold it. An instance keeps only the name of its class. */
+function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): unknown {
+  if (typeof given === "function") return Reflect.get(given, TARGET);
+  if (typeof given !== "object" || given === null) return given;
+  if (depth > MAX_DEPTH) return "[nested too deeply]";
+  if (copies.has(given)) return copies.get(given);
+  const inner = (part: unknown): unknown => copy(part, copies, depth + 1);
+  const remember = <T>(created: T): T => (copies.set(given, created), created);
+  if (Array.isArray(given)) return Object.assign(remember([]), given.map(inner), { length: given.length });
+  if (given instanceof Map) {
+    const map = remember(new Map());
+    for (const [key, entry] of given) map.set(inner(key), inner(entry));
+    return map;
+  }
+  if (given instanceof Set)
+    return [...given].reduce<Set<unknown>>((set, one) => set.add(inner(one)), remember(new Set()));
+  if (given instanceof Date) return new Date(given.getTime());
+  if (given instanceof RegExp) return new RegExp(given);
+  if (given instanceof URL) return new URL(given.href);
+  if (ArrayBuffer.isView(given) && "slice" in given) return Uint8Array.prototype.slice.call(given);
+  // The runtime may have turned the properties of an instance into accessors.
+  const isRecord = Object.getPrototypeOf(given) === Object.prototype;
+  const value = isRecord ? given : ((ambient.plainView?.(given) ?? given) as object);
   // The method may hide secrets, and cannot run here, so the sink gets none of the properties.
-  if ("toJSON" in value) return value instanceof Error ? copyError(value) : "[an object with toJSON]";
-  const entries = Object.keys(value).flatMap((name) =>
-    isAccessor(value, name) ? [] : [[name, inner(Reflect.get(value, name))] as const],
-  );
-  return Object.assign(value instanceof Error ? copyError(value) : {}, Object.fromEntries(entries));
+  const isWithheld = "toJSON" in value;
+  if (isWithheld && !(value instanceof Error)) return "[an object with toJSON: log the method's result instead]";
+  const result = remember(isRecord ? {} : namesakeOf(value));
+  copies.set(value, result);
+  const hidden = value instanceof Error ? ["name", "message", "stack", ...(isWithheld ? [] : ["cause", "errors"])] : [];
+  const visible = new Set(isWithheld ? [] : Object.keys(value));
+  for (const name of new Set([...visible, ...hidden.filter((one) => one in value)])) {
+    // Newer engines keep the stack of an error behind an accessor.
+    const part =
+      isAccessor(value, name) && !(name === "stack" && hidden.includes(name))
+        ? "[Getter]"
+        : inner(Reflect.get(value, name));
+    Object.defineProperty(result, name, {
+      value: part,
+      enumerable: visible.has(name),
+      configurable: true,
+      writable: true,
+    });
+  }
+  return result;
 }
 
-/** Loggers recognise an error by its class, and print its message and stack. */
-function copyError(error: Error): Error {
-  const own = (name: string): unknown =>
-    isAccessor(error, name) ? undefined : copy(Reflect.get(error, name), MAX_DEPTH);
-  const hidden = (name: string): PropertyDescriptor => ({ value: own(name), configurable: true, writable: true });
-  return Object.defineProperties(new Error(), {
-    name: hidden("name"),
-    message: hidden("message"),
-    stack: hidden("stack"),
-  });
+const namesakes = new WeakMap<object, new () => object>();
+
+/** Creates an object whose class has the same name and no code. Loggers print that name, and recognise errors by their base. */
+function namesakeOf(instance: object): object {
+  const prototype = Object.getPrototypeOf(instance) as object | null;
+  if (prototype === null) return Object.create(null) as object;
+  const base: new () => object = instance instanceof Error ? Error : Object;
+  const namesake =
+    namesakes.get(prototype) ??
+    Object.defineProperty(class extends base {}, "name", { value: prototype.constructor.name });
+  namesakes.set(prototype, namesake);
+  return new namesake();
 }
 
 function isAccessor(object: object | null, name: string): boolean {

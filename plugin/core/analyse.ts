@@ -33,6 +33,7 @@ import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithState,
+  comparedConstants,
   heldClasses,
   identitiesLostByRecovery,
   objectsByField,
@@ -115,6 +116,8 @@ export interface AnalysedRole {
   readonly classes: readonly HeldClass[];
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
+  /** The comparisons that may take a view of a constant for another object. */
+  readonly comparedConstants: readonly Span[];
   readonly handlers: ReadonlyMap<string, Analysed>;
   /** Those of the whole program. */
   readonly decorators: World["decorators"];
@@ -403,6 +406,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),
+      comparedConstants: comparedConstants(instance, durable),
       opaque: [
         ...started,
         ...untracked,

@@ -410,6 +410,13 @@ const entries = {
     label: "another component writes the same object",
     help: "move the handlers together, or keep the two parts in two durable fields.",
   },
+  RVN184: {
+    name: "constant-compared",
+    severity: "warning",
+    group: "language",
+    label: "this may find no match, although the state holds the constant",
+    help: "compare a property that identifies the constant, such as its name, or store that property instead.",
+  },
   RVN185: {
     name: "opaque-role",
     severity: "warning",

@@ -201,9 +201,9 @@ export class Continuations {
     return ((rawOf(value) ?? value) as { readonly then?: unknown }).then;
   }
 
-  /** Announces a value that a reaction receives from a promise. */
-  receive(value: unknown): void {
-    if (typeof value === "object" && value !== null) this.held?.receive(value);
+  /** Returns what a reaction receives for the value of a promise. */
+  receive(value: unknown): unknown {
+    return typeof value === "object" && value !== null && this.held !== undefined ? this.held.receive(value) : value;
   }
 
   /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */

@@ -10,6 +10,7 @@ import type { Change, ChangeListener, StateTracker } from "../state/membraneTrac
 import { rawOf } from "../state/membraneViews.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
+import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 
 /** A suspended activation. */
@@ -63,9 +64,24 @@ export class HeldState {
     });
   }
 
-  /** Prepares for a value that has waited in a promise, and may belong to the state. */
-  receive(value: object): void {
-    if (this.#pins.get(value)?.view === value) this.#watch(value);
+  /**
+   * Returns what a reaction receives for a value that has waited in a promise. The value, or parts of it, may have entered
+   * the state since, and handlers may by now know them by views.
+   */
+  receive(value: object): unknown {
+    const tracker = this.#tracker;
+    if (tracker.held === undefined) return value;
+    if (this.#pins.has(value)) return tracker.lendAgain(value);
+    const locals = new Set([value]);
+    for (const local of locals) {
+      if (!isContainer(local) || Object.isFrozen(local) || local instanceof Set) continue;
+      for (const [key, part] of contentOf(local)) {
+        if (!isContainer(part)) continue;
+        if (this.#pins.has(part)) put(local, key, tracker.lendAgain(part));
+        else locals.add(part);
+      }
+    }
+    return value;
   }
 
   /** Turns the changes to the watched containers into entries of the undo log, and removes the views from them. */
@@ -104,12 +120,13 @@ export class HeldState {
       const added = alive.filter((holder) => !earlier.includes(holder));
       this.#pins.set(container, { view, holders: view === container ? [...earlier, ...added] : [] });
       tracker.held = this;
-      if (view === container && this.#needsChanges) for (const { held } of added) held.push(new Weak(container));
+      if (view === container && this.#needsChanges && !Object.isFrozen(container))
+        for (const { held } of added) held.push(new Weak(container));
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;
       // The commit turns an instance with arrow members into a view.
-      if (!Object.isFrozen(container) && !needsAnchor(container)) pin(container, container);
+      if (!needsAnchor(container)) pin(container, container);
       for (const [key, value] of contentOf(container)) {
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
         if (tracker.tracksPaths) tracker.noteHolder(value, container, key as CellStep);
@@ -131,8 +148,7 @@ export class HeldState {
     tracker.lent.remember(container, container);
     if (container instanceof Set) return;
     for (const [key, value] of content) {
-      const view =
-        isContainer(value) && !Object.isFrozen(value) ? tracker.lend(value, container, key as CellStep) : value;
+      const view = isContainer(value) ? tracker.lend(value, container, key as CellStep) : value;
       if (!Object.is(view, value)) put(container, key, view);
     }
   }
@@ -225,6 +241,7 @@ function contentOf(container: object): Content {
 }
 
 function put(container: object, key: unknown, value: unknown): void {
+  if (isFrozenCollection(container)) return;
   if (container instanceof Map) container.set(key, value);
   else if (container instanceof Set) container.add(key);
   else Reflect.set(container, key as PropertyKey, value);

@@ -1,6 +1,9 @@
 /** The replacements for the globals and the members of Node's modules that Riven's loaders bind. */
 import { randomBytes } from "node:crypto";
+import { isProxy } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
+import { rawOf } from "../state/membraneViews.ts";
+import { unobservedView } from "../state/plainView.ts";
 import { timerHandler } from "../wire/reservedHandlers.ts";
 import { running, type Alarm, type Continuations } from "./continuations.ts";
 import { HostedPromise } from "./hostedPromise.ts";
@@ -63,6 +66,12 @@ class Timeout {
     return `timer ${this.#alarm.key}`;
   }
 
+  /** Node would give a number that `clearTimeout` accepts. */
+  [Symbol.toPrimitive](hint: string): string {
+    if (hint === "number") throw new TypeError("A timer of a node has no number. Keep the timer itself instead.");
+    return this.toString();
+  }
+
   get [Symbol.toStringTag](): string {
     return "Timeout";
   }
@@ -110,9 +119,10 @@ function sleep(delay?: number, value?: unknown, options?: { readonly signal?: un
 const now = (): number => running().inputs.now();
 
 /** Creates native dates, so `instanceof` holds in both directions. */
-const HostedDate = new Proxy(Date, {
+const HostedDate: DateConstructor = new Proxy(Date, {
   apply: () => new Date(now()).toString(),
-  construct: (_, args: unknown[]) => Reflect.construct(Date, args.length === 0 ? [now()] : args) as object,
+  construct: (_, args: unknown[], target) =>
+    Reflect.construct(Date, args.length === 0 ? [now()] : args, target === HostedDate ? Date : target) as object,
   get: (target, name): unknown => (name === "now" ? now : Reflect.get(target, name)),
 });
 
@@ -129,6 +139,22 @@ const crypto = {
 
 const performance = { now: (): number => running().inputs.elapsed() };
 
+/** Some of these methods, and the format `%o`, would print the internals of a view. */
+const printing = Object.fromEntries(
+  (["log", "info", "warn", "error", "debug", "dir", "table"] as const).map((name) => [
+    name,
+    (...args: unknown[]): unknown => Reflect.apply(console[name], console, args.map(unobservedView)),
+  ]),
+);
+
+/** A proxy of a frozen container is not frozen itself. */
+const integrity = Object.fromEntries(
+  (["isFrozen", "isSealed", "isExtensible"] as const).map((name) => [
+    name,
+    (value: object): boolean => Object[name](isProxy(value) ? (rawOf(value) ?? value) : value),
+  ]),
+);
+
 /** tools/loader/bindModule.ts lists the same names. */
 export const HOSTED_GLOBALS: object = Object.freeze({
   ...timers,
@@ -138,6 +164,8 @@ export const HOSTED_GLOBALS: object = Object.freeze({
   Math: { random: (): number => running().inputs.draw("random") },
   crypto,
   performance,
+  console: printing,
+  Object: integrity,
   rivenModules: {
     crypto,
     timers,

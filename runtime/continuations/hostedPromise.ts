@@ -198,10 +198,9 @@ export class HostedPromise {
     this.#host.enqueue(origin, () => {
       if (typeof handler !== "function")
         return state === "fulfilled" ? derived.#resolve(value) : derived.#settle(state, value);
-      this.#host.receive(value);
       let result: unknown;
       try {
-        result = handler(value as never);
+        result = handler(this.#host.receive(value) as never);
       } catch (error) {
         return derived.#settle("rejected", error);
       }

@@ -2,14 +2,15 @@
 import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
-import { plainView } from "./plainView.ts";
+import { plainView } from "../state/plainView.ts";
 
 /** Matches comments and literals, whose text is not code. */
 const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 const NATIVE =
   /(?<![.\w$])(?:await |async (?!\()|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
-/** Matches the functions that would misread the state; see plainView.ts. */
-const READS_INTERNALS = /\b(?:structuredClone|(?:d|isD|notD)eep(?:Strict)?Equal)\b/;
+/** Matches the functions that would misread the state; see runtime/state/plainView.ts. */
+const READS_INTERNALS =
+  /\b(?:structuredClone|(?:d|isD|notD)eep(?:Strict)?Equal|Object\.is(?:Frozen|Sealed|Extensible))\b/;
 const BOUND = /\b__async\d*\(|\.scope\.(?:Promise|set[A-Z]|queueMicrotask)/;
 
 interface Usage {

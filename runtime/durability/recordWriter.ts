@@ -1,13 +1,13 @@
 /** Writes log records, in the format of durableRecord.ts, straight from the state and the undo log. */
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
-import { isImmutable } from "../state/immutable.ts";
 import type { FieldSlot } from "../state/membraneFields.ts";
 import type { ChangeListener, StateActivity } from "../state/membraneTracker.ts";
-import { rawOf, viewOf } from "../state/membraneViews.ts";
+import { isImmutable, rawOf, viewOf } from "../state/membraneViews.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { SmallSet } from "../state/smallSet.ts";
 import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
+import { isOwnAccessor } from "../state/trackedRecord.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { lastRead } from "../wire/codec/lastRead.ts";
@@ -311,7 +311,11 @@ export class RecordWriter implements ChangeListener {
     const plain = Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
     items.value(name === undefined ? plain : CONTAINER.instance);
     items.array(2 * properties.length);
-    for (const property of properties) this.#pair(property, record[property]);
+    for (const property of properties) {
+      if (isOwnAccessor(record, property))
+        throw notPlain(`the accessor ${property}, which only a class keeps after a restart`);
+      this.#pair(property, record[property]);
+    }
     if (name !== undefined) items.value(name);
   }
 
@@ -346,7 +350,7 @@ function storedKindOf(value: object): ObjectKind {
 function currentEntries(raw: Map<unknown, unknown>): ReadonlyMap<unknown, unknown> {
   const view = viewOf(raw);
   const isOverlaid = view instanceof TrackedMap && view.overlay !== undefined;
-  return isOverlaid ? new Map(view.currentKeys().map((key) => [key, view.peek(key)])) : raw;
+  return isOverlaid ? new Map(view.currentEntries()) : raw;
 }
 
 function membersOf(raw: Set<unknown>): readonly unknown[] {

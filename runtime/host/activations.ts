@@ -48,6 +48,14 @@ export interface ActivationParts {
   readonly emit: Emit;
 }
 
+/** An error that a continuation has sent to an asker. */
+class Rejection {
+  constructor(
+    readonly handler: string,
+    readonly error: unknown,
+  ) {}
+}
+
 export class Activations {
   readonly #parts: ActivationParts;
   /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
@@ -118,7 +126,10 @@ export class Activations {
     if (durability !== undefined) durability.commit(messages, activation);
     else if (messages.length > 0) this.#parts.emit(messages, activation);
     if (unhandled === undefined) return result;
-    for (const error of unhandled) this.fail(entry.name, error, false);
+    for (const error of unhandled) {
+      if (error instanceof Rejection) this.fail(error.handler, error.error, false, true);
+      else this.fail(entry.name, error, false);
+    }
     return result ?? this.#completed.shift();
   }
 
@@ -174,7 +185,7 @@ export class Activations {
   #replyLater(request: Request, result: HostedPromise): void {
     const { continuations, outbox } = this.#parts;
     const reject = (error: unknown): void => {
-      continuations.fail(error);
+      continuations.fail(new Rejection(request.ask.message, error));
       outbox.reply(request, { error });
     };
     result.then((value: unknown) => {

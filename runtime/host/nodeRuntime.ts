@@ -303,7 +303,8 @@ export function describeFailure({ instance, handler, error, isRolledBack, isAnsw
   const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
   // The language's own errors are bugs, whose stacks matter. Any other is the handler's way of saying no.
   const isBug = [TypeError, RangeError, ReferenceError, SyntaxError].some((kind) => error instanceof kind);
-  if (isAnswered === true && !isBug) return `${subject} rejected a request, and was rolled back. ${String(error)}`;
+  if (isAnswered === true && !isBug)
+    return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${String(error)}`;
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`

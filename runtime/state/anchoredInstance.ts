@@ -10,6 +10,7 @@ import type { Place } from "./membrane.ts";
 import { interceptLateProperties } from "./membraneFields.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import { forgetView, rawOf, rememberView } from "./membraneViews.ts";
+import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
 
@@ -53,7 +54,7 @@ export function anchor(instance: object, tracker: StateTracker): RawRecord {
   };
   for (const [name, property] of Object.entries(properties))
     if ("value" in property && property.configurable) add(name);
-  Object.defineProperty(instance, VIEWED, { value: raw });
+  printable(Object.defineProperty(instance, VIEWED, { value: raw }));
   interceptLateProperties(instance, { read, add });
   anchors.set(instance, state);
   rememberView(raw, instance);

@@ -1,4 +1,5 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
+import { isProxy } from "node:util/types";
 import { BOUND } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
@@ -7,10 +8,10 @@ import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
-import { isImmutable } from "./immutable.ts";
 import { pathsTo, replaceIn, type Holder } from "./membranePaths.ts";
 import { settle } from "./membraneSettle.ts";
 import {
+  isImmutable,
   isPlainRecord,
   LentViews,
   quickViewOf,
@@ -149,7 +150,15 @@ export class StateTracker implements WatchedState {
     if (held !== undefined) return held;
     if (place?.holds(value) === true) return this.lendAt(value, holder, place);
     if (this.isCompiled) return value;
-    return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder);
+    return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder, key);
+  }
+
+  /** Returns the handler's view of a container of the state that it has not reached through a holder. */
+  lendAgain(value: object): unknown {
+    if (this.fresh.has(value)) return value;
+    return (
+      this.held?.lend(value) ?? quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, value, undefined)
+    );
   }
 
   /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
@@ -162,13 +171,16 @@ export class StateTracker implements WatchedState {
   }
 
   /** Lends a container that has no view in this activation yet. */
-  private lendOther(value: object, holder: object): object {
+  private lendOther(value: object, holder: object, key: CellStep): unknown {
     if (!this.tracksPaths && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen = this.opensRecords && !this.tracksPaths && !isLattice(holder) && this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
+    // A frozen container keeps the views with which it was created, and a getter returns views.
+    const raw = rawOf(value);
+    if (raw !== undefined && isProxy(value)) return this.lend(raw, holder, key);
     return viewOf(value) ?? this.wrap(value, holder);
   }
 

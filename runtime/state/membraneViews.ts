@@ -1,12 +1,13 @@
 /** Associates containers with their views. */
 import { BOUND } from "../../decorators/binding.ts";
+import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 
 /**
  * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and the property is not
  * enumerable.
  */
-const VIEW = Symbol("riven.view");
+export const VIEW = Symbol("riven.view");
 type Viewed = { [VIEW]?: object };
 
 /** The views of lattices and of non-extensible collections. */
@@ -26,6 +27,11 @@ export function quickViewOf(raw: object): object | undefined {
 /** Returns the container behind a view, or undefined if `value` is not a view. */
 export function rawOf(value: object): object | undefined {
   return (value as { readonly [VIEWED]?: object })[VIEWED] ?? lattices.get(value);
+}
+
+/** Returns the key under which a collection stores a value. The views of an object differ between activations. */
+export function keyOf(value: unknown): unknown {
+  return typeof value === "object" && value !== null ? (rawOf(value) ?? value) : value;
 }
 
 export function isView(value: object): boolean {
@@ -98,4 +104,29 @@ export class LentViews {
       this.#views.pop();
     }
   }
+}
+
+/** The number of properties that may still be inspected. The budget is small because the test runs on every access. */
+let budget = 0;
+
+/**
+ * Tests whether a value is a small, deeply frozen record, as those from messages are. Such a record needs no view.
+ * Collections and bytes never qualify, nor does a record with an explicitly undefined property, which no message contains.
+ */
+export function isImmutable(value: object): boolean {
+  if (lastRead.indexOf(value) >= 0) return true;
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  budget = FEW_PROPERTIES;
+  return isFrozenThroughout(value);
+}
+
+function isFrozenThroughout(record: object): boolean {
+  if (!Object.isFrozen(record)) return false;
+  for (const name in record) {
+    const value = (record as Readonly<Record<string, unknown>>)[name];
+    if (--budget < 0 || value === undefined) return false;
+    if (typeof value !== "object" || value === null) continue;
+    if (Object.getPrototypeOf(value) !== Object.prototype || !isFrozenThroughout(value)) return false;
+  }
+  return true;
 }

@@ -2,16 +2,12 @@
  * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
  * which is cheaper than a proxy trap on every property access.
  */
-import { isImmutable } from "./immutable.ts";
 import type { Change } from "./membraneTracker.ts";
-import { rawOf } from "./membraneViews.ts";
-import { Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
+import { isImmutable, rawOf } from "./membraneViews.ts";
+import { CANNOT_FREEZE, Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;
-
-const FROZEN =
-  "A record in the state cannot be frozen or sealed, because that cannot be rolled back. Freeze a copy instead.";
 
 /** The subset of `StateTracker` that open records need. */
 export interface RecordTracker {
@@ -48,7 +44,7 @@ export class OpenRecords {
     if (holdsCollections) {
       for (const name in record) {
         const value = record[name];
-        if (isCollection(value)) record[name] = tracker.lend(value, record, name);
+        if (isCollection(value)) replace(record, name, value, tracker.lend(value, record, name));
       }
     }
     this.#records.push(record);
@@ -64,7 +60,7 @@ export class OpenRecords {
   close(tracker: RecordTracker): void {
     for (const [index, record] of this.#records.entries()) {
       const content = this.#contents[index] ?? [];
-      if (!Object.isExtensible(record)) throw new TypeError(FROZEN);
+      if (!Object.isExtensible(record)) throw new TypeError(CANNOT_FREEZE);
       if (hasNames(record, content)) closeRecord(record, content, tracker);
       else closeRestructured(record, content, tracker);
     }
@@ -81,7 +77,7 @@ export class OpenRecords {
       const content = this.#contents[index] ?? [];
       if (Object.isExtensible(record)) restoreRecord(record, content);
       else if (!holds(record, content))
-        throw new Error(`${FROZEN} A failed activation modified it before freezing it.`);
+        throw new Error(`${CANNOT_FREEZE} A failed activation modified it before freezing it.`);
     }
     this.#clear();
   }
@@ -92,6 +88,11 @@ export class OpenRecords {
       this.#contents.pop();
     }
   }
+}
+
+/** Exchanges a container and its view. The property may be a getter, which cannot be assigned. */
+function replace(record: RawRecord, name: string, now: unknown, next: unknown): void {
+  if (!Object.is(now, next)) Reflect.set(record, name, next);
 }
 
 function isCollection(value: unknown): value is object {
@@ -125,9 +126,9 @@ function closeRecord(record: RawRecord, content: readonly unknown[], tracker: Re
     at += 2;
     if (Object.is(now, before)) continue;
     if (isViewOf(now, before)) {
-      record[name] = before;
+      replace(record, name, now, before);
     } else {
-      record[name] = tracker.adopt(now, record, name);
+      replace(record, name, now, tracker.adopt(now, record, name));
       tracker.record(new Overwritten(record, name, before));
     }
   }
@@ -141,7 +142,7 @@ function closeRestructured(record: RawRecord, content: readonly unknown[], track
     const now = record[name];
     const held = before.get(name);
     if (Object.is(now, held)) continue;
-    record[name] = isViewOf(now, held) ? held : tracker.adopt(now, record, name);
+    replace(record, name, now, isViewOf(now, held) ? held : tracker.adopt(now, record, name));
   }
   tracker.record(new Restructured(record, content));
 }

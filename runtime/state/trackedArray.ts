@@ -2,7 +2,8 @@
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
-import { printable } from "./trackedRecord.ts";
+import { printable } from "./plainView.ts";
+import { REFUSING_TRAPS } from "./trackedRecord.ts";
 
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {
@@ -118,18 +119,6 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     return true;
   }
 
-  defineProperty(): boolean {
-    return false;
-  }
-
-  setPrototypeOf(): boolean {
-    return false;
-  }
-
-  preventExtensions(): boolean {
-    return false;
-  }
-
   private setLength(value: unknown): boolean {
     const { raw, tracker } = this;
     this.place?.whole();
@@ -157,6 +146,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, false);
   }
 }
+Object.assign(TrackedArray.prototype, REFUSING_TRAPS);
 
 /** Returns the array index that a property name denotes, or -1. */
 export function indexOf(property: string | symbol): number {

@@ -1,8 +1,11 @@
 /** The common base of the Map and Set views. */
+import { inspect } from "node:util";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { Place } from "./membrane.ts";
 import type { StateTracker } from "./membraneTracker.ts";
+import { keyOf } from "./membraneViews.ts";
+import { printable, unobservedView } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 
 export type RawCollection = Map<unknown, unknown> | Set<unknown>;
@@ -15,15 +18,29 @@ export interface Overlay<C extends RawCollection> {
   readonly removed: SmallSet<unknown>;
   /** Entries that follow those of the raw collection. It starts as the frozen {@link TrackedCollection.noTail}. */
   tail: C;
+  /** The iterators that have reached the tail. A continuation may resume one after the commit. */
+  iterators: CollectionIterator<unknown>[] | undefined;
 }
 
 const ITERATOR_PROTOTYPE: unknown = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]()));
 
-/**
- * Views do not extend Map or Set, because code that bypasses their methods, such as `structuredClone`, would silently
- * see an empty collection instead of throwing. {@link impersonate} makes `instanceof` hold.
- */
-export abstract class TrackedCollection<C extends RawCollection = RawCollection> {
+/** The only native entry of a view. Code that bypasses the view's methods to clone it fails with this text. */
+const BYPASSED = Symbol(
+  "This collection is a view of a role's state. Pass a copy, such as new Map(view) or new Set(view).",
+);
+
+/** Creates a native Map or Set, because libraries such as lodash recognise a collection by its internal slots. */
+// oxlint-disable-next-line typescript/no-extraneous-class -- a class cannot extend either of two classes
+class NativeCollection {
+  constructor(raw: RawCollection) {
+    const isMap = raw instanceof Map;
+    const view = Reflect.construct(isMap ? Map : Set, [], new.target) as RawCollection;
+    return isMap ? Map.prototype.set.call(view, BYPASSED, BYPASSED) : Set.prototype.add.call(view, BYPASSED);
+  }
+}
+
+/** {@link impersonate} makes `instanceof` hold. */
+export abstract class TrackedCollection<C extends RawCollection = RawCollection> extends NativeCollection {
   // A collection has no properties of its own, so `JSON.stringify` and `Object.keys` must find none.
   readonly #raw: C;
   readonly #tracker: StateTracker;
@@ -31,6 +48,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   #place: Place | undefined = undefined;
 
   constructor(raw: C, tracker: StateTracker) {
+    super(raw);
     this.#raw = raw;
     this.#tracker = tracker;
   }
@@ -75,14 +93,16 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return size;
   }
 
-  has(key: unknown): boolean {
+  has(given: unknown): boolean {
+    const key = keyOf(given);
     this.place?.entry(key, false);
     const { tracker } = this;
     if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
     return this.contains(key);
   }
 
-  delete(key: unknown): boolean {
+  delete(given: unknown): boolean {
+    const key = keyOf(given);
     this.place?.entry(key, false)?.write();
     const { tracker, raw } = this;
     const present = this.contains(key);
@@ -110,6 +130,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#overlay = undefined;
     for (const key of overlay.removed) this.raw.delete(key);
     if (overlay.tail !== this.noTail) this.moveTail(overlay.tail);
+    if (overlay.iterators !== undefined) for (const one of overlay.iterators) CollectionIterator.leaveTail(one);
   }
 
   dropOverlay(): void {
@@ -134,6 +155,11 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return [...[...raw.keys()].filter((key) => !overlay.removed.has(key)), ...overlay.tail.keys()];
   }
 
+  /** Lists the entries in the same way. Only a map has meaningful values. */
+  currentEntries(): (readonly [unknown, unknown])[] {
+    return this.currentKeys().map((key) => [key, this.contentOf(key)]);
+  }
+
   protected noteInsertion(key: unknown, value: unknown): void {
     this.tracker.noteWrite(this.raw, key as CellStep, value);
     this.tracker.noteWriteOf(this.raw, "size", this.currentSize(), true);
@@ -141,19 +167,18 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   /** Iterates live, like Map and Set: entries added during the iteration are visited, and removed ones are skipped. */
-  protected iterate<T>(project: (key: unknown) => T): CollectionIterator<T> {
+  protected iterate<T>(method: IteratingMethod, project: (key: unknown) => T): CollectionIterator<T> {
     this.place?.whole();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
-    return new CollectionIterator(
-      this.raw.keys(),
-      (key) => this.overlay?.removed.has(key) === true,
-      () => this.overlay?.tail.keys(),
-      (key) => {
-        this.place?.entry(key, false);
-        if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
-        return project(key);
-      },
-    );
+    return new CollectionIterator(this, method, (key) => {
+      this.place?.entry(key, false);
+      if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
+      return project(key);
+    });
+  }
+
+  protected lendKey(key: unknown): unknown {
+    return this.tracker.lend(key, this.raw, undefined);
   }
 
   private noteRemoval(key: unknown): void {
@@ -174,51 +199,87 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   private startOverlay(): Overlay<C> {
     if (Object.isFrozen(this.raw)) this.raw.clear(); // a received collection throws a helpful error
-    this.#overlay = { removed: new SmallSet(), tail: this.noTail };
+    this.#overlay = { removed: new SmallSet(), tail: this.noTail, iterators: undefined };
     this.tracker.recordOverlay(this);
     return this.#overlay;
   }
 }
 
+type IteratingMethod = "keys" | "values" | "entries";
+
 /** Iterates over a collection and then its tail. Like a native iterator, it can be resumed after a `break`. */
 export class CollectionIterator<T> implements IterableIterator<T> {
-  private inTail = false;
+  readonly #collection: TrackedCollection;
+  readonly #method: IteratingMethod;
+  readonly #project: (key: unknown) => T;
+  #keys: IterableIterator<unknown> | undefined;
+  #inTail = false;
+  #count = 0;
 
-  constructor(
-    private keys: Iterator<unknown> | undefined,
-    private readonly isRemoved: (key: unknown) => boolean,
-    private readonly tail: () => Iterator<unknown> | undefined,
-    private readonly project: (key: unknown) => T,
-  ) {}
+  constructor(collection: TrackedCollection, method: IteratingMethod, project: (key: unknown) => T) {
+    this.#collection = collection;
+    this.#method = method;
+    this.#project = project;
+    this.#keys = collection.raw.keys();
+  }
 
   next(): IteratorResult<T, undefined> {
-    while (this.keys !== undefined) {
-      const step = this.keys.next();
+    while (this.#keys !== undefined) {
+      const step = this.#keys.next();
+      const { overlay } = this.#collection;
       if (step.done === true) {
-        this.keys = this.inTail ? undefined : this.tail();
-        this.inTail = true;
-      } else if (this.inTail || !this.isRemoved(step.value)) {
-        return { done: false, value: this.project(step.value) };
+        this.#keys = this.#inTail ? undefined : overlay?.tail.keys();
+        if (!this.#inTail && overlay !== undefined && overlay.tail.size > 0) (overlay.iterators ??= []).push(this);
+        this.#inTail = true;
+      } else if (this.#inTail || overlay?.removed.has(step.value) !== true) {
+        this.#count++;
+        return { value: this.#project(step.value), done: false };
       }
     }
-    return { done: true, value: undefined };
+    return { value: undefined, done: true };
+  }
+
+  /** Moves an iterator to the same position in the raw collection, to whose end the tail has just been moved. */
+  static leaveTail(iterator: CollectionIterator<unknown>): void {
+    if (iterator.#keys === undefined) return;
+    const { raw } = iterator.#collection;
+    const visited = raw.size - [...iterator.#keys].length;
+    iterator.#keys = skip(raw.keys(), visited);
+    iterator.#inTail = false;
   }
 
   [Symbol.iterator](): this {
     return this;
   }
+
+  get [Symbol.toStringTag](): string {
+    return this.#collection instanceof Map ? "Map Iterator" : "Set Iterator";
+  }
+
+  [inspect.custom](): IterableIterator<unknown> {
+    return skip((unobservedView(this.#collection) as RawCollection)[this.#method](), this.#count);
+  }
 }
 Object.setPrototypeOf(CollectionIterator.prototype, ITERATOR_PROTOTYPE as object);
+Reflect.deleteProperty(CollectionIterator.prototype, "constructor"); // a native iterator has none of its own
 
-/**
- * Makes the instances of `view` pass `instanceof original`. Methods that the view lacks resolve to the native ones,
- * which throw.
- */
+function skip(iterator: IterableIterator<unknown>, count: number): IterableIterator<unknown> {
+  for (let skipped = 0; skipped < count; skipped++) iterator.next();
+  return iterator;
+}
+
+/** Makes the instances of `view` pass `instanceof original`. A method of a newer engine that the view lacks throws. */
 export function impersonate(
   view: { readonly prototype: TrackedCollection },
   original: MapConstructor | SetConstructor,
 ): void {
-  const shared = Object.getOwnPropertyDescriptors(TrackedCollection.prototype);
-  Object.setPrototypeOf(view.prototype, Object.create(original.prototype, shared) as object);
+  const lacking = Object.getOwnPropertyNames(original.prototype).map((name) => {
+    const value = (): never => {
+      throw new TypeError(`A ${original.name} in the state does not support ${name}. Use its other methods.`);
+    };
+    return [name, { value, writable: true, configurable: true }] as const;
+  });
+  const shared = { ...Object.fromEntries(lacking), ...Object.getOwnPropertyDescriptors(TrackedCollection.prototype) };
+  Object.setPrototypeOf(printable(view.prototype), Object.create(original.prototype, shared) as object);
   Object.defineProperty(view.prototype, "constructor", { value: original });
 }

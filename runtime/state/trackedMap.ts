@@ -1,7 +1,7 @@
 /** The view of a Map in the state. */
-import { inspect } from "node:util";
 import { frozenMap } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
+import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { impersonate, TrackedCollection, type CollectionIterator, type Overlay } from "./trackedCollection.ts";
 
@@ -48,7 +48,8 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     return overlay.tail.has(key) ? overlay.tail.get(key) : overlay.removed.has(key) ? undefined : raw.get(key);
   }
 
-  get(key: unknown): unknown {
+  get(given: unknown): unknown {
+    const key = keyOf(given);
     const { tracker } = this;
     const place = this.place?.entry(key, false);
     const value = this.overlay === undefined ? this.raw.get(key) : this.peek(key);
@@ -56,8 +57,9 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     return typeof value === "object" && value !== null ? tracker.lend(value, this.raw, key as CellStep, place) : value;
   }
 
-  set(key: unknown, value: unknown): this {
+  set(given: unknown, value: unknown): this {
     const { tracker, raw } = this;
+    const key = typeof given === "object" ? tracker.adopt(given, raw, undefined) : given;
     this.place?.entry(key, false)?.write(this.peek(key), value);
     const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;
     if (this.overlay !== undefined) return this.setWithOverlay(key, next, this.overlay);
@@ -79,15 +81,15 @@ export class TrackedMap extends TrackedCollection<RawMap> {
   }
 
   keys(): CollectionIterator<unknown> {
-    return this.iterate((key) => key);
+    return this.iterate("keys", (key) => this.lendKey(key));
   }
 
   values(): CollectionIterator<unknown> {
-    return this.iterate((key) => this.lendAt(key));
+    return this.iterate("values", (key) => this.lendAt(key));
   }
 
   entries(): CollectionIterator<[unknown, unknown]> {
-    return this.iterate((key) => [key, this.lendAt(key)]);
+    return this.iterate("entries", (key) => [this.lendKey(key), this.lendAt(key)]);
   }
 
   [Symbol.iterator](): CollectionIterator<[unknown, unknown]> {
@@ -96,11 +98,6 @@ export class TrackedMap extends TrackedCollection<RawMap> {
 
   forEach(visit: (value: unknown, key: unknown, map: this) => void, thisValue?: unknown): void {
     for (const [key, value] of this.entries()) visit.call(thisValue, value, key, this);
-  }
-
-  /** Shows the entries to `console.log` without notifying the observer. */
-  [inspect.custom](): RawMap {
-    return new Map(this.currentKeys().map((key) => [key, this.peek(key)]));
   }
 
   protected override contentOf(key: unknown): unknown {

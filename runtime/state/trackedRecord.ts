@@ -1,8 +1,9 @@
 /** The view of a record or of an instance of a class in the state. */
-import { inspect } from "node:util";
+import { isNativeError } from "node:util/types";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
+import { isStack, printable } from "./plainView.ts";
 
 export type RawRecord = Record<string, unknown>;
 
@@ -29,7 +30,9 @@ export class Overwritten implements Change {
   ) {}
 
   undo(): void {
-    define(this.record, this.name, this.previous);
+    // Only the value is restored, because the property may be sealed or hidden. What an accessor reads has its own entry.
+    const { record, name, previous } = this;
+    if (!isOwnAccessor(record, name)) Reflect.defineProperty(record, name, { value: previous });
   }
 
   report(to: ChangeListener): void {
@@ -81,8 +84,14 @@ export class Restructured implements Change {
 
 /** Replaces a record's properties with `content`, a list of alternating names and values. */
 export function restoreRecord(record: RawRecord, content: readonly unknown[]): void {
+  const properties = new Map(Object.entries(Object.getOwnPropertyDescriptors(record)));
   for (const name of Object.keys(record)) Reflect.deleteProperty(record, name);
-  for (let at = 0; at < content.length; at += 2) define(record, String(content[at]), content[at + 1]);
+  for (let at = 0; at < content.length; at += 2) {
+    const name = String(content[at]);
+    const property = properties.get(name);
+    if (property === undefined || "value" in property) define(record, name, content[at + 1]);
+    else Reflect.defineProperty(record, name, property);
+  }
 }
 
 /** Defines an own property. An assignment to `__proto__` would set the prototype instead. */
@@ -98,13 +107,26 @@ function isAccessor(object: object | null, name: string): boolean {
     : !("value" in property);
 }
 
-/** Lets `inspect` print the container behind a proxy. It would otherwise bypass the traps, and print the empty target. */
-export function printable<T extends object>(target: T): T {
-  function value(this: { readonly [VIEWED]?: object }): unknown {
-    return this[VIEWED];
-  }
-  return Object.defineProperty(target, inspect.custom, { value, configurable: true });
+export function isOwnAccessor(object: object, name: string): boolean {
+  const property = Object.getOwnPropertyDescriptor(object, name);
+  return property !== undefined && !("value" in property);
 }
+
+export const CANNOT_FREEZE =
+  "An object in the state cannot be frozen or sealed, because that cannot be rolled back. Freeze a copy instead.";
+
+/** The traps for the changes that the undo log cannot hold. */
+export const REFUSING_TRAPS: ProxyHandler<object> = {
+  defineProperty(): never {
+    throw new TypeError("Object.defineProperty on the state cannot be rolled back. Assign the property instead.");
+  },
+  setPrototypeOf(): never {
+    throw new TypeError("A change of prototype in the state cannot be rolled back. Store a new object instead.");
+  },
+  preventExtensions(): never {
+    throw new TypeError(CANNOT_FREEZE);
+  },
+};
 
 /** All proxies with one prototype can share one target, because no trap modifies it. */
 const STAND_IN = printable<RawRecord>({});
@@ -139,19 +161,15 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   get(_target: RawRecord, name: string | symbol, view?: object): unknown {
     const { raw, tracker } = this;
     if (name === VIEWED) return raw;
-    if (typeof name === "symbol" || this.isMember(name)) return Reflect.get(raw, name, view);
+    if (typeof name === "symbol")
+      return name === Symbol.toStringTag && isNativeError(raw) ? "Error" : Reflect.get(raw, name, view);
+    if (this.isMember(name)) return Reflect.get(raw, name, view);
     const place = this.placeToRead(name);
-    if (tracker.observer === undefined) {
-      const held = raw[name];
-      if (typeof held !== "object" || held === null) return held; // own or inherited
-    }
-    if (!Object.hasOwn(raw, name)) {
-      if (tracker.observer !== undefined) tracker.noteRead(raw, name, undefined);
-      return Reflect.get(raw, name);
-    }
-    const value = raw[name];
-    if (tracker.observer !== undefined) tracker.noteRead(raw, name, value);
-    return tracker.lend(value, raw, name, place);
+    const value: unknown = Reflect.get(raw, name, isStack(raw, name) ? raw : view);
+    if (tracker.observer === undefined && (typeof value !== "object" || value === null)) return value;
+    const isOwn = Object.hasOwn(raw, name);
+    if (tracker.observer !== undefined) tracker.noteRead(raw, name, isOwn ? value : undefined);
+    return isOwn ? tracker.lend(value, raw, name, place) : value;
   }
 
   has(_target: RawRecord, name: string | symbol): boolean {
@@ -171,17 +189,21 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   getOwnPropertyDescriptor(target: RawRecord, name: string | symbol): PropertyDescriptor | undefined {
-    if (typeof name === "symbol") return undefined;
-    this.placeToRead(name);
-    if (!Object.hasOwn(this.raw, name)) return undefined;
-    const enumerable = Object.prototype.propertyIsEnumerable.call(this.raw, name);
-    return { value: this.get(target, name), writable: true, enumerable, configurable: true };
+    const { raw } = this;
+    if (typeof name === "string") this.placeToRead(name);
+    const property = Object.getOwnPropertyDescriptor(raw, name);
+    if (property === undefined) return undefined;
+    // The target lacks the property, so the engine accepts only a configurable one.
+    property.configurable = true;
+    if ("value" in property) property.value = this.get(target, name);
+    return property;
   }
 
   set(_target: RawRecord, name: string | symbol, value: unknown, view?: object): boolean {
     if (typeof name === "symbol") throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
     const { raw, tracker } = this;
-    if (this.isMember(name) && isAccessor(raw, name)) return Reflect.set(raw, name, value, view);
+    if (this.isMember(name) ? isAccessor(raw, name) : isOwnAccessor(raw, name))
+      return Reflect.set(raw, name, value, isStack(raw, name) ? raw : view);
     this.place?.entry(name, true)?.write(Object.hasOwn(raw, name) ? raw[name] : undefined, value);
     const next = tracker.adopt(value, raw, name);
     return Object.hasOwn(raw, name) ? this.overwrite(name, next) : this.insert(name, next);
@@ -199,18 +221,6 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     tracker.record(change);
     this.noteEntry(name, undefined);
     return true;
-  }
-
-  defineProperty(): boolean {
-    return false;
-  }
-
-  setPrototypeOf(): boolean {
-    return false;
-  }
-
-  preventExtensions(): boolean {
-    return false;
   }
 
   private isMember(name: string): boolean {
@@ -254,3 +264,4 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     tracker.noteWriteOf(raw, "order", name, false);
   }
 }
+Object.assign(TrackedRecord.prototype, REFUSING_TRAPS);

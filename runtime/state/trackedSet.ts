@@ -1,7 +1,7 @@
 /** The view of a Set in the state. */
-import { inspect } from "node:util";
 import { frozenSet } from "../wire/codec/frozenCollections.ts";
 import type { Change, ChangeListener } from "./membraneTracker.ts";
+import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { impersonate, TrackedCollection, type CollectionIterator } from "./trackedCollection.ts";
 
@@ -25,7 +25,8 @@ export class Added implements Change {
 }
 
 export class TrackedSet extends TrackedCollection<RawSet> {
-  add(member: unknown): this {
+  add(given: unknown): this {
+    const member = keyOf(given);
     const { tracker } = this;
     this.place?.entry(member, false)?.write();
     if (this.contains(member)) {
@@ -33,7 +34,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
       return this;
     }
-    const stored = typeof member === "object" ? tracker.adopt(member, this.raw, undefined) : member;
+    const stored = typeof member === "object" ? tracker.adopt(given, this.raw, undefined) : member;
     if (this.overlay === undefined) {
       this.raw.add(stored);
       tracker.record(new Added(this.raw, stored));
@@ -49,12 +50,12 @@ export class TrackedSet extends TrackedCollection<RawSet> {
   }
 
   values(): CollectionIterator<unknown> {
-    return this.iterate((member) => this.tracker.lend(member, this.raw, undefined));
+    return this.iterate("values", (member) => this.lendKey(member));
   }
 
   entries(): CollectionIterator<[unknown, unknown]> {
-    return this.iterate((member) => {
-      const lent = this.tracker.lend(member, this.raw, undefined);
+    return this.iterate("entries", (member) => {
+      const lent = this.lendKey(member);
       return [lent, lent];
     });
   }
@@ -65,11 +66,6 @@ export class TrackedSet extends TrackedCollection<RawSet> {
 
   forEach(visit: (member: unknown, same: unknown, set: this) => void, thisValue?: unknown): void {
     for (const member of this) visit.call(thisValue, member, member, this);
-  }
-
-  /** Shows the members to `console.log` without notifying the observer. */
-  [inspect.custom](): RawSet {
-    return new Set(this.currentKeys());
   }
 
   protected override contentOf(member: unknown): unknown {

@@ -59,5 +59,5 @@ it("withholds the properties of an object with toJSON, which may hide secrets", 
   }
   const logged: unknown[] = [];
   sink({ log: (entry: unknown) => logged.push(entry) }).log({ credentials: new Credentials() });
-  expect(logged).toEqual([{ credentials: "[an object with toJSON]" }]);
+  expect(logged).toEqual([{ credentials: "[an object with toJSON: log the method's result instead]" }]);
 });

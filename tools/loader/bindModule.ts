@@ -23,6 +23,8 @@ export interface BindOptions {
 const GLOBALS = [
   ...["Promise", "queueMicrotask", "Date", "Math.random", "performance.now", "crypto.randomUUID"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
+  ...["log", "info", "warn", "error", "debug", "dir", "table"].map((name) => `console.${name}`),
+  ...["Object.isFrozen", "Object.isSealed", "Object.isExtensible"],
 ];
 /** A random id may select a partition, so `crypto` is bound even where a module keeps it under another name. */
 const DEFINE = Object.fromEntries(
@@ -34,7 +36,7 @@ const DEFINE = Object.fromEntries(
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util)\b/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table))\b|%o/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
 
@@ -52,7 +54,8 @@ const PRELUDE = [
   'apply: (ok, _, [value, message]) => ok(value, message ?? "The expression evaluated to a falsy value."),',
   "get(_, name) { const member = module[name];",
   'if (path[0].startsWith("assert") && /^(ok|strict)$/.test(String(name))) return $rivenModule(member, ...path);',
-  "if (/^((deep|notDeep|isDeep)(Strict)?Equal|inspect|format)$/.test(String(name))) return $riven.viewing(member);",
+  'if (path[0] === "util" && name === "types") return $rivenModule(member, "util/types");',
+  'if (typeof member === "function" && (path[0] === "util/types" || /deep|^(inspect|format\\w*|serialize)$/i.test(String(name)))) return $riven.viewing(member);',
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
   'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
@@ -62,12 +65,14 @@ const PRELUDE = [
   '$riven.crypto ??= globalThis.crypto && $rivenModule(globalThis.crypto, "crypto");',
 ].join(" ");
 
-const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|util|assert(?:/strict)?))"`;
+const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|util(?:/types)?|v8|assert(?:/strict)?))"`;
 /** These match esbuild's output, whose form is fixed. */
 const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
 const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");
 const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
 const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
+/** The hosted `Date` is a proxy, which no date has as its `constructor`. */
+const COMPARED_DATE = /(?<=[!=]= |case )\$riven\.scope\.Date(?![\w.(])|\$riven\.scope\.Date(?= [!=]=)/g;
 const NAME_HELPER = /^(var __name\d* = \(target, value\) => )(__defProp.*);$/m;
 
 /** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
@@ -126,7 +131,11 @@ export function withInlineMap({ code, map }: BoundModule): string {
 }
 
 function bindHelpers(code: string): string {
-  return withCheapNames(code.replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`));
+  return withCheapNames(
+    code
+      .replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`)
+      .replaceAll(COMPARED_DATE, (bound) => "Date".padEnd(bound.length)),
+  );
 }
 
 /**

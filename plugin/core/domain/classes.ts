@@ -9,14 +9,20 @@ function objectsIn(value: Value): readonly HeapObject[] | undefined {
   return yes && no && [...yes, ...no];
 }
 
-/** Lists the prototypes that an object may have at any distance. Returns undefined unless they end in `Object.prototype`. */
-export function prototypesOf({ prototype }: Pick<Local | HeapObject, "prototype">): readonly HeapObject[] | undefined {
+/**
+ * Lists the prototypes that an object may have at any distance. Returns undefined unless they end in `Object.prototype`, or
+ * in that of another class of the library that `isRoot` accepts.
+ */
+export function prototypesOf(
+  { prototype }: Pick<Local | HeapObject, "prototype">,
+  isRoot = (base: string | undefined): boolean => base === "Object",
+): readonly HeapObject[] | undefined {
   if (typeof prototype !== "object") return prototype === "Object" ? [] : undefined;
   const chain = new Set("kind" in prototype ? objectsIn(prototype) : prototype.objects);
   for (const { prototype: base, escape, kind, elements } of chain) {
     if (escape !== undefined || kind !== "record" || elements !== NOTHING) return undefined;
     if (typeof base === "object") for (const object of base.objects) chain.add(object);
-    else if (base !== "Object") return undefined;
+    else if (!isRoot(base)) return undefined;
   }
   return chain.size === 0 ? undefined : [...chain];
 }
@@ -42,7 +48,16 @@ const CONVERSIONS: ReadonlySet<string> = new Set(["toString", "valueOf", "toJSON
 export function hasConversion(object: Local | HeapObject): boolean {
   const converts = ({ properties }: HeapObject): boolean =>
     [...properties.keys()].some((name) => CONVERSIONS.has(name));
-  return typeof object.prototype === "object" && prototypesOf(object)?.some(converts) !== false;
+  // The text of an error consists of its `name` and `message`, which a prototype may compute.
+  const computesText = ({ properties }: HeapObject): boolean =>
+    [...properties].some(([name, { objects }]) =>
+      objects.some(({ kind }) => kind === "accessor" || name === "name" || name === "message"),
+    );
+  if (typeof object.prototype !== "object") return false;
+  const ordinary = prototypesOf(object);
+  if (ordinary !== undefined) return ordinary.some(converts);
+  const ofError = prototypesOf(object, (base) => base?.endsWith("Error") === true);
+  return ofError?.some((one) => converts(one) || computesText(one)) !== false;
 }
 
 export function hasAccessor(object: Local | HeapObject): boolean {

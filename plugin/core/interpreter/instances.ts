@@ -2,7 +2,7 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes.ts";
-import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import type { Instance } from "../memory/activation.ts";
 import { ownedBy } from "../memory/helpers.ts";
 import { capturedBy } from "./initialHeap.ts";
@@ -62,6 +62,18 @@ export function identitiesLostByRecovery(instance: Instance, durable: readonly s
           ]
         : [],
     ),
+  );
+}
+
+/** The kinds of object of which a handler may receive a view instead of the object itself. */
+const VIEWED_KINDS: ReadonlySet<ObjectKind> = new Set(["record", "array", "map", "set"]);
+
+/** Finds the comparisons by identity with a constant of a module that the state holds, and so presents as a view. */
+export function comparedConstants(instance: Instance, durable: readonly string[]): readonly Span[] {
+  // For a durable field, `identitiesLostByRecovery` reports the same comparison.
+  const held = [...objectsByField(instance)].flatMap(([field, objects]) => (durable.includes(field) ? [] : objects));
+  return [...new Set(held)].flatMap(({ comparedAt, origin, kind }) =>
+    comparedAt !== undefined && origin === "module" && VIEWED_KINDS.has(kind) ? [comparedAt] : [],
   );
 }
 

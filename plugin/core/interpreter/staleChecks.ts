@@ -1,6 +1,6 @@
 /** Finds a test of the state that other messages can invalidate before the handler acts on it. */
 import type { Span } from "../../model/span.ts";
-import { cellsRead } from "../../model/term.ts";
+import { cellsRead, type Cell } from "../../model/term.ts";
 import { holds } from "../domain/guard.ts";
 import type { Activation, Event } from "../memory/activation.ts";
 
@@ -12,7 +12,10 @@ export interface StaleCheck {
   readonly write: Span;
 }
 
-/** A handler that writes the field before it waits has claimed it, and one that tests it again has noticed. Neither counts. */
+/**
+ * A handler that writes the field before it waits has claimed it, and one that tests it again has noticed. Neither counts, nor
+ * does one that tests the cell that it has just written.
+ */
 export function findStaleCheck({ events, terms }: Activation): StaleCheck | undefined {
   if (!events.some(({ kind }) => kind === "continues")) return undefined;
   const writes = (event: Event, field: string): boolean =>
@@ -33,7 +36,15 @@ export function findStaleCheck({ events, terms }: Activation): StaleCheck | unde
     );
     const [read] = between;
     if (read === undefined || wait === undefined || between.some((event) => writes(event, field))) continue;
+    const earlier = events.slice(events.slice(0, start).findLastIndex(({ kind }) => kind === "wait") + 1, start);
+    if (read.kind === "read" && earlier.some((event) => writesCell(event, read.access.cell))) continue;
     return { field, read: read.span, wait: wait.span, write: write.span };
   }
   return undefined;
+}
+
+function writesCell(event: Event, { field, keys }: Cell): boolean {
+  if (event.kind !== "effect" || event.action.kind !== "write") return false;
+  const { cell } = event.action;
+  return cell.field === field && cell.keys.length === keys.length && cell.keys.every((key, i) => key === keys[i]);
 }

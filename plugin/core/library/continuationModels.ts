@@ -16,7 +16,8 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("", "$changeTimeout", { class: "continuation", primitive: "changeTimeout" }),
   ...rows("Timeout.prototype.", "ref unref refresh close", { class: "continuation", primitive: "changeTimeout" }),
   ...rows("", `${TIMERS} queueMicrotask $later riven#quorum`, MODEL),
-  ...rows("new ", "Promise", MODEL),
+  ...rows("", "AggregateError", { class: "namespace" }),
+  ...rows("new ", "Promise AggregateError", MODEL),
   ...rows("Promise.", "resolve reject all allSettled race any prototype.then prototype.catch prototype.finally", MODEL),
   ...rows("timers#", TIMERS, MODEL),
   ...rows("timers/promises#", "setTimeout", MODEL),
@@ -132,7 +133,13 @@ const continuationModels = {${["", "timers#"].map(timers).join("")}
         errors.push(reason);
       }
     }
-    throw Object.assign(new Error("All promises were rejected"), { errors });
+    throw new AggregateError(errors, "All promises were rejected");
+  },
+  "new AggregateError"(errors: Iterable<unknown>, message: string | undefined, options: ErrorOptions | undefined) {
+    const error = new Error(message, options) as AggregateError;
+    error.name = "AggregateError";
+    error.errors = [...errors];
+    return error;
   },
   async "riven#quorum"(size: number, members: Iterable<unknown>) {
     const out: unknown[] = [];
@@ -144,7 +151,7 @@ const continuationModels = {${["", "timers#"].map(timers).join("")}
         errors.push(reason);
       }
     }
-    if ($either()) throw Object.assign(new Error(String(size)), { errors });
+    if ($either()) throw new AggregateError(errors, String(size));
     return out.sort(() => ($either() ? -1 : 1)).slice(0, size);
   },
 };

@@ -174,7 +174,10 @@ const DATA: Entries = [
         applies: (receiver, args) =>
           takes(anything, anything, absent)(receiver, args) &&
           [...(args?.[0]?.types ?? []), ...(args?.[0]?.contents ?? [])].every((type) => DESCRIBED_TYPES.has(type)),
-        narrow: (_, args) => ["data", ...PRIMITIVES.filter((type) => args?.[0]?.types.has(type as string) !== false)],
+        narrow: (_, args) => [
+          args?.[0]?.isRecord === true ? "record" : "data",
+          ...PRIMITIVES.filter((type) => args?.[0]?.types.has(type as string) !== false),
+        ],
       },
     ),
   ),

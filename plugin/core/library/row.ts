@@ -22,6 +22,8 @@ export type Result =
   | "buffer"
   /** Fresh plain data of any shape, which shares no object with the arguments. */
   | "data"
+  /** The same, but a record at the top. */
+  | "record"
   /** The array that a regular expression yields, with `index`, `input` and `groups`. */
   | "match"
   /** A fresh iterator of matches. */
@@ -43,6 +45,8 @@ export interface Operand {
   readonly contents?: ReadonlySet<string>;
   /** Present if the value is a constant. */
   readonly constant?: { readonly value: string | number | bigint | boolean | null | undefined };
+  /** Set if the value can be no object other than a record. */
+  readonly isRecord?: true;
   /** Set for a hash that this activation has created and has not finished. */
   readonly isOpen?: true;
   /** Set for a `Date` that holds a reading of the clock, and is therefore valid. */

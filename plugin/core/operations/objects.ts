@@ -70,6 +70,7 @@ export function libraryMember(run: Activation, owner: string, name: string): Dat
   const real = prototypeOf(owner);
   const isError = real === Error.prototype || real instanceof Error;
   if (isError && name === "name") return run.constant(owner);
+  if (isError && name === "message") return run.constant("");
   const own = `${owner}.prototype.${name}`;
   const isOwn = OWN_PROPERTIES.has(`${isError ? "Error" : owner}.${name}`);
   if (findRow(own) !== undefined || isOwn) return libraryValue(run, own);

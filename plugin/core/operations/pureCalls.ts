@@ -164,6 +164,12 @@ function typeOf(run: Activation, result: Result): Type {
       return pointerTo(run.site("bytes", "buffer", (object) => (object.prototype = "Buffer")));
     case "data":
       return run.heap.anyData(String(run.site("record", "data").id), run.phase);
+    case "record": {
+      const objects = typeOf(run, "data").objects.filter(({ kind }) => kind === "record");
+      // A clone keeps the cycles of its original, so a write to the record may also change a part of it.
+      for (const object of objects) run.heap.flag(object, "shared");
+      return { bits: 0, objects };
+    }
     case "match":
       return array("match", primitive(STRING | UNDEFINED), ({ properties }) => {
         const groups = run.site("record", "groups", (object) => {
@@ -220,6 +226,7 @@ function describe(run: Activation, given: Value): Operand {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,
     ...only?.regexp,
+    ...(objects.every(({ kind }) => kind === "record") && { isRecord: true }),
     ...(isNow && { isNow }),
     ...(isOpen && { isOpen }),
   };

@@ -16,6 +16,10 @@ const FROZEN = Object.create(
   Object.fromEntries(setters.map((name) => [name, { value: refuse }])),
 ) as object;
 
+export function isFrozenDate(value: object): value is Date {
+  return Object.getPrototypeOf(value) === FROZEN;
+}
+
 /** Disables the setters of a date, in place. */
 export function freezeDate(date: Date): Date {
   if (Object.getPrototypeOf(date) !== FROZEN) Reflect.setPrototypeOf(date, FROZEN);

@@ -33,6 +33,10 @@ class FrozenSet extends Set<unknown> {
   }
 }
 
+// Printers and libraries for deep equality or cloning identify a collection by its constructor.
+Object.defineProperty(FrozenMap.prototype, "constructor", { value: Map });
+Object.defineProperty(FrozenSet.prototype, "constructor", { value: Set });
+
 export function frozenMap(entries: Iterable<readonly [unknown, unknown]>): ReadonlyMap<unknown, unknown> {
   const map = new FrozenMap();
   for (const [key, value] of entries) Map.prototype.set.call(map, key, value);

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { quorum } from "../../../decorators/index.ts";
 import { Inputs } from "../../../runtime/continuations/inputs.ts";
+import { describeFailure } from "../../../runtime/host/nodeRuntime.ts";
 import { partitionOf, type RoleRoutes } from "../../../runtime/index.ts";
 import { SimulatedInputs } from "../../../tools/simulator/host/simulatedInputs.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
@@ -215,6 +216,15 @@ describe("requests", () => {
       expect.objectContaining({ name: "PayloadError" }) as unknown,
     ];
     expect(stage.payloadsOf("answer@reply")).toEqual([{ error }, { error }, { error: unsendable }, { value: 2 }]);
+  });
+
+  it("are logged as rejected, without a stack, when a continuation says no", () => {
+    const stage = new Stage();
+    stage.ask(async () => (await sleep(1, true)) && fail());
+    stage.ring();
+    expect(stage.failures.map(describeFailure)).toEqual([
+      expect.stringMatching(/: answer rejected a request\. Error: no$/),
+    ]);
   });
 });
 

@@ -2,7 +2,7 @@ import { Durable, On, Role } from "../../../decorators/index.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { ComponentHost, type ActivationFailure } from "../../../runtime/host/componentHost.ts";
-import { isImmutable } from "../../../runtime/state/immutable.ts";
+import { isImmutable } from "../../../runtime/state/membraneViews.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import type { Storage } from "../../../runtime/storage/storage.ts";
 

@@ -8,7 +8,7 @@ import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { checkHashNames } from "./validateMembers.ts";
 
-/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN180 to RVN182). */
+/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN180 to RVN182, RVN184). */
 export const validateInstances: Validator = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
@@ -22,6 +22,8 @@ export const validateInstances: Validator = (check) => {
     checkInjection(code, check);
     for (const span of analysed.closuresWithState)
       check.report("RVN180", "this function keeps state in a captured variable", span);
+    for (const span of new Set(analysed.comparedConstants))
+      check.report("RVN184", "this compares a part of the state with a constant by identity", span);
   }
 };
 

@@ -90,9 +90,14 @@ export class OpenRecords {
   }
 }
 
-/** Exchanges a container and its view. The property may be a getter, which cannot be assigned. */
+/** Exchanges a container and its view. */
 function replace(record: RawRecord, name: string, now: unknown, next: unknown): void {
-  if (!Object.is(now, next)) Reflect.set(record, name, next);
+  if (Object.is(now, next)) return;
+  try {
+    record[name] = next;
+  } catch {
+    // The property is a getter, which holds nothing. `Reflect.set` would not throw, but is much slower.
+  }
 }
 
 function isCollection(value: unknown): value is object {

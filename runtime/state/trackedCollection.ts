@@ -29,13 +29,17 @@ const BYPASSED = Symbol(
   "This collection is a view of a role's state. Pass a copy, such as new Map(view) or new Set(view).",
 );
 
-/** Creates a native Map or Set, because libraries such as lodash recognise a collection by its internal slots. */
-// oxlint-disable-next-line typescript/no-extraneous-class -- a class cannot extend either of two classes
+/** Views are native collections, because libraries such as lodash recognise a collection by its internal slots. */
+class NativeMap extends Map<unknown, unknown> {}
+class NativeSet extends Set<unknown> {}
+
+/** Stands for either of them as a base class. `Reflect.construct` would create a hidden class for each view. */
+// oxlint-disable-next-line typescript/no-extraneous-class
 class NativeCollection {
   constructor(raw: RawCollection) {
-    const isMap = raw instanceof Map;
-    const view = Reflect.construct(isMap ? Map : Set, [], new.target) as RawCollection;
-    return isMap ? Map.prototype.set.call(view, BYPASSED, BYPASSED) : Set.prototype.add.call(view, BYPASSED);
+    return raw instanceof Map
+      ? Map.prototype.set.call(new NativeMap(), BYPASSED, BYPASSED)
+      : Set.prototype.add.call(new NativeSet(), BYPASSED);
   }
 }
 
@@ -281,5 +285,6 @@ export function impersonate(
   });
   const shared = { ...Object.fromEntries(lacking), ...Object.getOwnPropertyDescriptors(TrackedCollection.prototype) };
   Object.setPrototypeOf(printable(view.prototype), Object.create(original.prototype, shared) as object);
-  Object.defineProperty(view.prototype, "constructor", { value: original });
+  const { prototype } = original === Map ? NativeMap : NativeSet;
+  Object.defineProperty(Object.setPrototypeOf(prototype, view.prototype), "constructor", { value: original });
 }

@@ -1,3 +1,4 @@
+// oxlint-disable typescript/no-confusing-void-expression, typescript/no-base-to-string, typescript/require-await -- the idioms ignore types on purpose
 /**
  * Compares handlers with V8. Every idiom runs on every kind of value, once as plain code and once on the state of a host. It
  * must give the same result and the same state, or fail with an error that names the fix.
@@ -193,7 +194,12 @@ const IDIOMS: Record<string, Idiom> = {
   "a change to each part": (x: object) => childrenOf(x).map((part) => Reflect.set(Object(part) as object, "0", 7)),
   "changes while iterating": (x: Iterable<unknown>) => {
     const seen = [];
-    for (const one of x) if (seen.push(one) < 3) [call(x, "delete", "b"), call(x, "add", 9), call(x, "set", "z", 9)];
+    for (const one of x) {
+      if (seen.push(one) > 2) continue;
+      call(x, "delete", "b");
+      call(x, "add", 9);
+      call(x, "set", "z", 9);
+    }
     return seen;
   },
   assignments: (x: Any) => [(x["a"] = 7), (x["message"] = "new"), Object.assign(x, { balance: 9 }), call(x, "use")],

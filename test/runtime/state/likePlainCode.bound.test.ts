@@ -1,4 +1,4 @@
-// oxlint-disable typescript/no-confusing-void-expression, typescript/no-base-to-string, typescript/require-await -- the idioms ignore types on purpose
+// oxlint-disable typescript/no-confusing-void-expression, typescript/require-await -- the idioms ignore types on purpose
 /**
  * Compares handlers with V8. Every idiom runs on every kind of value, once as plain code and once on the state of a host. It
  * must give the same result and the same state, or fail with an error that names the fix.
@@ -178,7 +178,7 @@ const IDIOMS: Record<string, Idiom> = {
     return [names, Object.keys(x), Object.entries(x), Object.getOwnPropertyNames(x), "a" in x, Object.hasOwn(x, "a")];
   },
   "its integrity": (x) => [Object.isFrozen(x), Object.isSealed(x), Object.isExtensible(x)],
-  conversions: (x: string) => [String(x), Number(x), "".concat(x), [x].join()],
+  conversions: (x: unknown) => [String(x), Number(x), "".concat(x as string), [x].join()],
   "copies by iteration": (x: []) => [[...x], Array.from(x), new Set(x), [0].concat(x), [x].flat(2)],
   "copies of entries": (x: []) => [new Map(x), Object.fromEntries(x)],
   "a buffer of it": (x: []) => [Buffer.from(x), Uint8Array.from(x)],
@@ -366,7 +366,7 @@ it.each(Object.entries(VOLATILE).filter(([kind]) => !/toJSON|accessors/.test(kin
   "gives a sink what plain code would give it for %s",
   (_, make) => {
     const stage = new Stage();
-    const log = (to: typeof logger, x: unknown): string => outcomeOf(() => void to.info({ x, err: x }));
+    const log = (to: typeof logger, x: unknown): string => outcomeOf(() => to.info({ x, err: x }));
     stage.act((node) => void node.entries.set("a", { n: 0, extra: make() }));
     expect(stage.read((node) => log(sink(logger), node.entries.get("a")?.extra))).toBe(log(logger, make()));
   },

@@ -2,6 +2,7 @@
  * Denies simulated code access to the host's clocks, timers, randomness, files and network. A run must be a function of
  * its seed, and a handler a function of its inputs.
  */
+import { AssertionError } from "node:assert";
 import { syncBuiltinESMExports } from "node:module";
 import { withMutedSinks } from "../../../decorators/sink.ts";
 import { hostFunctions, type HostFunction } from "./hostTraps.ts";
@@ -132,6 +133,7 @@ function createTraps(): readonly Trap[] {
     { holder: globalThis, name: "Date", descriptor: constant(trapDate()) },
     ...trapFormats(),
     ...exemptConsole(),
+    ...exemptStackTraces(),
   ];
 }
 
@@ -139,14 +141,25 @@ function createTraps(): readonly Trap[] {
 function exemptConsole(): Trap[] {
   return Object.entries(console)
     .filter((entry): entry is [string, HostCode] => typeof entry[1] === "function" && /^[a-z]/.test(entry[0]))
-    .map(([name, print]) => {
-      const exempt = (...args: unknown[]): unknown =>
-        restoringTraps(() => {
-          refuse = undefined;
-          return print.apply(console, args);
-        });
-      return { holder: console, name, descriptor: { ...constant(exempt), enumerable: true } };
+    .map(([name, print]) => exempt(console, name, print));
+}
+
+/** Tools such as Jest read source maps when a stack is formatted, as that of a failed assertion always is. */
+function exemptStackTraces(): Trap[] {
+  // In Jest's sandbox, Node's errors belong to another realm.
+  return [...new Set([Error, Object.getPrototypeOf(AssertionError) as object])].flatMap((holder) => {
+    const prepare: unknown = Reflect.get(holder, "prepareStackTrace");
+    return typeof prepare === "function" ? [exempt(holder, "prepareStackTrace", prepare as HostCode)] : [];
+  });
+}
+
+function exempt(holder: object, name: string, original: HostCode): Trap {
+  const call = (...args: unknown[]): unknown =>
+    restoringTraps(() => {
+      refuse = undefined;
+      return original.apply(holder, args);
     });
+  return { holder, name, descriptor: { ...constant(call), enumerable: true } };
 }
 
 type HostCode = (this: unknown, ...args: unknown[]) => unknown;

@@ -124,7 +124,7 @@ function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): 
   if (ArrayBuffer.isView(given) && "slice" in given) return Uint8Array.prototype.slice.call(given);
   // The runtime may have turned the properties of an instance into accessors.
   const isRecord = Object.getPrototypeOf(given) === Object.prototype;
-  const value = isRecord ? given : (ambient.plainView?.(given) ?? given);
+  const value = isRecord ? given : (Object(ambient.plainView?.(given) ?? given) as object);
   // The method may hide secrets, and cannot run here, so the sink gets none of the properties.
   const isWithheld = "toJSON" in value;
   if (isWithheld && !(value instanceof Error)) return "[an object with toJSON: log the method's result instead]";

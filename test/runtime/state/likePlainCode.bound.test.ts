@@ -366,7 +366,10 @@ it.each(Object.entries(VOLATILE).filter(([kind]) => !/toJSON|accessors/.test(kin
   "gives a sink what plain code would give it for %s",
   (_, make) => {
     const stage = new Stage();
-    const log = (to: typeof logger, x: unknown): string => outcomeOf(() => to.info({ x, err: x }));
+    const log = (to: typeof logger, x: unknown): string =>
+      outcomeOf(() => {
+        to.info({ x, err: x });
+      });
     stage.act((node) => void node.entries.set("a", { n: 0, extra: make() }));
     expect(stage.read((node) => log(sink(logger), node.entries.get("a")?.extra))).toBe(log(logger, make()));
   },

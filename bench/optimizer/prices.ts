@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- prices` fits the prices of tools/optimizer/price.ts, and writes them to bench/results/prices.json. It
  * compares the priced cost of each busy component with the stored results of `npm run bench -- all`, and that of each hot
- * handler with its profile. Protocols whose time goes to encryption say nothing about the prices, and are left out.
+ * handler with its profile. Protocols whose time goes to encryption say nothing about the prices, and are omitted.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

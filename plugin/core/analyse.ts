@@ -10,7 +10,7 @@ import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
 import { Heap } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
-import { NOTHING, pointerTo, primitive, STRING, UNDEFINED, type Type } from "./domain/types.ts";
+import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import { isPrimitive, type Data, type Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
@@ -28,7 +28,7 @@ import { awaitValue } from "./operations/continuations.ts";
 import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
-import { encoded } from "./operations/rivenCalls.ts";
+import { encoded, timerKey } from "./operations/rivenCalls.ts";
 import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
@@ -101,8 +101,8 @@ export interface HandlerDeclaration extends Message {
 
 /** The input that starts an activation. */
 export interface Message {
-  /** The type of the payload, `timerKey` for a one-shot timer, or undefined if the handler receives nothing. */
-  readonly input: Schema | "timerKey" | undefined;
+  /** The type of the payload, the name of a one-shot timer, or undefined if the handler receives nothing. */
+  readonly input: Schema | string | undefined;
   readonly senders: readonly string[];
   /** A server may send the message, and may add properties to it. */
   readonly open: boolean;
@@ -467,7 +467,7 @@ function receive(
   definitions: Definitions,
 ): readonly Value[] {
   const { heap, terms } = run;
-  if (input === "timerKey") return [run.data(terms.named("timerKey"), primitive(STRING))];
+  if (typeof input === "string") return [timerKey(run, input)];
   const sender = heap.object(
     `${key} sender`,
     "handle",

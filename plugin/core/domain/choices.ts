@@ -13,6 +13,16 @@ function samePlace(a: Place | undefined, b: Place | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
 }
 
+/** Tests whether no code can tell two values apart. A pure term gives only the content of an object, or the id of a node. */
+function isOneValue(a: Data, b: Data): boolean {
+  if (a.term !== b.term) return false;
+  if (a.term.kind !== "pure" || isPrimitive(a) || isPrimitive(b)) return true;
+  return (
+    a.objects.length === b.objects.length &&
+    a.objects.every((object) => b.objects.includes(object) && object.comparedAt === undefined)
+  );
+}
+
 /** Returns `test ? yes : no`. An alternative without any value is dropped. */
 export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value): Value {
   const { term: on, negated } = terms.positive(test);
@@ -22,7 +32,7 @@ export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value):
   if (bitsOf(no) === 0 || yes === no) return yes;
   if (bitsOf(yes) === 0) return no;
   if (yes.kind === "local" && no.kind === "local" && yes.object === no.object) return yes;
-  if (yes.kind === "data" && no.kind === "data" && yes.term === no.term) {
+  if (yes.kind === "data" && no.kind === "data" && isOneValue(yes, no)) {
     const place = isPrimitive(yes) ? no.place : isPrimitive(no) || samePlace(yes.place, no.place) ? yes.place : null;
     const isPresent = yes.isPresent === true && no.isPresent === true;
     if (place !== null)

@@ -98,6 +98,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
           if (prototype !== undefined) object.prototype = prototype;
           if (schema.kind === "typedArray" && schema.name === "Buffer") object.prototype = "Buffer";
+          // Recovery restores only what the program has stored, and the heap knows that already.
+          else if (schema.kind === "typedArray" && origin !== "restored") object.flags.add("mayBeBuffer");
           if (declaration.isSingle === true) object.flags.add("single");
           if (
             declaration.open &&

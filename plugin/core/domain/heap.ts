@@ -60,6 +60,8 @@ export type Flag =
   | "exotic"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"
+  /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */
+  | "mayBeBuffer"
   /** It stands for at most one object of each node. */
   | "single";
 
@@ -184,6 +186,7 @@ export class Heap {
       if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
       if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);
       if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
+      if (object.kind === "bytes") object.flags.add("mayBeBuffer");
     }
     return type;
   }

@@ -1,7 +1,8 @@
 /** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
-import { pureForm } from "../../model/pureForm.ts";
+import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
+import type { Details } from "../domain/terms.ts";
 import { NULLISH, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
@@ -45,7 +46,14 @@ function asFunction(
   const type = finished(run, summary);
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
   const means = isExact && !injective && !isConstrained(run, args) ? meaning(term, args) : undefined;
-  return run.data(run.terms.pure(name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+  return run.data(callTerm(run, name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+}
+
+/** Names a call. Without arguments, the name alone would denote the function. */
+function callTerm({ terms }: Activation, name: string, args: readonly Term[], details: Details): Term {
+  return args.length > 0
+    ? terms.pure(name, args, details)
+    : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
 }
 
 /** Tests whether the guard or the variant says anything about arguments. A result may then hold for this call alone. */
@@ -168,7 +176,7 @@ export function callTrusted(
   const terms = termsOf();
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
-  return run.data(run.terms.pure(name, terms, { injective, ...(gives && { gives }) }), fresh);
+  return run.data(callTerm(run, name, terms, { injective, ...(gives && { gives }) }), fresh);
 }
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */

@@ -129,18 +129,22 @@ function finish(
   const { iteration, marker, pending } = pass;
   const exits = run.exits.splice(start.exits);
   const inside = ({ conjuncts }: Exit["guard"]): readonly Conjunct[] => conjuncts.slice(conjuncts.indexOf(marker) + 1);
-  const changes = events.filter(
-    (event) => event.kind === "effect" || changedBy(event).some(({ born }) => born < start.born),
-  );
+  const isChange = (event: Event): boolean =>
+    event.kind === "effect" || changedBy(event).some(({ born }) => born < start.born);
+  const changes = events.filter(isChange);
   const decisions = [
     ...(loop.leading ?? []).map(({ term }) => term),
     ...(loop.over === undefined ? [] : [loop.over.term]),
     ...exits.flatMap(({ guard }) => inside(guard).map(({ term }) => term)),
   ];
   run.guard = assume(terms, start.guard, marker);
+  // The body sees only widened values. The events before it have replaced those with which the loop began.
   const inputs = closeOver(run, iteration, [
     ...decisions,
-    ...changes.flatMap((event) => dependencesOf(run, event, inside)),
+    ...run
+      .since(start)
+      .filter(isChange)
+      .flatMap((event) => dependencesOf(run, event, inside)),
   ]);
   const deciding = decisions.some((term) => termsWithin(term).some((one) => terms.isPending(one)))
     ? inputs

@@ -468,7 +468,7 @@ export function losePlaces(run: Activation, value: Value): void {
 
 /**
  * Lists, at the end of an activation, the cells behind its accesses to untracked objects: those at which the objects lost
- * their places, and the whole fields that hold a shared initial object.
+ * their places, and the whole fields that hold an initial object which is shared, or was reached in any other way.
  */
 export function accountForUntracked(run: Activation): void {
   const { terms, events } = run;
@@ -477,7 +477,10 @@ export function accountForUntracked(run: Activation): void {
   );
   const listed = new Set<string>();
   for (const event of events.filter((one) => one.kind === "touch")) {
-    const homes = event.objects.flatMap(({ flags, homes: fields }) => (flags.has("shared") ? fields : []));
+    const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
+    const homes = event.objects.flatMap((object) =>
+      object.flags.has("shared") || !isLost(object) ? object.homes : [],
+    );
     const paths = [
       ...lost.filter(({ objects }) => event.objects.some((object) => objects.has(object))).map(({ path }) => path),
       ...homes.map((field) => [terms.literal(field)]),

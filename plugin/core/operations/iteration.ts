@@ -119,7 +119,7 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
 
 /** Lists the collections behind a value, which may be an iterator or a choice of iterators. */
 function collectionsOf(run: Activation, value: Value): readonly Case[] {
-  return leavesOf(run.terms, value).flatMap((leaf) => {
+  return leavesOf(run.terms, resolve(run, value)).flatMap((leaf) => {
     const cursor = cursorOf(leaf);
     return cursor === undefined ? [leaf] : collectionsOf(run, cursor.source);
   });
@@ -447,7 +447,8 @@ function fuse(
     entry.kind === "put" &&
     object.kind !== "array" &&
     entry.key.term === loop.element &&
-    loop.element.of.kind === "read";
+    loop.element.of.kind === "read" &&
+    loop.element.of.cell.aspect !== "value";
   if (!(entry.kind === "append" && view.mode !== "own") && !isDistinct) return undefined;
   const position = entry.conjuncts.findIndex(({ iteration }) => iteration === loop);
   const sorted =

@@ -15,7 +15,7 @@ import {
   TRUTHY,
   TYPEOF,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Data, type Reference, type Value } from "../domain/values.ts";
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
@@ -250,10 +250,21 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   inspect(run, objectsOf(run, type), "prototype");
   if (prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one)))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;
-  if (bitsOf(type) !== types.FUNCTION) run.mayThrow("`instanceof` throws unless its right side is a class");
+  if (bitsOf(type) !== types.FUNCTION || !leavesOf(run.terms, type).every(isClass))
+    run.mayThrow("`instanceof` throws unless its right side is a class");
   return isPrimitive(value)
     ? run.terms.literal(false)
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
+}
+
+function isClass(leaf: Data | Reference): boolean {
+  const constructs = (closure: Closure | undefined): boolean => closure?.code().target !== undefined;
+  if (leaf.kind === "local") return constructs(leaf.object.closure);
+  return leaf.objects.every(({ callee }) =>
+    callee?.kind === "library"
+      ? Object.hasOwn(Object(Reflect.get(globalThis, callee.name)) as object, "prototype")
+      : callee?.kind === "closure" && constructs(callee.closure),
+  );
 }
 
 export function isRolePrototype(run: Activation, prototypes: readonly HeapObject[]): boolean {

@@ -341,6 +341,9 @@ function prototypeOf(one: Case): Local["prototype"] | Type {
 function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
   const [name, prototype] = [nameOf(key), prototypeOf(heir)];
   if (prototype === undefined) return undefined;
+  // The slice of a buffer shares its memory.
+  if (name === "slice" && heir.kind === "data" && heir.objects.some(({ flags }) => flags.has("mayBeBuffer")))
+    return libraryMember(run, "Uint8Array", "subarray");
   if (typeof prototype === "string")
     return name === undefined || INDEX.test(name) ? undefined : libraryMember(run, prototype, name);
   // The objects of one allocation site may have different classes.
@@ -431,6 +434,9 @@ function put(
     kind === "bytes" ? run.data(run.terms.opaque("a byte", [operand(run, value).term]), primitive(NUMBER)) : value;
   if (kind === "bytes" && bitsOf(value) !== (bitsOf(value) & NUMBER))
     run.mayThrow("a typed array throws for a value of another type");
+  const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
+  if (kind === "array" && path !== undefined && name === undefined && !isLength)
+    run.mayThrow("a list in the state throws for a number that is no index");
   const term = peek(run, stored);
   const type = publish(run, stored, path);
   for (const object of writable(run, one)) {

@@ -61,7 +61,11 @@ function targetOf(
 
 /** Reads a value as the codec does. */
 export function encoded(run: Activation, value: Value): Term {
-  const failure = isPrimitive(value) ? undefined : encodingFailure(contentsOf(run, value));
+  if (isPrimitive(value)) return observe(run, value);
+  const contents = contentsOf(run, value);
+  if ([...contents.locals, ...contents.objects].some(({ kind }) => kind === "accessor"))
+    return unanalysed(run, "a getter in a message or a journal, which the codec would run", [value]).term;
+  const failure = encodingFailure(contents);
   if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
   return observe(run, value);
 }
@@ -169,6 +173,7 @@ function callHandle(
   }
   const milliseconds = method === "setTimer" ? operand(run, argumentAt(run, args, 0)).term : undefined;
   const key = isKeyless ? undefined : peek(run, given);
+  if (isKeyless && method === "setTimer") run.heap.addKeys(keysOfTimer(run, handle.name), run.undefined);
   run.perform({
     kind: "timer",
     operation: method === "setTimer" ? "set" : "clear",
@@ -178,6 +183,19 @@ function callHandle(
     milliseconds,
   });
   return run.undefined;
+}
+
+function keysOfTimer({ heap, instance }: Activation, timer: string): HeapObject {
+  return heap.object(`${instance.key} timer ${timer}`, "set", "library", (object) => (object.keys = primitive(STRING)));
+}
+
+/** Returns the argument of a one-shot timer's handler. The rules take the term `timerKey` for a string. */
+export function timerKey(run: Activation, timer: string): Data {
+  const [{ keys }, term] = [keysOfTimer(run, timer), run.terms.named("timerKey")];
+  return run.data(
+    keys.bits === STRING ? term : run.terms.opaque("the key of a timer that may have none", [term]),
+    keys,
+  );
 }
 
 function createLattice(run: Activation, name: string, args: Given): Value {

@@ -116,7 +116,7 @@ export function analyseClasses(
     const senders = from === undefined ? [] : rolesOf(from.getType());
     const input =
       trigger.kind === "after"
-        ? "timerKey"
+        ? trigger.timer
         : trigger.kind === "message"
           ? payloadOf(owner.compilerNode, name)
           : undefined;

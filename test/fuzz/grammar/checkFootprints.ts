@@ -1,7 +1,8 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
+import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../plugin/model/effect.ts";
 import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
-import type { Term } from "../../../plugin/model/term.ts";
+import { dependsOnAnything, termsWithin, type Term } from "../../../plugin/model/term.ts";
 import { printGraph } from "../../support/printGraph.ts";
 import { evaluateGuard, evaluatePath, evaluateTerm, iterationsOf, UNKNOWN, type Activation } from "./evaluateTerm.ts";
 import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
@@ -35,6 +36,7 @@ export function checkFootprints(
   const configuration = role.fields
     .filter(({ name, is }) => is.kind === "configuration" && !refersToDivided(valueOf(name)))
     .map(({ name }) => name);
+  const outcomes = new Map<string, string>();
   for (const { message, text } of run) {
     instance.settle();
     const before = printFields();
@@ -57,11 +59,63 @@ export function checkFootprints(
       (access) =>
         !isRead(access) || access.paths.every((path) => isState(path)) || access.paths.some((path) => isState(path, 2)),
     );
+    const activation = { instance, message, isSteady };
     const fault =
       changed === undefined
-        ? new Oracle(role, body, { instance, message, isSteady }, count).check(step, accesses)
+        ? (new Oracle(role, body, activation, count).check(step, accesses) ??
+          checkDependences(body, activation, before, step, outcomes, count))
         : { kind: "changed configuration", details: `${changed} changes` };
     if (fault !== undefined) return { ...fault, details: `${printMessage(message)}: ${fault.details}` };
+  }
+  return undefined;
+}
+
+/**
+ * Checks the inputs of opaque terms, which cannot be evaluated. Two activations that agree on all that the sends of one site
+ * depend on must send the same values there.
+ *
+ * @param outcomes The values that earlier activations have sent, by site and dependences.
+ */
+function checkDependences(
+  { effects, inexact }: HandlerBody,
+  activation: Activation,
+  fields: ReadonlyMap<string, string>,
+  { sends, thrown }: Step,
+  outcomes: Map<string, string>,
+  count: Count,
+): Fault | undefined {
+  if (inexact.length > 0 || thrown !== undefined) return undefined;
+  const { message } = activation;
+  const siteOf = (effect: Effect): unknown => {
+    const site =
+      effect.kind === "send" && effect.payload?.kind === "record" ? effect.payload.fields["site"] : undefined;
+    return site?.kind === "literal" ? site.value : undefined;
+  };
+  const sending = effects.filter(({ kind }) => kind === "send");
+  const sites = new Set(sending.map(siteOf));
+  const written = effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : []));
+  for (const site of sites.has(undefined) ? [] : sites) {
+    const terms = sending.filter((effect) => siteOf(effect) === site).flatMap(termsOf);
+    const leaves = terms.flatMap((term) => termsWithin(term));
+    // A read does not list the dependences of the activation's earlier writes.
+    if (terms.some(dependsOnAnything) || leaves.some((one) => one.kind === "read" && written.includes(one.cell.field)))
+      continue;
+    const inputs = leaves.map((leaf) => {
+      if (leaf.kind === "read") return fields.get(leaf.cell.field);
+      const value = leaf.kind === "payload" || leaf.kind === "sender" ? evaluateTerm(leaf, activation) : UNKNOWN;
+      return value === UNKNOWN ? "" : printGraph(value);
+    });
+    const key = JSON.stringify([message.handler, site, inputs]);
+    const outcome = sends.flatMap((sent) => (sent.site === site && sent.message !== "append" ? sent.tree : [])).join();
+    const earlier = outcomes.get(key);
+    outcomes.set(key, outcome);
+    if (earlier === undefined) continue;
+    count("dependences compared");
+    if (earlier !== outcome)
+      return {
+        kind: "missing dependence",
+        details: `site ${String(site)} sends [${outcome}], and earlier [${earlier}]`,
+      };
   }
   return undefined;
 }

@@ -71,6 +71,13 @@ const negate = (effect: Effect): Effect => ({
   guard: effect.guard.map((one) => ({ ...one, negated: !one.negated })),
 });
 
+/** Claims that nothing decides the value of a send. */
+const forgetDependences = (effect: Effect): Effect => {
+  if (effect.kind !== "send" || effect.payload?.kind !== "record") return effect;
+  const value: Term = { kind: "opaque", id: 0, inputs: [], why: "a seeded fault", span: effect.span };
+  return { ...effect, payload: { ...effect.payload, fields: { ...effect.payload.fields, value } } };
+};
+
 const FAULTS: readonly (readonly [name: string, kind: string, options: Options])[] = [
   ["loops that stop early", "wrong desugaring", { checks: ["desugaring"], intercept: stopEarly }],
   ["a wrong operator", "wrong value", { checks: ["values"], intercept: subtractForAdd }],
@@ -79,6 +86,7 @@ const FAULTS: readonly (readonly [name: string, kind: string, options: Options])
   ["dropped writes", "missing write", footprints(inEffects((effect) => (effect.kind === "write" ? [] : effect)))],
   ["dropped sends", "missing send", footprints(inEffects((effect) => (effect.kind === "send" ? [] : effect)))],
   ["dropped throw sites", "missing exception", footprints(inBodies(() => ({ throws: [] })))],
+  ["dropped dependences", "missing dependence", footprints(inEffects(forgetDependences))],
   ["a wrong key", "missing write", footprints(keyedBy({ kind: "sender" }))],
   ["negated guards", "wrong guard", footprints(inEffects(negate))],
   ["dropped guards", "effect that does not happen", footprints(inEffects((effect) => ({ ...effect, guard: [] })))],
@@ -113,6 +121,7 @@ describe("the grammar fuzzer", () => {
       "accesses checked",
       "guards evaluated",
       "values compared",
+      "dependences compared",
       "exceptions checked",
       "partitionings with state",
     ])

@@ -15,6 +15,10 @@ const REGRESSIONS: Readonly<Record<string, string>> = {
   "an iterator that its own loop advances":
     "const y = m.numbers.values(), x: number[] = []; for (const z of y) { x.push(z); y.next(); } void [x.length];",
   "a negative index": "const x = [0]; x[m.n] = 1; void [x[-1]];",
+  "the value with which a variable enters a loop":
+    "let x = m.n; for (const y of m.numbers) x += y; from.reply({ site: 1, value: x });",
+  "a choice between two equal dates":
+    "const x = new Date(0), y = new Date(0); from.reply({ site: 1, value: (m.n > 0 ? x : y) === x });",
   "a constructor that needs several passes":
     'this.made.get(m.k)!.count++; @@member private made = new Map(["a", "b"].map((name) => [name, newEntry(name)]));',
 };

@@ -93,6 +93,10 @@ export const PROBES = [
   "const $x: Entry[] = []; for (const $y of @E) { /**/ void [$x[0]?.name, $x[1]?.name]; $x.push(@e<y:e>); } void [$x[0]?.name, $x[1]?.name];",
   "const $x: Entry[] = []; try { $x.push(@e, @e); @S<x:E> throw 0; } catch { void [$x[0]?.name, $x[1]?.name, $x.length]; }",
   "const $f = ($x: Entry) => @u<x:e>, $y = @E; void [$y[0] && $f($y[0]), $y[1] && $f($y[1])];",
+  // These send their results, so that the footprint oracle notices a missing dependence.
+  "let $x = @n; for (const $y of @N) { /**/ $x += $y; } from.reply({ site: $site, value: $x });",
+  "let $x = @b; for (let $i = 0; $i < 2; $i++) { /**/ if (@b) $x = @b; } if ($x) from.reply({ site: $site, value: 0 });",
+  "const $x = new Date(0), $y = new Date(0); from.reply({ site: $site, value: (@b ? $x : $y) === $x });",
   "const $f = ($x: number) => @u<x:n>; void [$f(0)]; @S void [$f(0), $f(1)];",
   "const $f = ($x: boolean) => new ($x ? Meter : class { total = 0; add(): number { return -1; } })(1); void [$f(@b).add(1), $f(@b).add(1)];",
 ];

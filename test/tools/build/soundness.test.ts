@@ -44,6 +44,7 @@ const CORRECT = new Set([
   "queue-sorted-by-ranks-stored-elsewhere",
   "shares-that-add-up-to-one",
   "slot-that-is-no-number",
+  "throws-arrow-as-a-class",
   "throws-optional-of-a-slice",
   "typed-array-in-a-forward",
   "whole-and-narrowed",

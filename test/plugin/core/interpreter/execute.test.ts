@@ -179,7 +179,7 @@ describe("loops", () => {
         let key = m.id;
         for (const next of m.list) { this.seen.set(key, 1); key = next; }
       }`),
-    ).toEqual(["set seen[mix(m.list, each m.list)] 1  when m.list"]);
+    ).toEqual(["set seen[mix(m.list, m.id, each m.list)] 1  when m.list"]);
   });
 
   it("makes a key that a callback assigns opaque", () => {

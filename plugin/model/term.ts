@@ -2,7 +2,6 @@
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
  * equal terms in one activation denote equal values, which is all that the rules may rely on.
  */
-import { lookUp } from "./lookUp.ts";
 import { comprehensionOf, type Comprehension } from "./comprehension.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
 import { shortName } from "./pureForm.ts";
@@ -68,6 +67,8 @@ export type Term =
       readonly display?: string;
       /** The result type of a module function, if known. */
       readonly gives?: Primitive;
+      /** A place where a module function may fail for some values of its arguments, even if guards exclude them at this call. */
+      readonly failsAt?: Span;
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }
@@ -144,16 +145,8 @@ export function sameTerm(a: Term, b: Term): boolean {
     }
     case "record": {
       const other = b as typeof a;
-      const names = Object.keys(a.fields);
-      return (
-        names.length === Object.keys(other.fields).length &&
-        sameTerms(a.spreads, other.spreads) &&
-        names.every((name) => {
-          const mine = lookUp(a.fields, name);
-          const theirs = lookUp(other.fields, name);
-          return mine !== undefined && theirs !== undefined && sameTerm(mine, theirs);
-        })
-      );
+      // A function can observe the order of the properties.
+      return samePath(Object.keys(a.fields), Object.keys(other.fields)) && sameTerms(subterms(a), subterms(other));
     }
     case "opaque":
       return false;

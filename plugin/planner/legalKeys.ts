@@ -63,7 +63,7 @@ function candidatesIn(role: Role): readonly RouteTerm[] {
       .accesses.flatMap(({ cell }) => cell.keys)
       .filter(isKeyTerm)
       .filter(isRouteTerm)
-      .filter((key) => findRoutingProblem(handler, key, role) === undefined),
+      .filter((key) => findRoutingProblem(handler, key) === undefined),
   );
   const all = [...used, ...role.handlers.flatMap(routableKeys)];
   return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);

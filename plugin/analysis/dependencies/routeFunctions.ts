@@ -2,14 +2,15 @@
  * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
  * would compute, and it must not fail: an exception would roll back the sender's activation, which the original
  * protocol never does. These functions are therefore total and printable (printableKey.ts), and take only strings,
- * numbers, bigints and booleans, which serialization preserves. Lowering records where a module function may throw.
+ * numbers, bigints and booleans, which serialization preserves. The term of a module function says whether it
+ * may fail for any values of its arguments, because the guards and the `try` of a handler do not protect a sender.
  * Wrapping a function in `pure` or `injective` declares that it does not.
  */
 import { tupleOf } from "../../model/comprehension.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Handler, Role } from "../../model/protocol.ts";
-import { contains, type Span } from "../../model/span.ts";
-import type { Term } from "../../model/term.ts";
+import type { Handler } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import { isPrintable } from "./printableKey.ts";
 import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 
@@ -57,7 +58,7 @@ function isTotal(handler: Handler, term: Term): boolean {
     case "tuple":
       return true;
     case "module":
-      return true; // `thrownByFunctions` checks these
+      return term.args.every((arg) => hasOneType(handler, arg)); // `thrownByFunctions` checks their bodies
     case "method":
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
     case "property":
@@ -78,6 +79,14 @@ function isTotal(handler: Handler, term: Term): boolean {
   }
 }
 
+/** Tests whether an argument has the type for which its function was analysed, which a guard may have narrowed otherwise. */
+function hasOneType(handler: Handler, term: Term): boolean {
+  if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
+  const form = pureForm(term.name, term.args.length);
+  if (form?.kind === "tuple") return term.args.every((arg) => hasOneType(handler, arg));
+  return form?.kind === "language" || (form?.kind === "method" && !["at", "codePointAt"].includes(form.name));
+}
+
 function isOf(type: Primitive, types: readonly Primitive[]): boolean {
   return types.every((one) => one === type);
 }
@@ -91,16 +100,7 @@ function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
   return elements?.every((one) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, one))) === true;
 }
 
-/**
- * Returns a place outside the class where a module function that the handler calls may throw, if the term uses any
- * module function.
- */
-export function thrownByFunctions(role: Role, handler: Handler, term: Applied): Span | undefined {
-  if (!usesModules(term)) return undefined;
-  return handler.body?.throws.find(({ span }) => !contains(role.span, span))?.span;
-}
-
-function usesModules(term: Term): boolean {
-  if (term.kind !== "pure") return false;
-  return pureForm(term.name, term.args.length)?.kind === "module" || term.args.some(usesModules);
+/** Returns a place where a module function in a term may fail. */
+export function thrownByFunctions(term: Term): Span | undefined {
+  return termsWithin(term).flatMap((one) => (one.kind === "pure" ? (one.failsAt ?? []) : []))[0];
 }

@@ -108,7 +108,7 @@ export function solveKeys(
 ): KeySolution {
   for (const [name, key] of requested) {
     const handler = problem.handlers.get(name);
-    const reason = handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
+    const reason = handler === undefined ? undefined : findRoutingProblem(handler, key);
     if (reason !== undefined) {
       const accesses = problem.footprints.get(name)?.accesses ?? [];
       const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
@@ -202,13 +202,10 @@ function assignKey(
   const handler = problem.handlers.get(access.handler);
   if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere[0] } };
   const routes = handler === undefined ? [] : routesFor(problem, access, place);
-  const found = routes.find(
-    (route) => handler !== undefined && findRoutingProblem(handler, route, problem.role) === undefined,
-  );
+  const found = routes.find((route) => handler !== undefined && findRoutingProblem(handler, route) === undefined);
   if (found !== undefined) return extend(problem, group, new Map([...keys, [access.handler, found]]), places);
   const [key] = routes;
-  const reason =
-    key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key, problem.role);
+  const reason = key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key);
   if (key !== undefined && reason !== undefined) {
     return { policies: [], blocker: { kind: "column", handler: access.handler, key, reason, access } };
   }

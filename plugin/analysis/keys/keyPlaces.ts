@@ -75,7 +75,7 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
   const keys = terms
     .filter((term) => term.kind === "pure")
     .filter(isKeyTerm)
-    .filter((term) => findRoutingProblem(handler, term, problem.role) === undefined);
+    .filter((term) => findRoutingProblem(handler, term) === undefined);
   return keys.filter((key, i) => keys.findIndex((other) => sameTerm(key, other)) === i);
 }
 

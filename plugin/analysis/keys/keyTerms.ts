@@ -1,6 +1,6 @@
 /** Routing keys as terms: a column, the sender, or a function of these. */
 import { lookUp } from "../../model/lookUp.ts";
-import { type Field, findColumn, type Handler, mayBeMissing, type Role, type Shape } from "../../model/protocol.ts";
+import { type Field, findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
@@ -83,7 +83,7 @@ export type RoutingProblem =
   | { readonly kind: "not-computable" };
 
 /** Returns undefined if messages to the handler can be routed by the key. */
-export function findRoutingProblem(handler: Handler, key: KeyTerm, role?: Role): RoutingProblem | undefined {
+export function findRoutingProblem(handler: Handler, key: KeyTerm): RoutingProblem | undefined {
   switch (key.kind) {
     case "sender":
       return handler.trigger.kind === "message" ? undefined : { kind: "missing" };
@@ -92,7 +92,7 @@ export function findRoutingProblem(handler: Handler, key: KeyTerm, role?: Role):
     case "payload":
       return checkPath(handler, key.path);
     case "pure":
-      return checkFunction(handler, key, role);
+      return checkFunction(handler, key);
   }
 }
 
@@ -103,11 +103,7 @@ function checkPath(handler: Handler, path: readonly string[]): RoutingProblem | 
   return mayBeMissing(handler, path) ? { kind: "optional", type: column.type } : undefined;
 }
 
-function checkFunction(
-  handler: Handler,
-  key: Extract<KeyTerm, { kind: "pure" }>,
-  role: Role | undefined,
-): RoutingProblem | undefined {
+function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>): RoutingProblem | undefined {
   const leaves = leavesOf(key);
   const replaced = leavesOf(withDefaults(key));
   const reasons = leaves.map((leaf) => {
@@ -123,7 +119,7 @@ function checkFunction(
   const hidden = unexportedIn(key);
   if (hidden.length > 0) return { kind: "unexported", functions: hidden.map(({ name }) => name) };
   if (!isRouteFunction(handler, key)) return { kind: "not-computable" };
-  const span = role === undefined ? undefined : thrownByFunctions(role, handler, key);
+  const span = thrownByFunctions(key);
   return span === undefined ? undefined : { kind: "throws", span };
 }
 

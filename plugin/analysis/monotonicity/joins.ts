@@ -13,7 +13,7 @@ import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseT
 import { bindKeys, isOfKey, nameAssumptions } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
-import { writtenMaximum } from "./writtenMaximum.ts";
+import { typeAt, writtenMaximum } from "./writtenMaximum.ts";
 
 export type Update =
   /** Adds an element to a set. */
@@ -24,8 +24,8 @@ export type Update =
    * Stores the same function of the key every time. `replacesInitial` is set if the cell may start with another value.
    */
   | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
-  /** Keeps a maximum. `of` is equal for writes that compute the same maximum. */
-  | { readonly kind: "max"; readonly of: string }
+  /** Keeps a maximum. `of` is equal for writes that compute the same maximum. `rises` is set if `>=` sees the cell only rise. */
+  | { readonly kind: "max"; readonly of: string; readonly rises: boolean }
   /** Increments a counter. `from` names the default that it starts from, if the write gives one. */
   | { readonly kind: "count"; readonly by: number; readonly from: string }
   /** Stores the current value again. */
@@ -53,7 +53,8 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
     case "add":
       return is({ kind: "element" });
     case "max":
-      return is({ kind: "max", of: "" });
+      // A register ranks tuples, and values of different types, in another way than `>=` does.
+      return is({ kind: "max", of: "", rises: typeAt(role, cell) !== undefined });
     case "append":
       return noJoin("appends");
     case "delete":
@@ -100,7 +101,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
     const maximum = isIfAbsent || isWriteBack ? undefined : writtenMaximum(role, view, value, chosen);
     if (maximum !== undefined)
       return is(
-        { kind: "max", of: maximum.of },
+        { kind: "max", of: maximum.of, rises: maximum.rises },
         [...own, ...chosen].filter((guard) => !maximum.comparisons.includes(guard)),
       );
     const foreign = cellsRead(value)[0];

@@ -20,7 +20,7 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
         .map(({ update }) => update);
       const [first] = updates;
       if (first === undefined || updates.some(({ kind }) => kind !== first.kind)) return undefined;
-      if (first.kind === "max") return "max";
+      if (first.kind === "max") return updates.every((one) => one.kind === "max" && one.rises) ? "max" : undefined;
       if (first.kind !== "count") return undefined;
       const hasNonNegativeDefault = updates.every((update) => update.kind === "count" && Number(update.from) >= 0);
       return hasNonNegativeDefault && startsNonNegative(role, writes, cell) ? "count" : "max";

@@ -14,6 +14,8 @@ import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 export interface WrittenMaximum {
   /** Names the starting value and the order of the components. Writes that agree on it commute. */
   readonly of: string;
+  /** The written cell is the most significant component. Any other falls when a more significant one rises. */
+  readonly rises: boolean;
   /** The guards that implement the comparison. */
   readonly comparisons: readonly Guard[];
 }
@@ -41,7 +43,11 @@ export function writtenMaximum(
     // No number is below minus infinity, so any first value is accepted.
     const isLowest = start?.kind === "literal" && start.value === -Infinity;
     const first = start === undefined ? "nothing" : isLowest ? "anything" : "larger";
-    return { of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first), comparisons: [] };
+    return {
+      of: nameMaximum(role, parts.slice(0, 1), start === undefined ? [] : [start], first),
+      rises: true,
+      comparisons: [],
+    };
   }
   const beside = view.handler.effects.filter(
     (other): other is WriteView =>
@@ -72,7 +78,12 @@ export function writtenMaximum(
   const defaults = ordered.map((part) => distinct(tested.flatMap((term) => defaultsIn(term, [part]))));
   // With several defaults, the starting value is ambiguous.
   if (defaults.some((terms) => terms.length > 1)) return undefined;
-  return { of: nameMaximum(role, ordered, defaults.flat(), maximum.first), comparisons: [...comparisons, ...tests] };
+  const rises = ordered[0] !== undefined && isSamePlace(ordered[0].stored, cell);
+  return {
+    of: nameMaximum(role, ordered, defaults.flat(), maximum.first),
+    rises,
+    comparisons: [...comparisons, ...tests],
+  };
 }
 
 /**
@@ -117,7 +128,7 @@ function isOrdered(role: Role, view: WriteView, { stored, next }: Leaf): boolean
   return type !== undefined && isNeverNaN(next) && !mayBeIncomparable(view, next) && isOfType(columns, next, type);
 }
 
-function typeAt(role: Role, stored: Leaf["stored"]): Primitive | undefined {
+export function typeAt(role: Role, stored: Leaf["stored"]): Primitive | undefined {
   const shape = shapeAt(role, stored);
   return shape?.kind === "scalar" ? shape.gives : undefined;
 }

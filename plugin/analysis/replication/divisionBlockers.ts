@@ -26,10 +26,16 @@ export type DivisionBlocker =
 /**
  * Returns at most one blocker.
  *
- * @param outcome The partitioning of the fields that are not replicated.
+ * @param positions The key positions of the fields that are not replicated.
+ * @param areTogether Tests whether the entries of two such fields under the same key share a partition.
  */
-export function findDivisionBlockers(division: Division, outcome: Partitioning): readonly DivisionBlocker[] {
-  return [...mixedDurability(division), ...deeperKeys(division, outcome), ...recovering(division)].slice(0, 1);
+export function findDivisionBlockers(
+  division: Division,
+  positions: Partitioning["positions"],
+  areTogether: (a: string, b: string) => boolean,
+): readonly DivisionBlocker[] {
+  const keys = deeperKeys(division, positions, areTogether);
+  return [...mixedDurability(division), ...keys, ...recovering(division)].slice(0, 1);
 }
 
 function mixedDurability({ replicas, state: { role, fields } }: Division): readonly DivisionBlocker[] {
@@ -42,7 +48,11 @@ function mixedDurability({ replicas, state: { role, fields } }: Division): reado
   return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
 }
 
-function deeperKeys(division: Division, { positions, owners }: Partitioning): readonly DivisionBlocker[] {
+function deeperKeys(
+  division: Division,
+  positions: Partitioning["positions"],
+  areTogether: (a: string, b: string) => boolean,
+): readonly DivisionBlocker[] {
   const { state, replicated, others } = division;
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
   return concerned.flatMap((handler): readonly DivisionBlocker[] => {
@@ -52,8 +62,7 @@ function deeperKeys(division: Division, { positions, owners }: Partitioning): re
     );
     if (deep !== undefined) return [{ kind: "deeper-key", access: deep, span: deep.span }];
     const [first] = accesses;
-    const ownerOf = (field: string): string => JSON.stringify(lookUp(owners, field) ?? lookUp(positions, field));
-    const other = accesses.find(({ cell }) => first !== undefined && ownerOf(cell.field) !== ownerOf(first.cell.field));
+    const other = accesses.find(({ cell }) => first !== undefined && !areTogether(cell.field, first.cell.field));
     return first === undefined || other === undefined
       ? []
       : [{ kind: "two-ways", access: other, other: first.cell.field, span: other.span }];

@@ -19,7 +19,7 @@ import {
 } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
-import { findSeals, type Seal } from "./seals.ts";
+import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
@@ -123,7 +123,7 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const sealed: SealedSend[] = [];
   for (const effect of body.effects) {
     if (effect.kind === "send") {
-      const result = checkSend(effect, state);
+      const result = checkSend(body, effect, state);
       if ("reason" in result) {
         const isValue = result.reason.kind === "not-a-union";
         const origin = isValue ? originOf(body, effect.id, (term) => isAggregate(term, state)) : undefined;
@@ -198,6 +198,7 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
 }
 
 function checkSend(
+  body: HandlerBody,
   effect: SendEffect,
   state: PartitionedState,
 ): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
@@ -209,8 +210,9 @@ function checkSend(
   ];
   if (around.some((term) => dependsOnPartitioned(term, state))) return { reason: { kind: "sent-by-entries", effect } };
   if (effect.payload === undefined) return { reason: { kind: "not-a-union", effect, column: undefined } };
-  const { seals, others } = findSeals(effect.payload, state);
-  const [bad] = others;
+  const found = findSeals(effect.payload, state);
+  const seals = found.seals.map((seal) => withCurrentOrder(body, effect, seal));
+  const [bad] = found.others;
   if (bad !== undefined || seals.length === 0) {
     return { reason: { kind: "not-a-union", effect, column: bad?.path } };
   }

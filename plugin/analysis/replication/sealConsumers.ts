@@ -12,7 +12,7 @@
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Condition, Effect } from "../../model/effect.ts";
+import type { Access, Condition, Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, memoise, subterms, termsWithin, type Term, writtenKey, type Cell } from "../../model/term.ts";
@@ -187,8 +187,14 @@ function hasOtherElement(term: Term, source: Term, { isFree, isList }: Pick<Orde
 function joinOf(effect: Effect): string | undefined {
   if (effect.kind !== "write") return undefined;
   const { operation, cell, value } = effect;
+  // A value that was read before the loop, or before another write, would let the last iteration win.
+  const isFresh = ({ after, iterations }: Access): boolean =>
+    after === effect.id && String(iterations) === String(effect.iterations);
   const isCurrentValue = (term: Term): boolean =>
-    term.kind === "read" && term.cell.field === cell.field && term.cell.keys.length === 0;
+    term.kind === "read" &&
+    term.cell.field === cell.field &&
+    term.cell.keys.length === 0 &&
+    effect.reads.some((read) => read.cell === term.cell && isFresh(read));
   const isExtreme = cell.keys.length === 0 && value?.kind === "pure" && EXTREMES.has(value.name);
   const extreme = isExtreme && value.args.some(isCurrentValue) ? value : undefined;
   const others = termsOf(effect).flatMap((term) =>

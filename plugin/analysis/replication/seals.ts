@@ -4,10 +4,13 @@
  */
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
+import type { Access, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { receiversOf } from "../../model/variants.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
-import { dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { findTotalOrder, sortOrder } from "./totalOrder.ts";
+import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { areDifferentNames, findTotalOrder, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
@@ -19,7 +22,9 @@ export interface Seal {
   /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
   /** The reason why the merged elements cannot be sorted as the sender sorted them. Absent if it did not sort them. */
-  readonly sortBlocker?: "ties" | "incomparable" | "dropped";
+  readonly sortBlocker?: "ties" | "incomparable" | "dropped" | "changed";
+  /** The cells whose values the order compares, apart from the key. @defaultValue none */
+  readonly sortedBy?: readonly Cell[];
 }
 
 /** A column that depends on partitioned state but is not a union over the partitions. */
@@ -71,7 +76,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   const sorting = only === undefined ? undefined : orderOf(term, only, state);
   const ordered =
     typeof sorting === "object"
-      ? { column: { path, ...sorting } }
+      ? { column: { path, order: sorting.order }, sortedBy: sorting.sortedBy }
       : { column, ...(sorting && { sortBlocker: sorting }) };
   const kind = comprehensionOf(term)?.kind ?? "array";
   if (kind === "array") {
@@ -109,7 +114,7 @@ function orderOf(
   term: Term,
   item: EntryItem,
   state: PartitionedState,
-): { readonly order: string } | Seal["sortBlocker"] {
+): { readonly order: string; readonly sortedBy: readonly Cell[] } | Seal["sortBlocker"] {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;
@@ -123,16 +128,71 @@ function orderOf(
     return place === undefined ? [] : [{ ...column, path: place.path }];
   });
   if (columns.length < order.length) return "dropped";
-  const tests = columns.map(({ path, isSubtracted, isDescending }, i) => {
+  const tests = columns.map(({ path, type, isSubtracted, isDescending }, i) => {
     const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
     const [low, high] = isDescending ? [`b${access}`, `a${access}`] : [`a${access}`, `b${access}`];
-    if (isSubtracted) return `${low} - ${high}`;
-    return i === columns.length - 1
-      ? `(${low} < ${high} ? -1 : 1)`
-      : `(${low} < ${high} ? -1 : Number(${low} > ${high}))`;
+    const isLast = i === columns.length - 1;
+    // The keys of a record reach the merge as strings, which only a subtraction compares as numbers.
+    if (isSubtracted || (isLast && type === "number")) return `${low} - ${high}`;
+    return isLast ? `(${low} < ${high} ? -1 : 1)` : `(${low} < ${high} ? -1 : Number(${low} > ${high}))`;
   });
   const type = typeText(columns);
-  return { order: `(a: ${type}, b: ${type}) => ${tests.join(" || ")}` };
+  const sortedBy = order.flatMap((column) => (isKey(column.term) ? [] : cellsRead(column.term)));
+  return {
+    order: `(a: ${type}, b: ${type}) => ${tests.join(" || ")}`,
+    sortedBy: sortedBy.filter((cell) => !isWhole(cell)),
+  };
+}
+
+/**
+ * Takes the order from a seal unless the message holds the values that the sort compared. Two reads of one cell agree only if no write
+ * lies between them. An entry that is listed by reference is read again by the send, and shows the changes inside it.
+ */
+export function withCurrentOrder({ effects, reads }: HandlerBody, send: SendEffect, seal: Seal): Seal {
+  const { sortedBy = [], column, term } = seal;
+  const listed = cellsRead(term).map((cell) => reads.find((read) => read.cell === cell) ?? { cell, span: send.span });
+  const isBetween = ({ id, cell: { field } }: WriteEffect, accesses: readonly Access[]): boolean => {
+    const own = accesses.filter(({ cell }) => cell.field === field && !isWhole(cell));
+    return own.some(({ after = 0 }) => after <= id) && own.some(({ after = send.id }) => after > id);
+  };
+  const isChanged = effects.some(
+    (write) =>
+      write.kind === "write" &&
+      sortedBy.some((cell) => mayOverlap(cell, write.cell)) &&
+      (isBetween(write, write.cell.keys.length > 1 ? [...listed, ...send.reads] : listed) ||
+        write.iterations?.some((loop) => send.iterations?.includes(loop) === true) === true),
+  );
+  return isChanged ? { ...seal, column: { path: column.path }, sortBlocker: "changed" } : seal;
+}
+
+function mayOverlap(a: Cell, b: Cell): boolean {
+  return a.field === b.field && !a.keys.some((key, i) => areDifferentNames(key, b.keys[i]));
+}
+
+/**
+ * Finds a send that may seal a collection around a column of a message. Each fragment would have its own value of the column.
+ * The result does not depend on the sender's plan.
+ */
+export function findSealAround(protocol: Protocol, handler: Handler, path: readonly string[]): SendEffect | undefined {
+  const sealsAround = (role: Role, term: Term | undefined, [name, ...rest]: readonly string[]): boolean => {
+    if (term === undefined || name === undefined) return false;
+    if (term.kind === "record") return sealsAround(role, columnOf(term, name), rest);
+    const isCollection =
+      term.kind === "read" ? isWhole(term.cell) : (comprehensionOf(term) ?? sortOf(term)) !== undefined;
+    const isEntries = (cell: Cell): boolean =>
+      isWhole(cell) && ["map", "set"].includes(shapeOf(role, cell.field)?.kind ?? "");
+    return isCollection && cellsRead(term).some(isEntries);
+  };
+  const reaches = (send: SendEffect): boolean =>
+    receiversOf(protocol, undefined, send).some(({ role, name }) => role === handler.role && name === handler.name);
+  return protocol.roles.flatMap((role) =>
+    role.handlers
+      .flatMap(({ body }) => body?.effects ?? [])
+      .filter(
+        (effect): effect is SendEffect =>
+          effect.kind === "send" && sealsAround(role, effect.payload, path) && reaches(effect),
+      ),
+  )[0];
 }
 
 function typeText(columns: readonly { readonly path: readonly string[]; readonly type: string }[]): string {

@@ -219,7 +219,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
   return isSafe ? "number" : undefined;
 }
 
-function areDifferentNames(a: Term, b: Term | undefined): boolean {
+export function areDifferentNames(a: Term, b: Term | undefined): boolean {
   return a.kind === "literal" && b?.kind === "literal" && typeof a.value === typeof b.value && a.value !== b.value;
 }
 

@@ -24,7 +24,7 @@ export interface Iteration {
 export type Element = Extract<Term, { readonly kind: "element" }>;
 type Pure = Extract<Term, { readonly kind: "pure" }>;
 
-export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "display">>;
+export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "failsAt" | "display">>;
 
 /** An opaque term for a value that a loop carries. Its inputs are known only after the loop's last pass. */
 export type Pending = Omit<Extract<Term, { readonly kind: "opaque" }>, "inputs"> & { inputs: readonly Term[] };
@@ -111,7 +111,7 @@ export class Terms {
 
   pure(name: string, args: readonly Term[], details: Details = {}): Term {
     // A guard may have narrowed the type of one call's result.
-    const key = `pure ${this.#ids(args)} ${details.gives ?? ""} ${name}`;
+    const key = `pure ${this.#ids(args)} ${details.gives ?? ""} ${String(details.failsAt !== undefined)} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }
 

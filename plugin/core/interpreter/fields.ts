@@ -46,13 +46,17 @@ function shapeOf(type: Type, depth: number): Shape {
   };
 }
 
+function scalarOf(type: Type): Shape {
+  const gives = primitiveOf(type);
+  return { kind: "scalar", ...(gives && { gives }) };
+}
+
 function shapeOfPresent(type: Type, depth: number): Shape {
   const { objects } = type;
   const [first] = objects;
-  const gives = primitiveOf(type);
   const isScalar = (object: HeapObject): boolean =>
     (object.kind === "bytes" || object.prototype === "Date") && isValueLike(object);
-  if (first === undefined || objects.every(isScalar)) return { kind: "scalar", ...(gives && { gives }) };
+  if (first === undefined || objects.every(isScalar)) return scalarOf(type);
   const lattice = latticeOf(first);
   const isUniform =
     (type.bits & ~(NULLISH | ABSENT)) === 0 &&
@@ -80,7 +84,10 @@ function shapeOfPresent(type: Type, depth: number): Shape {
       return {
         kind: "record",
         fields: Object.fromEntries(
-          names.map((name) => [name, lattice === "MaxReg" ? { kind: "scalar" } : shapeOf(property(name), depth + 1)]),
+          names.map((name) => [
+            name,
+            lattice === "MaxReg" ? scalarOf(property(name)) : shapeOf(property(name), depth + 1),
+          ]),
         ),
         ...named,
       };

@@ -1,9 +1,11 @@
 /** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
 import { pureForm, shortName } from "../../model/pureForm.ts";
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
+import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
-import { NULLISH, union, type Type } from "../domain/types.ts";
+import { BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
@@ -36,7 +38,7 @@ function asFunction(
   result: Value,
   name: string,
   args: readonly Term[],
-  injective: boolean,
+  failsAt: Span | undefined,
 ): Value {
   const inner = run.events.splice(mark.events);
   const isExact = inner.every(({ kind }) => kind !== "inexact");
@@ -45,8 +47,9 @@ function asFunction(
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
-  const means = isExact && !injective && !isConstrained(run, args) ? meaning(term, args) : undefined;
-  return run.data(callTerm(run, name, args, { injective, ...(gives && { gives }), ...(means && { means }) }), type);
+  const means = isExact && !isConstrained(run, args) ? meaning(term, args) : undefined;
+  const details = { ...(gives && { gives }), ...(means && { means }), ...(failsAt && { failsAt }) };
+  return run.data(callTerm(run, name, args, details), type);
 }
 
 /** Names a call. Without arguments, the name alone would denote the function. */
@@ -54,6 +57,34 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
   return args.length > 0
     ? terms.pure(name, args, details)
     : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
+}
+
+/** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
+function failureIn(run: Activation, mark: Mark): Span | undefined {
+  return run.since(mark).find((event) => event.kind === "throw" || !isQuiet([event], mark))?.span;
+}
+
+/** Repeats a call without what the guard says about its arguments. A sender that routes by the function has no such guard. */
+function failureWithoutGuard(
+  run: Activation,
+  args: readonly Value[],
+  call: (args: readonly Value[]) => Value,
+): Span | undefined {
+  if (run.guard.facts.size === 0 || run.isUnguarded) return undefined;
+  const widened = args.map((arg) => {
+    const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
+    if (term === undefined || term.kind === "literal") return arg;
+    const bits = bitsOf(arg) | (run.columns.get(term) ?? 0);
+    const kinds = [BOOLEAN, NUMBER, STRING, BIGINT].filter((kind) => (bits & kind) !== 0);
+    return run.data(term, primitive(kinds.reduce((all, kind) => all | kind, bits)));
+  });
+  const [mark, { speculates, traces, inFunction, steps }] = [run.mark(), run];
+  Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
+  call(widened);
+  const failure = failureIn(run, mark);
+  Object.assign(run, { isUnguarded: false, speculates, traces, inFunction, steps });
+  run.rewind(mark);
+  return failure;
 }
 
 /** Tests whether the guard or the variant says anything about arguments. A result may then hold for this call alone. */
@@ -111,9 +142,10 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
         term.path.every((name, i) => name === run.variant?.path[i]) &&
         run.variant !== undefined,
     );
-  return isExact && (isDecided || isTransparent(peek(run, result), args, terms))
-    ? result
-    : asFunction(run, mark, result, name, terms, false);
+  if (isExact && (isDecided || isTransparent(peek(run, result), args, terms))) return result;
+  const failsAt =
+    failureIn(run, mark) ?? failureWithoutGuard(run, args, (any) => enter(run, inline, closure, run.undefined, any));
+  return asFunction(run, mark, result, name, terms, failsAt);
 }
 
 /**

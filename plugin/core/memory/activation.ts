@@ -228,6 +228,10 @@ export class Activation {
   role: { readonly target: HeapObject | undefined; readonly class: Value } | undefined;
   /** Observes the reads of variables and local objects. */
   onRead: ((subject: Binding | Local) => void) | undefined;
+  /** The execution repeats a call without its guard, and is then taken back. */
+  isUnguarded = false;
+  /** The primitives that each column of the message may be, before a guard narrows them. */
+  readonly columns = new Map<Term, number>();
   #probes = false;
   #inexactAt = 0;
   /** The heap objects that initialisation has stored so far. */
@@ -271,6 +275,7 @@ export class Activation {
       term === this.terms.payload(this.variant.path)
     )
       return this.constant(this.variant.value);
+    if (term.kind === "payload") this.columns.set(term, (this.columns.get(term) ?? 0) | bits);
     return place === undefined || objects.length === 0
       ? { kind: "data", term, bits, objects }
       : { kind: "data", term, bits, objects, place };

@@ -91,7 +91,7 @@ function entryOf(split: Split, name: string, { cell: { field, keys } }: WriteEff
 export function awaitedEntry({ receiver }: Split, name: string, { field, key }: Parking): AwaitedEntry | undefined {
   const handler = findHandler(receiver.role, name);
   if (handler === undefined || !isKeyTerm(key) || !isRouteTerm(key)) return undefined;
-  const isComputable = key.kind !== "pure" || findRoutingProblem(handler, key, receiver.role) === undefined;
+  const isComputable = key.kind !== "pure" || findRoutingProblem(handler, key) === undefined;
   return isComputable ? { field, key: [toKeySegment(key)] } : undefined;
 }
 

@@ -18,7 +18,7 @@ import {
   type KeyTerm,
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
-import { isSameOwnership } from "../../analysis/dependencies/ownership.ts";
+import { IDENTITY, isSameOwnership } from "../../analysis/dependencies/ownership.ts";
 import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
@@ -30,6 +30,9 @@ import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "..
 import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
+import { leavesOf } from "../../analysis/dependencies/equations.ts";
+import { findSealAround } from "../../analysis/replication/seals.ts";
+import type { SendEffect } from "../../model/effect.ts";
 import { sameTerm } from "../../model/term.ts";
 
 export interface ChosenKeys {
@@ -42,13 +45,15 @@ export interface ChosenKeys {
 }
 
 /**
- * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key.
+ * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key, and
+ * `fragments` that the key is taken from a collection that `send` may seal.
  */
 export type Blocker =
   | KeyBlocker
   | RecoveryBlocker
   | DrawBlocker
-  | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm };
+  | { readonly kind: "out-of-scope"; readonly forward: Forward; readonly key: RouteTerm }
+  | { readonly kind: "fragments"; readonly handler: string; readonly key: KeyTerm; readonly send: SendEffect };
 
 export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
@@ -67,7 +72,15 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
     findOutOfScope(step, forward, lookUp(groups, forward.name) ?? []),
   );
   const policies = Array.from({ length: width }, (_, i) => solved.flatMap(({ policies: columns }) => columns[i] ?? []));
-  const blockers = [...solved.flatMap((one) => one.blockers), ...outOfScope, ...free.flatMap((one) => one.blockers)];
+  const fragmented = [...Object.entries(groups), ...stateless.map(({ name, key }) => [name, key] as const)].flatMap(
+    ([name, key]) => findFragmented(step, name, key),
+  );
+  const blockers = [
+    ...solved.flatMap((one) => one.blockers),
+    ...outOfScope,
+    ...fragmented,
+    ...free.flatMap((one) => one.blockers),
+  ];
   const placed = placeDraws(problem, policies);
   const rotating = stateless.filter(({ name, key }) => Object.hasOwn(placed.draws, name) && mayRotate(step, name, key));
   const draws = Object.entries(placed.draws).map(
@@ -82,6 +95,23 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
     // Draws and recovery are checked against the chosen keys, so their blockers mean nothing until the keys are legal.
     blockers: blockers.length > 0 ? blockers : [...placed.blockers, ...recoveryBlockers(step, analysis, policies)],
   };
+}
+
+/** Returns a blocker for each segment of a key that could differ between the fragments of a sealed message. */
+function findFragmented(
+  { protocol, original }: PartitioningStep,
+  name: string,
+  key: readonly KeyTerm[],
+): readonly Blocker[] {
+  const handler = findHandler(original, name);
+  return key.flatMap((segment) => {
+    const [send] = leavesOf(segment).flatMap((leaf) =>
+      handler === undefined || leaf.kind !== "payload" || leaf.path.length < 2
+        ? []
+        : (findSealAround(protocol, handler, leaf.path) ?? []),
+    );
+    return send === undefined ? [] : [{ kind: "fragments", handler: name, key: segment, send } as const];
+  });
 }
 
 /** Tests whether a handler that needs no key is free of one. Orders of messages and of forwards are argued by keys. */
@@ -135,21 +165,28 @@ function findInitialEntries(protocol: Protocol, role: Role, handler: Handler): R
       };
 }
 
-/** Entries of two fields under the same key share a partition only if the fields have the same ownership. */
+/** Tests whether the entries of two fields under the same key share a partition. */
+export function haveSameOwners(policies: ChosenKeys["policies"], a: string, b: string): boolean {
+  // For each segment of the routing key, at most one group of handlers owns the field.
+  return policies.every((groups) => {
+    const [ofA, ofB] = [a, b].map((field) => {
+      const policy = groups.find(({ positions }) => lookUp(positions, field) !== undefined);
+      return policy && (lookUp(policy.through, field) ?? IDENTITY);
+    });
+    return ofA === undefined || ofB === undefined ? ofA === ofB : isSameOwnership(ofA, ofB);
+  });
+}
+
 function findOwnershipMismatch(
   role: Role,
   handler: Handler,
   policies: readonly (readonly KeyPolicy[])[],
 ): RecoveryBlocker | undefined {
-  // For each segment of the routing key, at most one group of handlers owns the field.
-  const haveSameOwners = (a: string, b: string): boolean =>
-    policies.every((groups) => {
-      const [ofA, ofB] = [a, b].map((field) => groups.flatMap(({ through }) => lookUp(through, field) ?? [])[0]);
-      return ofA === undefined || ofB === undefined ? ofA === ofB : isSameOwnership(ofA, ofB);
-    });
   const { accesses } = inferFootprint(role, handler);
   const [first] = accesses;
-  const access = accesses.find(({ cell }) => first !== undefined && !haveSameOwners(cell.field, first.cell.field));
+  const access = accesses.find(
+    ({ cell }) => first !== undefined && !haveSameOwners(policies, cell.field, first.cell.field),
+  );
   return access === undefined
     ? undefined
     : { kind: "recovery", handler: handler.name, span: access.span, reason: { kind: "other-entry", access } };
@@ -230,7 +267,7 @@ interface FreeKey {
 function keyOfStateless(step: PartitioningStep, handler: Handler | undefined): FreeKey {
   if (handler === undefined) return { key: [], blockers: [] };
   const requested = requestedFor(step, handler.name);
-  return requested === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(step.original, handler, requested);
+  return requested === undefined ? { key: anyKey(handler), blockers: [] } : freeKey(handler, requested);
 }
 
 function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
@@ -240,7 +277,7 @@ function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
   if (requested === undefined) {
     return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
-  const free = freeKey(step.original, withForwardedColumns(handler, forward), requested);
+  const free = freeKey(withForwardedColumns(handler, forward), requested);
   return { ...free, blockers: [...free.blockers, ...findOutOfScope(step, forward, free.key)] };
 }
 
@@ -258,8 +295,8 @@ function findOutOfScope({ original }: PartitioningStep, forward: Forward, key: r
  * Checks the requested key of a stateless handler. A message that lacks a column gets no key, because no state needs
  * it.
  */
-function freeKey(role: Role, handler: Handler, requested: readonly RouteTerm[]): FreeKey {
-  const reasons = requested.map((key) => ({ key, reason: findRoutingProblem(handler, key, role) }));
+function freeKey(handler: Handler, requested: readonly RouteTerm[]): FreeKey {
+  const reasons = requested.map((key) => ({ key, reason: findRoutingProblem(handler, key) }));
   if (reasons.some(({ reason }) => reason?.kind === "missing")) return { key: [], blockers: [] };
   const blockers = reasons.flatMap(({ key, reason }) =>
     reason === undefined ? [] : [{ kind: "column", handler: handler.name, key, reason, access: undefined } as const],

@@ -14,7 +14,8 @@
  *   iterations change. It may also clear a field of K, or list one in a message (sealing.ts).
  * - Each of its other sends is either independent of K, so that one partition sends it, or inside such a loop, so that
  *   each partition sends its own.
- * - Fields that are iterated or listed are partitioned by their first key and start empty.
+ * - Fields that are iterated or listed are partitioned by their first key and start empty. Those of one replicated
+ *   handler have the same φ (dependencies.ts), so that their entries under one key are on one partition.
  * - Keyed handlers satisfy co-hashing or dependencies when R is treated as configuration. They do not write R.
  * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
  *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a
@@ -86,6 +87,7 @@ import { memoise } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
+import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { isWallClock } from "../../analysis/replication/partitionedState.ts";
@@ -180,7 +182,7 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const divided: readonly DivisionBlocker[] = [
-    ...findDivisionBlockers(division, rest.outcome),
+    ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),
     ...findStartingEntries(step.protocol, division),
     ...findPlacementBlockers(step, division),
   ];

@@ -24,10 +24,11 @@ export function partitionByKeys(
   rule: string,
   scope: KeyScope | undefined,
   analysis: KeyAnalysis = inferKeys(step.role, step.handlers, scope),
-): Verdict<Partitioning> {
+): Verdict<Partitioning> & Pick<ChosenKeys, "policies"> {
   const opaque = analysis.opaque.filter((one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i);
-  if (opaque.length > 0) return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)) };
-  if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [] };
+  if (opaque.length > 0)
+    return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)), policies: [] };
+  if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [], policies: [] };
   const problem = keyProblem(step.role, step.handlers, scope);
   const chosen = chooseKeys(step, problem, analysis);
   const owners = ownersOf(problem, chosen);
@@ -40,7 +41,7 @@ export function partitionByKeys(
       ? [refuseMissingKey(step)]
       : []),
   ];
-  return verdict(refusals, () => ({
+  const decided = verdict(refusals, () => ({
     proof: proveKeys(step.component, rule, problem, chosen, analysis),
     outcome: {
       partitions: step.partitions,
@@ -51,6 +52,7 @@ export function partitionByKeys(
       ...(owners.unknown.length === 0 ? {} : { unknownOwners: owners.unknown }),
     },
   }));
+  return { ...decided, policies: chosen.policies };
 }
 
 function requestsFunctions({ by }: PartitioningStep): boolean {

@@ -10,6 +10,9 @@
  *   sorts it again, or the receiver's loops over it have independent iterations, or it looks entries up by key or sorts them itself, also after storing them
  *   (analysis/replication/sealConsumers.ts). An external receiver observes the iteration order of lists, maps, sets and
  *   records alike, so it receives only collections that were built from such a sorted list.
+ * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads of the elements.
+ * - All fragments reach one instance. A receiver's routing key is never taken from a collection that may be sealed (chooseKeys.ts),
+ *   and senders do not rotate fragments.
  *
  * Mechanism. Each partition sends its fragment with the round number, the index of the message in the round, and the
  * number of partitions. The receiver's runtime buffers the fragments until all have arrived, and then delivers one

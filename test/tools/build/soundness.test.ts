@@ -42,6 +42,7 @@ const CORRECT = new Set([
   "optional-element-with-an-effect",
   "price-named-like-a-parameter",
   "queue-sorted-by-ranks-stored-elsewhere",
+  "record-of-times-sorted-as-numbers",
   "shares-that-add-up-to-one",
   "slot-that-is-no-number",
   "throws-arrow-as-a-class",

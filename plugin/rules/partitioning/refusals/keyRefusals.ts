@@ -68,6 +68,8 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
   switch (blocker.kind) {
     case "out-of-scope":
       return explainOutOfScope(blocker);
+    case "fragments":
+      return explainFragments(blocker);
     case "column":
       return explainColumn(step, blocker);
     case "timer":
@@ -115,6 +117,19 @@ function explainOutOfScope({ forward, key: route }: Extract<Blocker, { kind: "ou
       `\`${forward.handler}\` would forward this statement without ${key}, so it could not choose a partition.`,
     ],
     help: `pass ${key} to the helper that contains this statement, or partition by a column that the statement uses.`,
+  };
+}
+
+function explainFragments({ handler, key, send }: Extract<Blocker, { kind: "fragments" }>): Refusal {
+  return {
+    code: "RVN320",
+    summary: `senders of \`${handler}\` may see only a part of its key`,
+    span: send.span,
+    label: `${quoteKey(key)} is taken from a collection that lists the sender's entries`,
+    scenario: [
+      `each partition of the sender would compute ${quoteKey(key)} from its own entries. The fragments of one message would reach different partitions, and never be merged.`,
+    ],
+    help: "route the message by a column outside that collection.",
   };
 }
 

@@ -352,6 +352,11 @@ function describeSortBlocker(
         label: `${column} is sorted by a value that may be NaN, missing or of another type`,
         help: "sort only by strings, and by numbers that are stored as they arrive or change by a constant. A sum of two arbitrary numbers can be NaN.",
       };
+    case "changed":
+      return {
+        label: `${column} is sorted by a value that the handler changes before it sends the elements`,
+        help: `change the entries before you list and sort them, or after you send ${column}.`,
+      };
     case "dropped":
       return {
         label: `${column} is sorted by a value that its elements do not hold`,

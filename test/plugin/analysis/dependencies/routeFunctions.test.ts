@@ -101,10 +101,18 @@ export function strict(text: string): number {
   }
   return sum;
 }
+export function named(name: string): string {
+  if (name === "") throw new Error("empty");
+  return name.toLowerCase();
+}
+export function lower(name: string): string {
+  return name.toLowerCase();
+}
 @Role({ external: true }) export abstract class Client { abstract told(m: Readonly<Record<string, unknown>>): void; }
 @Role() export class Node {
   @On() ask(m: { s: string; n: number }, from: Ref<Client>): void {
-    from.told({ strict: strict(m.s), inside: \`\${strict(m.s)}/\${m.n}\`, own: m.s.slice(1) });
+    if (m.s === "") return;
+    from.told({ guarded: named(m.s), total: lower(m.s), strict: strict(m.s), inside: \`\${strict(m.s)}/\${m.n}\`, own: m.s.slice(1) });
   }
 }`);
   const role = roleOf(protocol, "Node");
@@ -115,11 +123,13 @@ export function strict(text: string): number {
   it.each([
     ["strict", 'throw new Error("blank");'],
     ["inside", 'throw new Error("blank");'],
+    ["guarded", 'throw new Error("empty");'],
+    ["total", undefined],
     ["own", undefined],
   ])("finds where the function in column %s may throw", (name, expected) => {
     const term = fields[name];
     if (term?.kind !== "pure") throw new Error("That is no function.");
-    const span = thrownByFunctions(role, handler, term);
+    const span = thrownByFunctions(term);
     expect(span && textAt(protocol, span)).toBe(expected);
   });
 });

@@ -58,8 +58,8 @@ describe("fields that are used together must be partitioned by their first key",
     ["in two ways, one by one", ["wipeRows"], ["put"], FIRST, { tags: part }, []],
   ])("%s", (_what, replicated, others, positions, owners, expected) => {
     const division = divisionOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);
-    const outcome = { partitions: 2, keys: {}, positions, ...(owners === undefined ? {} : { owners }) };
-    const found = findDivisionBlockers(division, outcome).map(({ kind }) => kind);
+    const areTogether = (a: string, b: string): boolean => owners?.[a] === owners?.[b];
+    const found = findDivisionBlockers(division, positions, areTogether).map(({ kind }) => kind);
     expect(found).toEqual(expected);
   });
 });
@@ -81,8 +81,8 @@ describe("a recovery handler may act only on the partition's own entries", () =>
     ],
     ["changes a replica for each entry", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
   ])("%s", (_what, recovery, expected) => {
-    const outcome = { partitions: 2, keys: {}, positions: { ...FIRST, "timers.due": [0] } };
-    const found = findDivisionBlockers(divisionOf(store(recovery), [], ["back", "put"]), outcome);
+    const positions = { ...FIRST, "timers.due": [0] };
+    const found = findDivisionBlockers(divisionOf(store(recovery), [], ["back", "put"]), positions, () => true);
     expect(found.map(({ kind }) => kind)).toEqual(expected);
   });
 });

@@ -26,12 +26,13 @@ describe("shapes", () => {
     const shapes = fields?.flatMap(({ name, is }) => (is.kind === "state" ? [[name, is.shape]] : []));
     const set = { kind: "set", lattice: "GrowSet" };
     const register = { kind: "record", fields: { value: { kind: "scalar" } }, lattice: "MaxReg" };
+    const ofNumbers = { ...register, fields: { value: { kind: "scalar", gives: "number" } } };
     const once = { kind: "set", lattice: "Once" };
     expect(shapes).toEqual([
       ["seen", set],
       ["ballot", register],
       ["replies", { kind: "map", value: set, lattice: "GrowMap" }],
-      ["highs", { kind: "map", value: register, lattice: "GrowMap" }],
+      ["highs", { kind: "map", value: ofNumbers, lattice: "GrowMap" }],
       ["deep", { kind: "map", value: { kind: "map", value: once, lattice: "GrowMap" }, lattice: "GrowMap" }],
       ["weight", { kind: "map", value: { kind: "scalar", gives: "number" }, lattice: "Counter" }],
       ["votes", { kind: "map", value: { kind: "set" }, lattice: "Tally" }],

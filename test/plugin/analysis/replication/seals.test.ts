@@ -230,11 +230,6 @@ describe("columns that can be sealed", () => {
 describe("a list that is sorted by key has a total order", () => {
   it.each([
     ["upwards", "[...this.rows.keys()].sort((a, b) => a - b)", "(a: number, b: number) => a - b"],
-    [
-      "by a comparison of numbers, which a record turns into strings",
-      "Object.fromEntries([...this.rows].sort((a, b) => (a[0] < b[0] ? -1 : 1)))",
-      "(a: { readonly 0: number }, b: { readonly 0: number }) => a[0] - b[0]",
-    ],
     ["downwards", "[...this.rows.keys()].toSorted((a, b) => b - a)", "(a: number, b: number) => b - a"],
     [
       "in a column",
@@ -264,6 +259,12 @@ describe("a list that is sorted by key has a total order", () => {
   ])("%s: %s", (_what, column, order) => {
     expect(listed(column)).toEqual([expect.stringMatching(/^all list .*=>/)]);
     expect(listed(column)[0]?.endsWith(` ${order}`)).toBe(true);
+  });
+
+  it("subtracts numeric keys, which a record turns into strings", () => {
+    expect(listed("Object.fromEntries([...this.rows].sort((a, b) => (a[0] < b[0] ? -1 : 1)))")).toEqual([
+      "all container [0] (a: { readonly 0: number }, b: { readonly 0: number }) => a[0] - b[0]",
+    ]);
   });
 
   it.each([

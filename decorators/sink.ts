@@ -1,5 +1,6 @@
 /** Sinks: objects that handlers write to, and from which nothing comes back. */
 import { ambient } from "./ambient.ts";
+import { runningLog } from "./binding.ts";
 
 declare const IS_SINK: unique symbol;
 
@@ -66,6 +67,9 @@ export function withMutedSinks<T>(work: () => T): T {
 function wrap(target: unknown, receiver: unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
     if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
+    // The object may share a compiled function with the handlers, whose writes no rollback may undo here.
+    const { tracker } = runningLog;
+    runningLog.tracker = undefined;
     try {
       const result = use(target as object);
       // No caller can await the result, so its rejection would be unhandled.
@@ -73,6 +77,8 @@ function wrap(target: unknown, receiver: unknown): unknown {
       return result;
     } catch {
       return undefined;
+    } finally {
+      runningLog.tracker = tracker;
     }
   };
   const apply = (args: readonly unknown[]): unknown =>

@@ -22,7 +22,8 @@ export function removeKey(collection: Listed, key: unknown, value: unknown, trac
   if (keys === undefined || keys.length > 2 * collection.size + SLACK) {
     // An earlier removal of this activation may need the old list, so it is replaced instead of changed.
     keys = Array.from(collection.keys());
-    Object.defineProperty(collection, INSERTED, { value: keys, writable: true });
+    // A frozen collection takes no list, and so gets a new one at each removal.
+    Reflect.defineProperty(collection, INSERTED, { value: keys, writable: true });
   }
   collection.delete(key);
   tracker.record(new Removed(collection, key, value, keys, keys.length));
@@ -41,7 +42,7 @@ class Removed implements Change {
     const { collection, keys } = this;
     put(collection, this.key, this.value);
     keys.length = this.listed;
-    collection[INSERTED] = keys;
+    Reflect.set(collection, INSERTED, keys);
     afterwards.set(collection, () => restoreOrder(collection, keys));
   }
 

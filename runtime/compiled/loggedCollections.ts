@@ -183,6 +183,7 @@ class Spliced implements Change {
 
   undo(): void {
     const { array, start } = this;
+    if (!Object.isExtensible(array)) return; // a `pure` function has frozen its result
     const rest = this.removed.concat(array.slice(start + this.inserted));
     array.length = start;
     rest.forEach((element, offset) => (array[start + offset] = element)); // preserves holes

@@ -1,4 +1,5 @@
 /** Runs the activations of one instance. The writes, messages, timers and log record of each take effect together or not at all. */
+import { saveError } from "../compiled/saveError.ts";
 import { OutcomeUnknown, replyTo, type Request } from "../continuations/asks.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import type { DrawTest } from "../continuations/drawnKeys.ts";
@@ -210,6 +211,7 @@ export class Activations {
     // Compiled code logs its writes to the error too, so the rollback could change it.
     const rejection =
       request && violation === undefined ? replyTo(request, options.instance.node, { error }) : undefined;
+    const saved = error instanceof Error && membrane.compiledLog() !== undefined ? saveError(error) : undefined;
     continuations.rollback();
     membrane.rollback();
     oneShots?.rollback();
@@ -226,7 +228,7 @@ export class Activations {
       else durability.release([rejection], activations);
     }
     // The outbox has reported an InputError.
-    if (!(error instanceof InputError)) this.fail(handler, error, true, rejection !== undefined);
+    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, rejection !== undefined);
   }
 
   #crash(handler: string, cause: unknown): void {

@@ -1,6 +1,6 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { isProxy } from "node:util/types";
-import { BOUND } from "../../decorators/binding.ts";
+import { BOUND, runningLog } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
@@ -62,7 +62,7 @@ export interface StateActivity {
 const FEW_CHANGES = 16;
 
 /** Holds the tracker whose undo log compiled code appends to, while a handler of a compiled instance runs. */
-export const compiledActivation: { tracker: StateTracker | undefined } = { tracker: undefined };
+export const compiledActivation = runningLog as { tracker: StateTracker | undefined };
 
 /** Tests whether a value came from the topology, and so is configuration instead of state. */
 export function isBound(value: unknown): boolean {

@@ -21,9 +21,10 @@ export class RangeChange implements Change {
 
   undo(): void {
     const { array, from, elements } = this;
-    array.length = this.length;
+    // These writes must not throw, although a `pure` function may have frozen an array that compiled code built.
+    Reflect.set(array, "length", this.length);
     for (let offset = 0; offset < elements.length; offset++) {
-      if (offset in elements) array[from + offset] = elements[offset];
+      if (offset in elements) Reflect.set(array, from + offset, elements[offset]);
       else Reflect.deleteProperty(array, from + offset);
     }
   }
@@ -98,6 +99,8 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       const change = new RangeChange(raw, index, index + 1);
       if (!Reflect.set(raw, index, next)) return false;
       tracker.record(change);
+    } else if (Object.isFrozen(raw)) {
+      return false;
     } else if (typeof next === "object" && next !== null) {
       return true;
     }
@@ -125,7 +128,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const before = raw.length;
     if (value === before) {
       this.noteLengthRead();
-      return true;
+      return !Object.isFrozen(raw);
     }
     const change = new RangeChange(raw, Number(value), before);
     if (!Reflect.set(raw, "length", value)) return false;

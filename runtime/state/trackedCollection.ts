@@ -1,5 +1,6 @@
 /** The common base of the Map and Set views. */
 import { inspect } from "node:util";
+import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { Place } from "./membrane.ts";
@@ -48,6 +49,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   // A collection has no properties of its own, so `JSON.stringify` and `Object.keys` must find none.
   readonly #raw: C;
   readonly #tracker: StateTracker;
+  readonly #isReceived: boolean;
   #overlay: Overlay<C> | undefined = undefined;
   #place: Place | undefined = undefined;
 
@@ -55,6 +57,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     super(raw);
     this.#raw = raw;
     this.#tracker = tracker;
+    this.#isReceived = isFrozenCollection(raw);
   }
 
   get raw(): C {
@@ -108,6 +111,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   delete(given: unknown): boolean {
     const key = keyOf(given);
     this.place?.entry(key, false)?.write();
+    this.refuseIfReceived();
     const { tracker, raw } = this;
     const present = this.contains(key);
     if (tracker.observer !== undefined) tracker.noteRead(raw, key as CellStep, this.contentOf(key));
@@ -119,6 +123,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   clear(): void {
     this.place?.whole();
+    this.refuseIfReceived();
     const { tracker, raw } = this;
     const keys = this.currentKeys();
     for (const key of keys) this.remove(key);
@@ -139,6 +144,11 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   dropOverlay(): void {
     this.#overlay = undefined;
+  }
+
+  /** Throws the error of a received collection, which refuses even a call that would change nothing. */
+  protected refuseIfReceived(): void {
+    if (this.#isReceived) this.raw.clear();
   }
 
   protected contains(key: unknown): boolean {
@@ -202,7 +212,6 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   private startOverlay(): Overlay<C> {
-    if (Object.isFrozen(this.raw)) this.raw.clear(); // a received collection throws a helpful error
     this.#overlay = { removed: new SmallSet(), tail: this.noTail, iterators: undefined };
     this.tracker.recordOverlay(this);
     return this.#overlay;

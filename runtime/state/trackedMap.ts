@@ -61,6 +61,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     const { tracker, raw } = this;
     const key = typeof given === "object" ? tracker.adopt(given, raw, undefined) : given;
     this.place?.entry(key, false)?.write(this.peek(key), value);
+    this.refuseIfReceived();
     const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;
     if (this.overlay !== undefined) return this.setWithOverlay(key, next, this.overlay);
     const previous = raw.get(key);

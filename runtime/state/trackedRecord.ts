@@ -248,6 +248,8 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (!Object.is(previous, next)) {
       if (!Reflect.set(raw, name, next)) return false;
       tracker.record(new Overwritten(raw, name, previous));
+    } else if (Object.isFrozen(raw)) {
+      return false;
     } else if (typeof next === "object" && next !== null) {
       return true;
     }

@@ -29,6 +29,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     const member = keyOf(given);
     const { tracker } = this;
     this.place?.entry(member, false)?.write();
+    this.refuseIfReceived();
     if (this.contains(member)) {
       // The set is unchanged, but this still conflicts with a removal of the same member.
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);

@@ -24,7 +24,7 @@ import type { EmittedFile } from "../text/emittedFile.ts";
 import { isRelative } from "../text/specifiers.ts";
 import { Instrumenter } from "./instrument.ts";
 import { payloadReads } from "./payloadReads.ts";
-import { reachCode, Uncompilable, type Program, type ReachedCode } from "./reachCode.ts";
+import { isRivenCall, reachCode, Uncompilable, type Program, type ReachedCode } from "./reachCode.ts";
 
 /** A module that the compiled code depends on. */
 export interface CompiledModule {
@@ -156,8 +156,9 @@ function programOf(open: OpenProject, sources: Sources, hosted: ReadonlySet<ts.C
 
 function instrumentAll(
   reached: ReadonlyMap<ts.ClassDeclaration, ReachedCode>,
-  { hosted, sources }: Program,
+  program: Program,
 ): ReadonlyMap<ts.SourceFile, Instrumenter> {
+  const { hosted, sources } = program;
   const all = <T>(part: (code: ReachedCode) => Iterable<T>): Set<T> =>
     new Set([...reached.values()].flatMap((code) => [...part(code)]));
   const errors = all((code) => code.errors);
@@ -168,9 +169,9 @@ function instrumentAll(
     edited.set(file, editor);
     return editor;
   };
-  for (const node of all(({ code }) => code)) editorOf(node).instrument(node);
+  for (const node of all(({ code }) => code)) editorOf(node).instrument(node, (one) => isRivenCall(one, program));
   for (const node of all(({ helpers }) => helpers)) if (!errors.has(node)) editorOf(node).mark(node, "markHelper");
-  for (const node of reached.keys()) editorOf(node).mark(node, "markComponent", payloadReads(node, sources.checker));
+  for (const node of reached.keys()) editorOf(node).mark(node, "markComponent", payloadReads(node, program));
   for (const editor of edited.values()) editor.finish();
   return edited;
 }

@@ -35,8 +35,10 @@ export class Instrumenter {
     this.runtime = name;
   }
 
-  instrument(code: ts.Node): void {
+  /** @param isUnchecked Tests for the parts that the allow-list has skipped, which may have any syntax. */
+  instrument(code: ts.Node, isUnchecked: (node: ts.Node) => boolean): void {
     visitEvaluated(code, (node) => {
+      if (isUnchecked(node)) return false;
       if (ts.isObjectLiteralExpression(node)) this.expandSpread(node);
       else if (ts.isCallExpression(node)) this.logCall(node);
       else if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) this.logWrite(node);

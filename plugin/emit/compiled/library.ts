@@ -36,7 +36,7 @@ export const NAMESPACES: ReadonlyMap<string, ReadonlySet<string> | undefined> = 
   ["console", words("log info warn error debug")],
 ]);
 
-/** The exports of `riven` that may be called. Their arguments run outside activations, or are assumed to be pure. */
+/** The exports of `riven` that may be called. Their arguments run outside activations or behind a sink, or are pure. */
 export const RIVEN_CALLS = words("peers peer self component journal timers pure injective sink");
 
 /** Tests whether a built-in object that a handler can obtain has a member of this name, whatever the types say. */

@@ -6,6 +6,7 @@ import { ts } from "ts-morph";
 import type { Sources } from "../source/sources.ts";
 import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES } from "./library.ts";
 import { isWritten, lastOptional, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
+import { isData, isLanguageLibrary, isPrimitive, isReferenceType, literalsOf } from "./types.ts";
 
 /** A construct for which a class keeps the membrane. */
 export class Uncompilable extends Error {
@@ -44,9 +45,13 @@ export function reachCode(root: ts.ClassDeclaration, program: Program): ReachedC
   const reach = new Reach(program);
   reach.addClass(root, true);
   for (const file of program.importedBy(root.getSourceFile())) reach.addInitialization(file);
-  // The set grows during the iteration.
-  for (const node of reach.code) visitEvaluated(node, (one) => reach.check(one));
+  reach.checkAll();
   return reach;
+}
+
+/** Tests for a call of one of Riven's functions. Its arguments are not part of the code around it. */
+export function isRivenCall(node: ts.Node, { rivenName }: Program): node is ts.CallExpression {
+  return ts.isCallExpression(node) && RIVEN_CALLS.has(rivenName(skipWrappers(node.expression)) ?? "");
 }
 
 const Kind = ts.SyntaxKind;
@@ -85,19 +90,37 @@ class Reach implements ReachedCode {
   readonly code = new Set<ts.Node>();
   readonly helpers = new Set<ts.ClassDeclaration>();
   readonly errors = new Set<ts.ClassDeclaration>();
+  /** The hosted class and its base classes. */
+  private readonly roles = new Set<ts.Node>();
   private readonly checker: ts.TypeChecker;
 
-  constructor(private readonly program: Program) {
+  /** @param isTrial True if the search only decides whether one `pure` function can be compiled. */
+  constructor(
+    private readonly program: Program,
+    private readonly isTrial = false,
+  ) {
     this.checker = program.sources.checker;
   }
 
-  /** Adds the instance members of a class and of its base classes. */
-  addClass(node: ts.ClassDeclaration, isHosted: boolean): void {
+  checkAll(): void {
+    // The set grows during the iteration.
+    for (const node of this.code) visitEvaluated(node, (one) => this.check(one));
+  }
+
+  /**
+   * Adds the instance members of a class and of its base classes.
+   *
+   * @param isValue True if the class itself is passed on, so that code can use its static members without naming them.
+   */
+  addClass(node: ts.ClassDeclaration, isHosted: boolean, isValue = false): void {
     if (!isHosted && this.program.hosted.has(node)) refuse("a role that is used as a value", node.name ?? node);
     if (node.name === undefined) refuse("a class without a name", node);
-    if (!isHosted) this.helpers.add(node);
+    (isHosted ? this.roles : this.helpers).add(node);
     this.checkDecorators(node);
-    for (const member of node.members) if (!isStatic(member)) this.code.add(member);
+    for (const member of node.members) {
+      if (!isStatic(member)) this.code.add(member);
+      else if (isValue) this.addMember(member, member.name ?? member);
+    }
     const base = node.heritageClauses?.find(({ token }) => token === Kind.ExtendsKeyword)?.types[0]?.expression;
     if (base === undefined) return;
     const global = this.globalName(base) ?? "";
@@ -105,7 +128,7 @@ class Reach implements ReachedCode {
     const declaration = this.declarationsOf(base).find(ts.isClassDeclaration);
     if (declaration === undefined || !ts.isSourceFile(declaration.parent) || !this.program.isOwn(declaration.parent))
       refuse(`the base class \`${base.getText()}\``, base);
-    this.addClass(declaration, isHosted);
+    this.addClass(declaration, isHosted, isValue);
     if (this.errors.has(declaration)) this.errors.add(node);
   }
 
@@ -141,8 +164,7 @@ class Reach implements ReachedCode {
   private has(root: ts.Node, test: (node: ts.Node) => boolean | "skip"): boolean {
     let isFound = false;
     visitEvaluated(root, (node) => {
-      const isRivens = ts.isCallExpression(node) && RIVEN_CALLS.has(this.program.rivenName(node.expression) ?? "");
-      const result = isRivens ? "skip" : test(node);
+      const result = isRivenCall(node, this.program) ? "skip" : test(node);
       isFound ||= result === true;
       return result === false;
     });
@@ -150,12 +172,13 @@ class Reach implements ReachedCode {
   }
 
   /** Checks one node, and returns false if its children need no check. */
-  check(node: ts.Node): boolean {
+  private check(node: ts.Node): boolean {
     if (ts.canHaveDecorators(node)) this.checkDecorators(node);
     if (ts.isIdentifier(node)) this.checkIdentifier(node);
     else if (ts.isCallExpression(node)) return this.checkCall(node);
     else if (ts.isPropertyAccessExpression(node)) return this.checkAccess(node);
-    else if (ts.isElementAccessExpression(node)) this.checkTarget(node);
+    else if (ts.isElementAccessExpression(node)) this.checkElement(node);
+    else if (node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) this.checkThis(node);
     else if (ts.isBindingElement(node)) this.checkBinding(node);
     else if (ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)) this.checkProperty(node);
     else if (ts.isAccessor(node) && ts.isClassDeclaration(node.parent)) return true;
@@ -196,7 +219,8 @@ class Reach implements ReachedCode {
     // A local name lies inside code that has been reached.
     if (ts.findAncestor(declaration.parent, (ancestor) => this.code.has(ancestor)) !== undefined) return;
     if (ts.isEnumDeclaration(declaration) && declaration.parent === file) return;
-    if (ts.isClassDeclaration(declaration) && declaration.parent === file) return this.addClass(declaration, false);
+    if (ts.isClassDeclaration(declaration) && declaration.parent === file)
+      return this.addClass(declaration, false, !isConstructedOrTested(use));
     const isFunction = ts.isFunctionDeclaration(declaration) && declaration.parent === file;
     if (!isFunction && !isTopLevelConstant(declaration)) refuse(`the module's variable \`${excerpt(use)}\``, use);
     this.code.add(declaration);
@@ -204,13 +228,48 @@ class Reach implements ReachedCode {
 
   private checkCall(node: ts.CallExpression): boolean {
     const callee = skipWrappers(node.expression);
-    if (RIVEN_CALLS.has(this.program.rivenName(callee) ?? "")) return false;
+    if (isRivenCall(node, this.program)) {
+      if (!this.isTrial && ["pure", "injective"].includes(this.program.rivenName(callee) ?? "")) this.checkPure(node);
+      return false;
+    }
     if (ts.isElementAccessExpression(callee)) refuse("a call of a computed member", callee);
     const optional =
       ts.isPropertyAccessExpression(callee) && MUTATORS.has(callee.name.text) ? lastOptional(callee) : undefined;
     if (optional !== undefined && (ts.isCallExpression(optional) || !ts.isOptionalChain(node)))
       refuse("this form of optional chain", callee);
     return true;
+  }
+
+  /** Adds a `pure` function if it passes the check. Any other is trusted to change nothing, but must not hand out code. */
+  private checkPure(call: ts.CallExpression): void {
+    const trial = new Reach(this.program, true);
+    for (const argument of call.arguments) trial.code.add(argument);
+    try {
+      trial.checkAll();
+      for (const argument of call.arguments) this.code.add(argument);
+    } catch (error) {
+      if (!(error instanceof Uncompilable)) throw error;
+      const signatures = this.checker.getTypeAtLocation(call).getCallSignatures();
+      if (signatures.length === 0 || !signatures.every((one) => isData(one.getReturnType(), this.checker)))
+        refuse("a `pure` function whose result may hold code", call);
+    }
+  }
+
+  /** In a static member, `this` is the class as a value. */
+  private checkThis(node: ts.Node): void {
+    const member = ts.findAncestor(
+      node,
+      (one): one is ts.ClassElement => ts.isClassElement(one) && ts.isClassDeclaration(one.parent),
+    );
+    if (member !== undefined && isStatic(member) && ts.isClassDeclaration(member.parent))
+      this.addClass(member.parent, false, true);
+  }
+
+  private checkElement(node: ts.ElementAccessExpression): void {
+    this.checkTarget(node);
+    if (isWritten(node)) return;
+    const names = literalsOf(this.checker.getTypeAtLocation(node.argumentExpression));
+    this.checkTaken(names, this.checker.getTypeAtLocation(node.expression), node);
   }
 
   private checkAccess(node: ts.PropertyAccessExpression): boolean {
@@ -233,6 +292,10 @@ class Reach implements ReachedCode {
     if (holder.some(ts.isSourceFile) || holder.some(ts.isClassDeclaration)) {
       if (isWritten(node) || declarations.length === 0) refuse(`\`${excerpt(node)}\``, node);
       for (const declaration of declarations) this.addMember(declaration, node);
+      // An inherited member finds the subclass in `this`.
+      for (const one of holder.filter(ts.isClassDeclaration))
+        if (declarations.some((member) => member.parent !== one && mentionsThis(member)))
+          this.addClass(one, false, true);
       return false;
     }
     if (!this.isBehindSink(receiver)) this.checkMember(name.text, declarations, node, isCalled(node));
@@ -253,8 +316,9 @@ class Reach implements ReachedCode {
    * author's or `any`, so such a use must also be harmless for every built-in member of that name.
    */
   private checkMember(name: string, declarations: readonly ts.Declaration[], use: ts.Node, isCallee: boolean): void {
-    // A static method can reach another through `this`.
-    for (const one of declarations) if (ts.isClassElement(one) && isStatic(one)) this.addMember(one, use);
+    // A role's methods leave it to the accessors of its fields to log `this.x = y`, so they must run on no other object.
+    if (!isCallee && declarations.some((one) => ts.isMethodDeclaration(one) && this.roles.has(one.parent)))
+      refuse("a method of a role that is used as a value", use);
     const foreign = declarations.filter((one) => !this.program.isOwn(one.getSourceFile()));
     const owners = foreign.map((one) => this.ownerOf(one));
     if (owners.length > 0 && owners.every((owner) => owner === "topology")) return;
@@ -303,7 +367,8 @@ class Reach implements ReachedCode {
 
   private checkBinding(node: ts.BindingElement): void {
     if (!ts.isObjectBindingPattern(node.parent) || node.dotDotDotToken !== undefined) return;
-    this.checkTaken(node.propertyName ?? node.name, this.checker.getTypeAtLocation(node.parent));
+    const name = node.propertyName ?? node.name;
+    this.checkTaken(this.namesOf(name), this.checker.getTypeAtLocation(node.parent), node.name);
   }
 
   private checkProperty(node: ts.PropertyAssignment | ts.ShorthandPropertyAssignment): void {
@@ -314,17 +379,18 @@ class Reach implements ReachedCode {
     const taken = ts.isIdentifier(node.name)
       ? this.checker.getPropertySymbolOfDestructuringAssignment(node.name)
       : undefined;
-    if (taken !== undefined) this.checkMember(taken.name, taken.declarations ?? [], node, false);
+    for (const name of this.namesOf(node.name)) this.checkMember(name, taken?.declarations ?? [], node, false);
   }
 
-  private checkTaken(name: ts.Node, type: ts.Type): void {
-    if (!ts.isIdentifier(name) && !ts.isStringLiteral(name)) return;
-    this.checkMember(
-      name.text,
-      this.checker.getApparentType(type).getProperty(name.text)?.declarations ?? [],
-      name,
-      false,
-    );
+  private checkTaken(names: readonly string[], holder: ts.Type, use: ts.Node): void {
+    const type = this.checker.getApparentType(this.checker.getNonNullableType(holder));
+    for (const name of names) this.checkMember(name, type.getProperty(name)?.declarations ?? [], use, false);
+  }
+
+  /** Lists the names that a key in a pattern is known to have. Any other key is assumed to find no inherited member. */
+  private namesOf(key: ts.Node): readonly string[] {
+    if (ts.isComputedPropertyName(key)) return literalsOf(this.checker.getTypeAtLocation(key.expression));
+    return ts.isIdentifier(key) || ts.isStringLiteral(key) ? [key.text] : [];
   }
 
   private declarationsOf(node: ts.Node): readonly ts.Declaration[] {
@@ -350,32 +416,12 @@ class Reach implements ReachedCode {
   }
 }
 
-/** Tests for a `Ref` or a sender of forwards. Every method of such a value sends a message. */
-export function isReferenceType(type: ts.Type): boolean {
-  const alias = type.aliasSymbol;
-  if (alias?.name !== "Ref" && alias?.name !== "Messages") return type.isUnion() && type.types.every(isReferenceType);
-  const declaresPeers = (statement: ts.Statement): boolean =>
-    ts.isFunctionDeclaration(statement) && statement.name?.text === "peers";
-  return alias.declarations?.some((one) => one.getSourceFile().statements.some(declaresPeers)) === true;
-}
-
-/** The library's files are scripts that only declare, whereas those of packages are modules. */
-function isLanguageLibrary(file: ts.SourceFile): boolean {
-  return file.isDeclarationFile && /(?:^|\/)lib\.[\w.]+\.d\.ts$/.test(file.fileName) && !ts.isExternalModule(file);
-}
-
 function refuse(what: string, node: ts.Node): never {
   throw new Uncompilable(what, node);
 }
 
 function excerpt(node: ts.Node): string {
   return /^[^\s({]+/.exec(node.getText())?.[0] ?? ts.SyntaxKind[node.kind];
-}
-
-function isPrimitive(type: ts.Type): boolean {
-  const { StringLike, NumberLike, BigIntLike, BooleanLike, Null, Undefined } = ts.TypeFlags;
-  if (type.isUnion()) return type.types.every(isPrimitive);
-  return (type.flags & (StringLike | NumberLike | BigIntLike | BooleanLike | Null | Undefined)) !== 0;
 }
 
 function isStatic(member: ts.ClassElement): boolean {
@@ -395,6 +441,19 @@ function isReference(node: ts.Identifier): boolean {
   if (ts.isShorthandPropertyAssignment(parent)) return true;
   const { name, propertyName, label } = parent as { name?: ts.Node; propertyName?: ts.Node; label?: ts.Node };
   return name !== node && propertyName !== node && label !== node;
+}
+
+/** Tests for `new C()` and `x instanceof C`, which give no access to the static members of `C`. */
+function isConstructedOrTested(use: ts.Node): boolean {
+  const { parent } = use;
+  if (ts.isNewExpression(parent)) return parent.expression === use;
+  return ts.isBinaryExpression(parent) && parent.operatorToken.kind === Kind.InstanceOfKeyword;
+}
+
+function mentionsThis(node: ts.Node): boolean {
+  return (
+    node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword || ts.forEachChild(node, mentionsThis) === true
+  );
 }
 
 function isCalled(node: ts.Expression): boolean {

@@ -12,8 +12,8 @@ const GENERATION_THRESHOLD = 16;
 const MAX_MISMATCHES = 256;
 /** Limits code generation per process, so that a peer cannot use it to exhaust CPU time or memory. */
 const MAX_GENERATED = 4_096;
-/** Larger records do not benefit from generated code. */
-const MAX_PROPERTIES = 24;
+/** Larger records do not benefit from generated code, which writes their size as a head of one byte. */
+const MAX_PROPERTIES = 23;
 /** Matches names that are safe to embed in code. `__proto__` is excluded because it sets the prototype in a literal. */
 const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]{0,22}$/;
 

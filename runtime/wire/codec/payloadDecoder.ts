@@ -94,7 +94,10 @@ type RecordReader = (depth: number, site: DecodingSite) => object;
 
 /** A site whose decoded records mostly have one shape: a message type, or a property of one. */
 export class DecodingSite extends LearnedShapes<RecordReader> {
-  /** @param needed If it is given, the other properties of the outermost record may stay {@link Unread}. */
+  /**
+   * @param needed If it is given, the other properties of a payload that is a record may stay {@link Unread}. The records in
+   *   a payload that is an array or a Map share this site, and are decoded whole.
+   */
   constructor(needed?: readonly string[]) {
     super((names) => makeRecordReader(names, needed ?? names));
   }
@@ -111,7 +114,7 @@ function makeRecordReader(names: readonly string[], needed: readonly string[]): 
     return `position = from.position;
       if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = ${needed.includes(name) ? "read" : "pass"}(depth + 1, ${site});`;
+      const ${value} = ${needed.includes(name) ? "read" : "(depth === 0 ? pass : read)"}(depth + 1, ${site});`;
   });
   const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};

@@ -57,6 +57,13 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
   ],
   ["the base class `Map`", "new Mine();", "class Mine extends Map {}"],
   ["a role that is used as a value", "new Server();"],
+  ["the member `push`", '[1].forEach(this.list["push"], this.list);'],
+  ["a method of a role that is used as a value", "[1].forEach(this.bump, m.part);", "", "n = 0; bump() { this.n++; }"],
+  [
+    "a `pure` function whose result may hold code",
+    "create(m.key)[0]?.add();",
+    "class Count { n = 0; add() { this.n++; } } const create = pure((key: string) => [...btoa(key)].map(() => new Count()));",
+  ],
 ])("keeps the membrane because of %s in: %s", (...[what, body = "", declarations, members]) => {
   const { classes, modules } = compileAlone(sourceOf(body, declarations, members));
   expect(classes.map(({ blocker }) => blocker?.what)).toEqual([what]);
@@ -85,6 +92,7 @@ it("compiles calls of pure functions and of sinks, and methods of the author's t
 it.each([
   ['{"step":["key"]}', "from.told({ what: { key: m.key.length, part: m.part } });"],
   ['{"step":[]}', "from.told({ what: { ...m } });"],
+  ['{"step":[]}', "const to = from; to.told({ what: m.part });"],
   ["{}", "from.told({ what: m.part.n });"],
   ["{}", "from.told({ what: { ...m.part } });"],
   ["{}", "const what = m.part; from.told({ what });"],

@@ -1,5 +1,5 @@
 /** The classes here are instrumented by hand. test/compiled compares the compiler's output with the membrane. */
-import { Durable, On, Role, type Ref } from "riven";
+import { Durable, On, Role, sink, type Ref } from "riven";
 import { collection, markComponent, markHelper } from "../../../runtime/compiled/compiledCode.ts";
 import { ComponentHost, type ComponentHostOptions } from "../../../runtime/host/componentHost.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
@@ -9,6 +9,9 @@ import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 abstract class Client {
   abstract told(m: { n: number }): void;
 }
+
+const events: string[] = [];
+const log = sink({ write: (event: string) => (collection(events) as string[]).push(event) });
 
 @Role()
 class Store {
@@ -24,6 +27,12 @@ class Store {
 
   @On() write(): void {
     (collection(this.kept) as number[]).push(1);
+  }
+
+  @On() fail(): void {
+    log.write("failing");
+    this.write();
+    throw new Error("failed");
   }
 
   @On() readCache(_: undefined, from: Ref<Client>): void {
@@ -89,4 +98,11 @@ it("holds a message that reveals an unsynced write through another field", () =>
   expect(sent).toHaveLength(0);
   sync();
   expect(sent).toHaveLength(1);
+});
+
+it("does not roll back what compiled code has written behind a sink", () => {
+  const { host, deliver } = hostOf(Store, [], { onFailure: () => undefined });
+  deliver("fail");
+  expect(events).toEqual(["failing"]);
+  expect(host.inspect()).toMatchObject({ kept: [] });
 });

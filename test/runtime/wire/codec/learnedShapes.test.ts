@@ -76,6 +76,15 @@ describe("shape learning", () => {
     );
   });
 
+  it.each([22, 23, 24, 25])(
+    "writes and reads a record of %i properties, around the size of a one-byte head",
+    (size) => {
+      const wide = Object.fromEntries(Array.from({ length: size }, (_, index) => [`p${String(index)}`, index]));
+      const { writing, reading } = trainedOn(wide);
+      expect(decodePayload(encodePayload(wide, writing), reading)).toEqual(wide);
+    },
+  );
+
   it("preserves records forwarded from the last or an earlier payload", () => {
     fc.assert(
       fc.property(record, record, (first, second) => {

@@ -1,0 +1,95 @@
+/** Each handler here once behaved differently with compiled code and with the membrane. */
+import { compare, protocolSubject, type Subject } from "./differential.ts";
+
+interface Case {
+  readonly declarations?: string;
+  readonly body: string;
+  /** The type of the payload, and the client's expression for it. */
+  readonly payload?: readonly [type: string, value: string];
+}
+
+const STEP = ["Step", "{ n, part: { n }, list: n === 0 ? [2, 1] : [1, 2], set: new Set([1, 2]) }"] as const;
+
+function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: Case): Subject {
+  const protocol = `import { On, pure, Role, type Ref } from "riven";
+    export interface Step { n: number; part: { n: number }; list: number[]; set: Set<number> }
+    interface Job { readonly done: number[] }
+    interface Counting { add(): number }
+    ${declarations}
+    @Role({ external: true }) export abstract class Client { abstract told(m: { what: unknown }): void; }
+    @Role() export class Server {
+      private n = 0;
+      private list: number[] = [];
+      private set = new Set<number>();
+      private record = { n: 0 };
+      private counter: Counting | undefined;
+      private jobs = new Set<Job>();
+      private ages = new Map<Job, number>();
+      @On() step(m: ${type}, from: Ref<Client>): void { ${body} }
+    }`;
+  const run = `import { peer } from "riven";
+    import { instances, system } from "riven/runtime";
+    import { Client, Server } from "./protocol.ts";
+    class Driver extends Client {
+      server = peer(() => Server);
+      request(_, choose) { const n = choose(4); this.server.step(${value}); }
+      told() {}
+    }
+    export default system({ name: "reviewed", roles: [instances(Server, 1)], clients: { driver: Driver } });`;
+  return protocolSubject({ "protocol.ts": protocol, "run.ts": run }, 70);
+}
+
+it.each(
+  Object.entries<Case>({
+    "an instance that a pure function creates": {
+      declarations: "class Count { n = 0; add() { return ++this.n; } } const create = pure(() => new Count());",
+      body: "(this.counter ??= create()).add();",
+    },
+    "a pure function with syntax outside the allow-list": {
+      declarations:
+        "const twice = pure((n: number) => new (class { #n = n; get() { return (this.#n *= 2); } })().get());",
+      body: "this.n += twice(m.n);",
+    },
+    "a pure function that freezes what compiled code has built": {
+      declarations: `function build(n: number) { const list = [0]; list[1] = n; list.push(n); return list; }
+        const frozen = pure((n: number) => Object.freeze(build(n)));`,
+      body: "this.n++; this.n += frozen(m.n).length + build(m.n).length;",
+    },
+    "static members that are reached through a value or through `this`": {
+      declarations: `class Append { static run(list: number[]) { list.push(1); } }
+        const KINDS: readonly { run(list: number[]): void }[] = [Append];
+        class Base { n = 0; static create<T>(this: new () => T) { return new this(); } }
+        class Count extends Base { add() { return ++this.n; } }`,
+      body: "for (const kind of KINDS) kind.run(this.list); (this.counter ??= Count.create()).add();",
+    },
+    "a payload that is an array": {
+      body: "m.forEach(({ part }) => { this.n += part.n; });",
+      payload: ["readonly { part: { n: number } }[]", "[{ part: { n } }, { part: { n } }]"],
+    },
+    "an object that has the type of a reference": {
+      body: `const to: Ref<Client> = { id: "", told: ({ what }) => { this.n += (what as { n: number }).n; } };
+        to.told({ what: m.part });`,
+    },
+    "a payload that is the default of a pattern": {
+      body: "let x: Step | undefined; ({ x = m } = {} as { x?: Step }); this.n += x.part.n;",
+    },
+    "an error that the handler has changed": {
+      body: 'const error = new Error("x"); error.name = "Mine"; throw error;',
+    },
+    "writes that would not change a received container": {
+      body: `if (this.n === 0) { this.list = m.list; this.set = m.set; this.record = m; this.n = 1; }
+        else if (m.n === 0) this.list.length = 2;
+        else if (m.n === 1) this.list[0] = this.list[0] ?? 0;
+        else if (m.n === 2) this.set.delete(0);
+        else this.record.n += 0;`,
+    },
+    "objects as members and as keys": {
+      body: `this.jobs.add({ done: [] });
+        for (const job of this.jobs) this.ages.set(job, (this.ages.get(job) ?? 0) + 1);
+        for (const job of this.ages.keys()) if (job.done.push(m.n) > 2) { this.jobs.delete(job); this.ages.delete(job); }
+        if (m.n === 0) { this.jobs = new Set(this.jobs); this.ages = new Map(this.ages); }`,
+    },
+  }),
+)("agrees on %s", (_, one) => {
+  expect(compare(subjectOf(one), [1])).toMatchObject({ difference: undefined, instances: 1 });
+});

@@ -8,11 +8,11 @@ interface Case {
   readonly payload?: readonly [type: string, value: string];
 }
 
-const STEP = ["Step", "{ n, part: { n }, list: n === 0 ? [2, 1] : [1, 2], set: new Set([1, 2]) }"] as const;
+const STEP = ["Step", "{ n, part: { n }, list: n === 0 ? [2, 1] : [1, 2], members: new Set([1, 2]) }"] as const;
 
 function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: Case): Subject {
   const protocol = `import { On, pure, Role, type Ref } from "riven";
-    export interface Step { n: number; part: { n: number }; list: number[]; set: Set<number> }
+    export interface Step { n: number; part: { n: number }; list: number[]; members: Set<number> }
     interface Job { readonly done: number[] }
     interface Counting { add(): number }
     ${declarations}
@@ -20,7 +20,7 @@ function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: C
     @Role() export class Server {
       private n = 0;
       private list: number[] = [];
-      private set = new Set<number>();
+      private members = new Set<number>();
       private record = { n: 0 };
       private counter: Counting | undefined;
       private jobs = new Set<Job>();
@@ -77,10 +77,10 @@ it.each(
       body: 'const error = new Error("x"); error.name = "Mine"; throw error;',
     },
     "writes that would not change a received container": {
-      body: `if (this.n === 0) { this.list = m.list; this.set = m.set; this.record = m; this.n = 1; }
+      body: `if (this.n === 0) { this.list = m.list; this.members = m.members; this.record = m; this.n = 1; }
         else if (m.n === 0) this.list.length = 2;
         else if (m.n === 1) this.list[0] = this.list[0] ?? 0;
-        else if (m.n === 2) this.set.delete(0);
+        else if (m.n === 2) this.members.delete(0);
         else this.record.n += 0;`,
     },
     "objects as members and as keys": {

@@ -158,7 +158,7 @@ function instrumentAll(
   reached: ReadonlyMap<ts.ClassDeclaration, ReachedCode>,
   program: Program,
 ): ReadonlyMap<ts.SourceFile, Instrumenter> {
-  const { hosted, sources } = program;
+  const { hosted } = program;
   const all = <T>(part: (code: ReachedCode) => Iterable<T>): Set<T> =>
     new Set([...reached.values()].flatMap((code) => [...part(code)]));
   const errors = all((code) => code.errors);

@@ -23,13 +23,14 @@ export interface StoredSystem {
   readonly costOf: (role: string, component: string) => number;
 }
 
-/** Lists the systems of an entry, beginning with the protocol as written. */
+/** Lists the systems of an entry that have a valid round, beginning with the protocol as written. */
 export function storedSystems(entry: Entry): readonly StoredSystem[] {
   const comparison = readResult(join(RESULTS, entry.name));
   const trialsOf = (name: string | undefined): readonly Trial[] =>
     comparison.trials.filter(({ contender }) => contender === name);
   const baseline = trialsOf(comparison.contenders[0]?.name);
-  return summarise(comparison).map(({ contender, partitions: count, costSpeedup }, i) => {
+  return summarise(comparison).flatMap(({ contender, partitions: count, costSpeedup }, i) => {
+    if (costSpeedup === undefined) return [];
     const partitions = entry.partitions.length === 0 ? undefined : count;
     const rounds = trialsOf(contender).flatMap((trial) => {
       const original = baseline.filter(({ pair }) => pair === trial.pair);
@@ -41,7 +42,7 @@ export function storedSystems(entry: Entry): readonly StoredSystem[] {
       partitions,
       plan: i === 0 ? undefined : withPartitions(entry.plan ?? planOf(entry.folder), partitions),
       inFlight: load?.kind === "closed" ? load.inflight : IN_FLIGHT,
-      speedup: costSpeedup?.median ?? 0,
+      speedup: costSpeedup.median,
       costOf: (role, component) =>
         median(
           rounds.map(({ processes, unit }) => {

@@ -12,7 +12,7 @@ import { partitionOf } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "./measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
-/** `npm run bench -- prices` fits these to the profiles of the samples and to their measured systems. */
+/** `npm run bench -- prices` compares these with a fit to the profiles of the samples and to their measured systems. */
 export const PRICES: Prices = {
   message: 1,
   hundredBytes: 0.5,

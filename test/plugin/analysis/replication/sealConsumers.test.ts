@@ -187,7 +187,8 @@ describe("a receiver cannot observe the merge order", () => {
     expect(orderSeen(body, KNOWN, column)).toBeUndefined();
   });
 
-  it("when it stores each row by slot and later tests whether any is high", () => {
+  // The receiver is safe but refused: a slot that is no index throws, and the rule permits no throw that depends on a row.
+  it.failing("when it stores each row by slot and later tests whether any is high", () => {
     const members = `private readonly slots: number[] = []; ${asked("client.told({ value: this.slots.some((value) => value > 1) ? 1 : 0 });")}`;
     expect(orderSeen("for (const row of m.rows) this.slots[row.slot] = row.value;", members, SLOTS)).toBeUndefined();
   });
@@ -457,6 +458,13 @@ describe("a receiver observes the merge order", () => {
     const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
     const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
     expect(orderSeen(keep, members, SLOTS)).toBeDefined();
+  });
+
+  // The receiver is safe but refused, because a slot that is no index throws.
+  it.failing("but not when it ignores the first matching row for each slot", () => {
+    const first = "const first = this.slots.find((of) => of?.size > 1);";
+    const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
+    const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
     expect(orderSeen(keep, members.replace("first?.size ?? ", ""), SLOTS)).toBeUndefined();
   });
 

@@ -46,7 +46,7 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
     ...[
       "String(@b.valueOf())",
       "String(@g.valueOf())",
-      "new Error(@s).toString()",
+      "new Error(@s).toString() + new AggregateError([1, 2]).errors.join()",
       "Object.prototype.toString.call(@u)",
       "String(/a/.global)",
     ],

@@ -138,7 +138,7 @@ function shrink<T extends object>(value: T): T {
 let printed = "";
 const stdout = new Writable({ write: (chunk: Buffer, _, done) => ((printed += chunk.toString()), done()) });
 const logger = pino({ base: null, timestamp: false }, { write: (line) => void (printed += line) });
-/** What a package sees, which no loader binds. */
+/** The loader does not rewrite packages, so their code sees the views directly. */
 const unbound = jest.requireActual<typeof util>("node:util");
 
 const PRINTERS: Record<string, (value: never) => unknown> = {

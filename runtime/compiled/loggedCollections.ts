@@ -64,32 +64,33 @@ class LoggedMap {
   }
 }
 
+/** No field is named `set`, which a handler may test for. */
 class LoggedSet {
   constructor(
-    private readonly set: Set<unknown>,
+    private readonly members: Set<unknown>,
     private readonly tracker: StateTracker,
   ) {}
 
   add(member: unknown): Set<unknown> {
-    const { set, tracker } = this;
-    const { size } = set;
-    if (set.add(member).size === size) return set;
+    const { members, tracker } = this;
+    const { size } = members;
+    if (members.add(member).size === size) return members;
     tracker.noteStored(member);
-    noteInsertion(set, member);
-    tracker.record(new Added(set, member));
-    return set;
+    noteInsertion(members, member);
+    tracker.record(new Added(members, member));
+    return members;
   }
 
   delete(member: unknown): boolean {
-    const { set } = this;
-    if (!set.has(member)) return false;
-    removeKey(set, member, undefined, this.tracker);
+    const { members } = this;
+    if (!members.has(member)) return false;
+    removeKey(members, member, undefined, this.tracker);
     return true;
   }
 
   clear(): void {
-    const { set, tracker } = this;
-    for (const member of set) removeKey(set, member, undefined, tracker);
+    const { members, tracker } = this;
+    for (const member of members) removeKey(members, member, undefined, tracker);
   }
 }
 
@@ -136,7 +137,10 @@ class LoggedArray {
   }
 
   sort(compare?: (a: unknown, b: unknown) => number): unknown[] {
-    return this.saved().sort(compare);
+    const sorted = this.saved().sort(compare);
+    // The comparator may have sent the array, and that encoding is reused until the log grows.
+    this.tracker.record(new RangeChange(sorted, 0, 0));
+    return sorted;
   }
 
   reverse(): unknown[] {

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { isProxy } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
-import { rawOf } from "../state/membraneViews.ts";
+import { isView, rawOf } from "../state/membraneViews.ts";
 import { unobservedView } from "../state/plainView.ts";
 import { timerHandler } from "../wire/reservedHandlers.ts";
 import { running, type Alarm, type Continuations } from "./continuations.ts";
@@ -155,6 +155,18 @@ const integrity = Object.fromEntries(
   ]),
 );
 
+/** A native method finds none of the entries of a view, so `Map.prototype.get.call(view, key)` needs the view's own. */
+function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly prototype: object } {
+  const names = Object.getOwnPropertyNames(prototype).map((name) => {
+    function method(this: unknown, ...args: unknown[]): unknown {
+      const isViewed = Object.prototype.isPrototypeOf.call(prototype, this as object) && isView(this as object);
+      return Reflect.apply(Reflect.get(isViewed ? (this as object) : prototype, name) as Callback, this, args);
+    }
+    return [name, method] as const;
+  });
+  return { prototype: Object.fromEntries(names) };
+}
+
 /** tools/loader/bindModule.ts lists the same names. */
 export const HOSTED_GLOBALS: object = Object.freeze({
   ...timers,
@@ -166,6 +178,8 @@ export const HOSTED_GLOBALS: object = Object.freeze({
   performance,
   console: printing,
   Object: integrity,
+  Map: methodsOf(Map),
+  Set: methodsOf(Set),
   rivenModules: {
     crypto,
     timers,

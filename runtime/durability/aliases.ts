@@ -49,6 +49,20 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   for (const [container, field] of owners) revoke(container, className, field);
 }
 
+/** Tests whether a mutable container is reachable from two fields, as when one helper object refers to another. */
+export function shareContainers(fields: Iterable<unknown>): boolean {
+  const earlier = new Set<object>();
+  for (const root of fields) {
+    const own = new Set<object>();
+    walkReferences(root, (value) => isMutable(value) && own.add(value));
+    for (const container of own) {
+      if (earlier.has(container)) return true;
+      earlier.add(container);
+    }
+  }
+  return false;
+}
+
 function isMutable(value: object): boolean {
   if (typeof value === "function" || isDate(value)) return false;
   return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);

@@ -13,7 +13,7 @@
  */
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import { describeDurableClasses, describeForget } from "../../decorators/markers.ts";
-import { guardAliases } from "../durability/aliases.ts";
+import { guardAliases, shareContainers } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
@@ -72,6 +72,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   durable?.state.learnClasses(restorable);
   const hasClosures = [...initial.values()].some(holdsFunction);
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
+  if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);

@@ -275,7 +275,8 @@ export class StateTracker implements WatchedState {
     const afterwards = new Map<object, () => void>();
     for (let change = this.changes.pop(); change !== undefined; change = this.changes.pop()) change.undo(afterwards);
     for (const work of afterwards.values()) work();
-    for (const [bytes, before] of this.bytes) bytes.set(before);
+    // Byte arrays may overlap, and the earliest copy of a byte is the right one.
+    for (const [bytes, before] of [...this.bytes].reverse()) bytes.set(before);
     this.finish();
   }
 

@@ -46,16 +46,21 @@ export class Overwritten implements Change {
  */
 class Deleted implements Change {
   private readonly content: readonly unknown[];
+  /** Present if the property is not enumerable, like the message of an error. */
+  private readonly hidden: PropertyDescriptor | undefined;
 
   constructor(
     private readonly record: RawRecord,
     private readonly name: string,
   ) {
     this.content = Object.entries(record).flat();
+    const property = Object.getOwnPropertyDescriptor(record, name);
+    this.hidden = property?.enumerable === false ? property : undefined;
   }
 
   undo(): void {
-    restoreRecord(this.record, this.content);
+    if (this.hidden === undefined) restoreRecord(this.record, this.content);
+    else Reflect.defineProperty(this.record, this.name, this.hidden);
   }
 
   report(to: ChangeListener): void {

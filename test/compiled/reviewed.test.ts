@@ -52,8 +52,8 @@ it.each(
     },
     "a pure function that freezes what compiled code has built": {
       declarations: `function build(n: number) { const list = [0]; list[1] = n; list.push(n); return list; }
-        const frozen = pure((n: number) => Object.freeze(build(n)));`,
-      body: "this.n++; this.n += frozen(m.n).length + build(m.n).length;",
+        const frozen = pure((n: number) => Object.freeze(build(n)).length);`,
+      body: "this.n++; this.n += frozen(m.n) + build(m.n).length;",
     },
     "static members that are reached through a value or through `this`": {
       declarations: `class Append { static run(list: number[]) { list.push(1); } }
@@ -82,6 +82,17 @@ it.each(
         else if (m.n === 1) this.list[0] = this.list[0] ?? 0;
         else if (m.n === 2) this.members.delete(0);
         else this.record.n += 0;`,
+    },
+    "an array that its comparator sends": {
+      body: "const list = [2, 1]; list.sort((a, b) => (from.told({ what: list }), a - b)); from.told({ what: list });",
+    },
+    "a test for a method that a collection lacks": {
+      body: "const it: { set?(n: number): void; add(n: number): unknown } = this.members; it.set?.(1); it.add(m.n);",
+    },
+    "a function that a module installs without a statement": {
+      declarations: `const OPS: ((list: number[]) => void)[] = []; class Base {}
+        function install() { OPS.push((list) => { list.push(1); }); return Base; } export class Other extends install() {}`,
+      body: "for (const op of OPS) op(this.list);",
     },
     "objects as members and as keys": {
       body: `this.jobs.add({ done: [] });

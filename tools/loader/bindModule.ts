@@ -20,11 +20,14 @@ export interface BindOptions {
   readonly tsconfig?: string | undefined;
 }
 
+const OF_COLLECTIONS = ["has", "delete", "clear", "keys", "values", "entries", "forEach"];
 const GLOBALS = [
   ...["Promise", "queueMicrotask", "Date", "Math.random", "performance.now", "crypto.randomUUID"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
   ...["log", "info", "warn", "error", "debug", "dir", "table"].map((name) => `console.${name}`),
   ...["Object.isFrozen", "Object.isSealed", "Object.isExtensible"],
+  ...["get", "set", ...OF_COLLECTIONS].map((name) => `Map.prototype.${name}`),
+  ...["add", ...OF_COLLECTIONS].map((name) => `Set.prototype.${name}`),
 ];
 /** A random id may select a partition, so `crypto` is bound even where a module keeps it under another name. */
 const DEFINE = Object.fromEntries(
@@ -36,7 +39,7 @@ const DEFINE = Object.fromEntries(
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table))\b|%o/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
 

@@ -171,7 +171,8 @@ function instrumentAll(
   };
   for (const node of all(({ code }) => code)) editorOf(node).instrument(node, (one) => isRivenCall(one, program));
   for (const node of all(({ helpers }) => helpers)) if (!errors.has(node)) editorOf(node).mark(node, "markHelper");
-  for (const node of reached.keys()) editorOf(node).mark(node, "markComponent", payloadReads(node, program));
+  for (const [node, { assigned }] of reached)
+    editorOf(node).mark(node, "markComponent", payloadReads(node, { ...program, assigned }));
   for (const editor of edited.values()) editor.finish();
   return edited;
 }

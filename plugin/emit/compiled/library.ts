@@ -44,6 +44,11 @@ export function isBuiltInMember(name: string): boolean {
   return BUILT_INS.some((prototype) => name in prototype);
 }
 
+/** Tests for a method by which a `Buffer` changes bytes. A `Buffer` fits the type of a class that has only such methods. */
+export function writesBytes(name: string): boolean {
+  return name in Buffer.prototype && /write|swap|^copy$/i.test(name);
+}
+
 const BUILT_INS: readonly object[] = [Function, Array, Map, Set, Date, RegExp, Buffer].map(
   ({ prototype }) => prototype as object,
 );

@@ -1,14 +1,16 @@
 /** Finds the handlers that only send some of their payload on, so that the runtime need not decode that part. */
 import { ts } from "ts-morph";
-import type { Program } from "./reachCode.ts";
+import type { Program, ReachedCode } from "./reachCode.ts";
 import { isWritten, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
 import { isReferenceType } from "./types.ts";
+
+type Context = Program & Pick<ReachedCode, "assigned">;
 
 /** Equals `ENCLOSING_LITERALS` in runtime/wire/codec/unread.ts. */
 const ENCLOSING_LITERALS = 3;
 
 /** Lists, for each method that can leave an object of its payload encoded, the properties that must be decoded. */
-export function payloadReads(node: ts.ClassDeclaration, program: Program): Record<string, readonly string[]> {
+export function payloadReads(node: ts.ClassDeclaration, program: Context): Record<string, readonly string[]> {
   const { checker } = program.sources;
   return Object.fromEntries(
     node.members.filter(ts.isMethodDeclaration).flatMap((method) => {
@@ -34,7 +36,7 @@ function mayBeObject(type: ts.Type): boolean {
 function readsOf(
   { name, dotDotDotToken }: ts.ParameterDeclaration,
   method: ts.MethodDeclaration,
-  program: Program,
+  program: Context,
 ): readonly string[] | undefined {
   const { checker } = program.sources;
   const isReference = (receiver: ts.Expression): boolean =>
@@ -82,7 +84,7 @@ function usesOf(variable: ts.Identifier, scope: ts.Node, checker: ts.TypeChecker
 function isFromRuntime(
   expression: ts.Expression,
   method: ts.MethodDeclaration,
-  program: Program,
+  program: Context,
   outer: readonly ts.Node[] = [],
 ): boolean {
   const { checker } = program.sources;
@@ -96,12 +98,11 @@ function isFromRuntime(
   }
   const isField = ts.isPropertyAccessExpression(node) && node.expression.kind === ts.SyntaxKind.ThisKeyword;
   if (ts.isPropertyAccessExpression(node) && !isField) return node.name.text === "others" && recur(node.expression);
-  const declaration = checker.getSymbolAtLocation(node)?.valueDeclaration;
-  if (declaration === undefined || (!isField && !ts.isIdentifier(node))) return false;
+  // A `var` can declare a parameter again, and `readonly` binds neither a constructor nor an alias.
+  const [declaration, again] = checker.getSymbolAtLocation(node)?.declarations ?? [];
+  if (declaration === undefined || again !== undefined || (!isField && !ts.isIdentifier(node))) return false;
   if (ts.isPropertyDeclaration(declaration))
-    return (
-      (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0 && recur(declaration.initializer)
-    );
+    return isField && !program.assigned.has(node.name.text) && recur(declaration.initializer);
   if (ts.isParameter(declaration) && ts.isIdentifier(declaration.name))
     return declaration === method.parameters[1] && !usesOf(declaration.name, method, checker).some(isAssigned);
   if (!ts.isVariableDeclaration(declaration) || (declaration.parent.flags & ts.NodeFlags.Const) === 0) return false;

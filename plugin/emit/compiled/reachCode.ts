@@ -4,9 +4,16 @@
  */
 import { ts } from "ts-morph";
 import type { Sources } from "../source/sources.ts";
-import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES } from "./library.ts";
+import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES, writesBytes } from "./library.ts";
 import { isWritten, lastOptional, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
-import { isData, isLanguageLibrary, isPrimitive, isReferenceType, literalsOf } from "./types.ts";
+import {
+  isLanguageLibrary,
+  isPrimitive,
+  isPrimitiveOrBytes,
+  isReferenceType,
+  literalsOf,
+  mayBeFunction,
+} from "./types.ts";
 
 /** A construct for which a class keeps the membrane. */
 export class Uncompilable extends Error {
@@ -26,6 +33,8 @@ export interface ReachedCode {
   readonly helpers: ReadonlySet<ts.ClassDeclaration>;
   /** Those of them that extend an error. */
   readonly errors: ReadonlySet<ts.ClassDeclaration>;
+  /** The names of the properties that the code assigns, on any object. */
+  readonly assigned: ReadonlySet<string>;
 }
 
 export interface Program {
@@ -44,8 +53,7 @@ export interface Program {
 export function reachCode(root: ts.ClassDeclaration, program: Program): ReachedCode {
   const reach = new Reach(program);
   reach.addClass(root, true);
-  for (const file of program.importedBy(root.getSourceFile())) reach.addInitialization(file);
-  reach.checkAll();
+  reach.checkAll(program.importedBy(root.getSourceFile()).flatMap((file) => initializationOf(file, program)));
   return reach;
 }
 
@@ -86,12 +94,41 @@ const PLAIN: ReadonlySet<ts.SyntaxKind> = new Set([
   Kind.TypeAssertionExpression,
 ]);
 
+/** The syntax that only creates or names a value. Any other may run code, if only a getter or a conversion. */
+const INERT: ReadonlySet<ts.SyntaxKind> = new Set([
+  ...[Kind.VariableDeclaration, Kind.PropertyDeclaration, Kind.ExportAssignment, Kind.ArrayLiteralExpression],
+  ...[Kind.ObjectLiteralExpression, Kind.PropertyAssignment, Kind.ShorthandPropertyAssignment],
+  ...[Kind.ParenthesizedExpression, Kind.AsExpression, Kind.SatisfiesExpression],
+]);
+
+/** Lists the parts of a module that may run code when it is loaded. The analysis follows its decorators. */
+function initializationOf(file: ts.SourceFile, program: Program): readonly ts.Node[] {
+  const parts = file.statements.flatMap((statement): readonly ts.Node[] => {
+    if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
+    if (!ts.isClassDeclaration(statement)) return [statement];
+    const members = statement.members.map((member) => (isStatic(member) ? member : computedNameOf(member)));
+    return [baseOf(statement), ...members].filter((part) => part !== undefined);
+  });
+  const acting = new Set<ts.Node>();
+  // The list grows during the iteration.
+  for (const part of parts) {
+    visitEvaluated(part, (node) => {
+      if (isRivenCall(node, program)) parts.push(...node.arguments);
+      else if (ts.isFunctionLike(node) ? computedNameOf(node) : !ts.isToken(node) && !INERT.has(node.kind))
+        acting.add(part);
+      return !isRivenCall(node, program) && !ts.isFunctionLike(node);
+    });
+  }
+  return [...acting];
+}
+
 class Reach implements ReachedCode {
   readonly code = new Set<ts.Node>();
   readonly helpers = new Set<ts.ClassDeclaration>();
   readonly errors = new Set<ts.ClassDeclaration>();
-  /** The hosted class and its base classes. */
-  private readonly roles = new Set<ts.Node>();
+  readonly assigned = new Set<string>();
+  /** The names of the methods of the hosted class and of its base classes. */
+  private readonly roleMethods = new Set<string>();
   private readonly checker: ts.TypeChecker;
 
   /** @param isTrial True if the search only decides whether one `pure` function can be compiled. */
@@ -102,11 +139,6 @@ class Reach implements ReachedCode {
     this.checker = program.sources.checker;
   }
 
-  checkAll(): void {
-    // The set grows during the iteration.
-    for (const node of this.code) visitEvaluated(node, (one) => this.check(one));
-  }
-
   /**
    * Adds the instance members of a class and of its base classes.
    *
@@ -115,13 +147,16 @@ class Reach implements ReachedCode {
   addClass(node: ts.ClassDeclaration, isHosted: boolean, isValue = false): void {
     if (!isHosted && this.program.hosted.has(node)) refuse("a role that is used as a value", node.name ?? node);
     if (node.name === undefined) refuse("a class without a name", node);
-    (isHosted ? this.roles : this.helpers).add(node);
+    if (!isHosted) this.helpers.add(node);
+    else
+      for (const { name } of node.members.filter(ts.isMethodDeclaration))
+        for (const one of this.namesOf(name)) this.roleMethods.add(one);
     this.checkDecorators(node);
     for (const member of node.members) {
       if (!isStatic(member)) this.code.add(member);
       else if (isValue) this.addMember(member, member.name ?? member);
     }
-    const base = node.heritageClauses?.find(({ token }) => token === Kind.ExtendsKeyword)?.types[0]?.expression;
+    const base = baseOf(node);
     if (base === undefined) return;
     const global = this.globalName(base) ?? "";
     if (!isHosted && VALUES.has(global) && global.endsWith("Error")) return void this.errors.add(node);
@@ -133,41 +168,34 @@ class Reach implements ReachedCode {
   }
 
   /**
-   * Adds the code that runs when a module is loaded, if it can change the author's objects. It could store a function in a
+   * Checks all code, together with each part of an initialization that can reach it. Such a part could store a function in a
    * constant or a prototype, where a handler would find it without naming it.
    */
-  addInitialization(file: ts.SourceFile): void {
-    const parts = file.statements.flatMap((statement): readonly ts.Node[] => {
-      if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
-      return ts.isClassDeclaration(statement) ? statement.members.filter(isStatic) : [statement];
-    });
-    for (const part of parts) if (this.acts(part) && this.namesOwnObject(part)) this.code.add(part);
+  checkAll(initialization: readonly ts.Node[] = []): void {
+    // The set grows during the iteration.
+    for (const node of this.code) visitEvaluated(node, (one) => this.check(one));
+    const due = initialization.filter((part) => !this.code.has(part) && this.leadsToCode(part));
+    for (const part of due) this.code.add(part);
+    if (due.length > 0) this.checkAll(initialization);
   }
 
-  private acts(root: ts.Node): boolean {
-    return this.has(root, (node) => {
-      if (ts.isFunctionLike(node)) return "skip";
-      return ts.isCallLikeExpression(node) || (ts.isExpression(node) && isWritten(node));
-    });
-  }
-
-  private namesOwnObject(root: ts.Node): boolean {
-    return this.has(root, (node) => {
-      if (!ts.isIdentifier(node) || !isReference(node)) return node.kind === Kind.ThisKeyword;
-      const isOutside = (one: ts.Declaration): boolean =>
-        this.program.isOwn(one.getSourceFile()) && ts.findAncestor(one, (ancestor) => ancestor === root) === undefined;
-      return this.declarationsOf(node).some(isOutside) && !isPrimitive(this.checker.getTypeAtLocation(node));
-    });
-  }
-
-  /** Searches evaluated code outside the arguments of Riven's functions. */
-  private has(root: ts.Node, test: (node: ts.Node) => boolean | "skip"): boolean {
+  /** Tests whether a part names an object of the reached code, directly or through other declarations. */
+  private leadsToCode(part: ts.Node): boolean {
+    const named = new Set([part]);
     let isFound = false;
-    visitEvaluated(root, (node) => {
-      const result = isRivenCall(node, this.program) ? "skip" : test(node);
-      isFound ||= result === true;
-      return result === false;
-    });
+    for (const root of named) {
+      visitEvaluated(root, (node) => {
+        isFound ||= this.code.has(node) || (ts.isClassDeclaration(node) && this.helpers.has(node));
+        if (ts.isClassElement(node) && node === part && mentionsThis(node)) named.add(node.parent);
+        if (!ts.isIdentifier(node) || !isReference(node)) return !isFound;
+        for (const one of this.declarationsOf(node)) {
+          const isOutside = this.program.isOwn(one.getSourceFile()) && !ts.findAncestor(one, (at) => at === root);
+          if (isOutside && !isPrimitive(this.checker.getTypeAtLocation(node)))
+            named.add(ts.findAncestor(one, ts.isVariableDeclaration) ?? one);
+        }
+        return false;
+      });
+    }
     return isFound;
   }
 
@@ -180,6 +208,7 @@ class Reach implements ReachedCode {
     else if (ts.isElementAccessExpression(node)) this.checkElement(node);
     else if (node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) this.checkThis(node);
     else if (ts.isBindingElement(node)) this.checkBinding(node);
+    else if (replacesInstance(node)) refuse("a constructor that returns a value", node);
     else if (ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)) this.checkProperty(node);
     else if (ts.isAccessor(node) && ts.isClassDeclaration(node.parent)) return true;
     else if (ts.isRegularExpressionLiteral(node) && /\/[a-z]*[gy][a-z]*$/.test(node.text) && !isArgument(node))
@@ -240,7 +269,10 @@ class Reach implements ReachedCode {
     return true;
   }
 
-  /** Adds a `pure` function if it passes the check. Any other is trusted to change nothing, but must not hand out code. */
+  /**
+   * Adds a `pure` function if it passes the check. Any other is trusted to change nothing, but must not hand out code. The type of
+   * an object cannot exclude that, because a setter or a subclass fits it too.
+   */
   private checkPure(call: ts.CallExpression): void {
     const trial = new Reach(this.program, true);
     for (const argument of call.arguments) trial.code.add(argument);
@@ -250,19 +282,28 @@ class Reach implements ReachedCode {
     } catch (error) {
       if (!(error instanceof Uncompilable)) throw error;
       const signatures = this.checker.getTypeAtLocation(call).getCallSignatures();
-      if (signatures.length === 0 || !signatures.every((one) => isData(one.getReturnType(), this.checker)))
+      if (signatures.length === 0 || !signatures.every((one) => isPrimitiveOrBytes(one.getReturnType())))
         refuse("a `pure` function whose result may hold code", call);
     }
   }
 
-  /** In a static member, `this` is the class as a value. */
+  /**
+   * In a static member, `this` is the class as a value. An instance without methods can be a payload, and nothing logs the
+   * definitions of its fields, so it must not escape before they are complete.
+   */
   private checkThis(node: ts.Node): void {
     const member = ts.findAncestor(
       node,
       (one): one is ts.ClassElement => ts.isClassElement(one) && ts.isClassDeclaration(one.parent),
     );
-    if (member !== undefined && isStatic(member) && ts.isClassDeclaration(member.parent))
-      this.addClass(member.parent, false, true);
+    if (member === undefined || !ts.isClassDeclaration(member.parent)) return;
+    if (isStatic(member)) return this.addClass(member.parent, false, true);
+    const isData =
+      this.helpers.has(member.parent) && !this.errors.has(member.parent) && !member.parent.members.some(isOnPrototype);
+    const isContained = ts.isPropertyAccessExpression(node.parent)
+      ? !isCalled(node.parent)
+      : node.kind !== Kind.ThisKeyword;
+    if (isData && !isContained) refuse("an instance without methods that escapes from its constructor", node);
   }
 
   private checkElement(node: ts.ElementAccessExpression): void {
@@ -317,15 +358,17 @@ class Reach implements ReachedCode {
    */
   private checkMember(name: string, declarations: readonly ts.Declaration[], use: ts.Node, isCallee: boolean): void {
     // A role's methods leave it to the accessors of its fields to log `this.x = y`, so they must run on no other object.
-    if (!isCallee && declarations.some((one) => ts.isMethodDeclaration(one) && this.roles.has(one.parent)))
+    // The name decides, because an interface may describe the role.
+    if (!isCallee && this.roleMethods.has(name) && mayBeFunction(this.checker.getTypeAtLocation(use)))
       refuse("a method of a role that is used as a value", use);
     const foreign = declarations.filter((one) => !this.program.isOwn(one.getSourceFile()));
     const owners = foreign.map((one) => this.ownerOf(one));
     if (owners.length > 0 && owners.every((owner) => owner === "topology")) return;
     const isListed = READERS.has(name) || (isCallee && MUTATORS.has(name));
     const isMethod = declarations.length > 0 && declarations.every(ts.isMethodDeclaration);
+    const isOnThis = ts.isPropertyAccessExpression(use) && use.expression.kind === Kind.ThisKeyword;
     const isDangerous = isCallee
-      ? isBuiltInMember(name) && !isMethod
+      ? isBuiltInMember(name) && !(isMethod && (isOnThis || !writesBytes(name)))
       : name === "constructor" || (MUTATORS.has(name) && !isPrimitive(this.checker.getTypeAtLocation(use)));
     const isPlain = foreign.length === 0 && !isDangerous;
     if (owners.includes("other") || !(isListed || isPlain || (isCallee && this.isSend(use))))
@@ -356,6 +399,10 @@ class Reach implements ReachedCode {
   private checkTarget(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): void {
     const isMutated = isWritten(node) || (ts.isPropertyAccessExpression(node) && MUTATORS.has(node.name.text));
     if (!isMutated) return;
+    const names = ts.isPropertyAccessExpression(node)
+      ? [node.name.text]
+      : literalsOf(this.checker.getTypeAtLocation(node.argumentExpression));
+    if (isWritten(node)) for (const name of names) this.assigned.add(name);
     if (isWritten(node) && ts.isOptionalChain(node)) refuse("a deletion in an optional chain", node);
     if (node.expression.kind === Kind.SuperKeyword) {
       if (isWritten(node)) refuse("an assignment through `super`", node);
@@ -424,6 +471,14 @@ function excerpt(node: ts.Node): string {
   return /^[^\s({]+/.exec(node.getText())?.[0] ?? ts.SyntaxKind[node.kind];
 }
 
+function baseOf(node: ts.ClassDeclaration): ts.Expression | undefined {
+  return node.heritageClauses?.find(({ token }) => token === Kind.ExtendsKeyword)?.types[0]?.expression;
+}
+
+function computedNameOf({ name }: ts.NamedDeclaration): ts.Expression | undefined {
+  return name !== undefined && ts.isComputedPropertyName(name) ? name.expression : undefined;
+}
+
 function isStatic(member: ts.ClassElement): boolean {
   return (
     ts.isClassStaticBlockDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0
@@ -450,6 +505,16 @@ function isConstructedOrTested(use: ts.Node): boolean {
   return ts.isBinaryExpression(parent) && parent.operatorToken.kind === Kind.InstanceOfKeyword;
 }
 
+function isOnPrototype(member: ts.ClassElement): boolean {
+  return !isStatic(member) && (ts.isMethodDeclaration(member) || ts.isAccessor(member)) && member.body !== undefined;
+}
+
+/** A subclass would define its fields on the returned object, which may be in the state. */
+function replacesInstance(node: ts.Node): boolean {
+  if (!ts.isReturnStatement(node) || node.expression === undefined) return false;
+  return ts.findAncestor(node, ts.isFunctionLike)?.kind === Kind.Constructor;
+}
+
 function mentionsThis(node: ts.Node): boolean {
   return (
     node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword || ts.forEachChild(node, mentionsThis) === true
@@ -466,8 +531,10 @@ function isArgument(node: ts.Expression): boolean {
 }
 
 /** A literal is in no state yet, so freezing it needs no undoing. */
-function freezesLiteral(global: string, { name, parent }: ts.PropertyAccessExpression): boolean {
-  const [argument] = ts.isCallExpression(parent) ? parent.arguments.map(skipWrappers) : [];
+function freezesLiteral(global: string, node: ts.PropertyAccessExpression): boolean {
+  const { name, parent } = node;
+  const [argument] =
+    ts.isCallExpression(parent) && parent.expression === node ? parent.arguments.map(skipWrappers) : [];
   const isLiteral =
     argument !== undefined && (ts.isObjectLiteralExpression(argument) || ts.isArrayLiteralExpression(argument));
   return global === "Object" && name.text === "freeze" && isLiteral;

@@ -27,37 +27,19 @@ export function literalsOf(type: ts.Type): readonly string[] {
   return type.isStringLiteral() ? [type.value] : [];
 }
 
-const CONTAINERS = new Set(["Map", "ReadonlyMap", "Set", "ReadonlySet"]);
-const LEAVES = new Set(["Uint8Array", "Buffer", "Date"]);
-/** A generic type can expand without end. */
-const MAX_TYPES = 1000;
-
-/** Tests whether the values of a type hold no function and no method of the author's, at any depth. */
-export function isData(root: ts.Type, checker: ts.TypeChecker): boolean {
-  const types = new Set([root]);
-  for (const type of types) {
-    const parts = partsOf(type, checker);
-    if (parts === undefined || types.size > MAX_TYPES) return false;
-    for (const part of parts) types.add(part);
-  }
-  return true;
-}
-
-/** Returns undefined for a function, and for a type that says nothing about its values. */
-function partsOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] | undefined {
-  if (isPrimitive(type) || (type.flags & (ts.TypeFlags.Never | ts.TypeFlags.Void)) !== 0) return [];
-  if (type.isUnionOrIntersection()) return type.isIntersection() && type.types.some(isPrimitive) ? [] : type.types;
-  if ((type.flags & ts.TypeFlags.Object) === 0) return undefined;
-  if (type.getCallSignatures().length + type.getConstructSignatures().length > 0) return undefined;
+export function isPrimitiveOrBytes(type: ts.Type): boolean {
+  if (type.isUnion()) return type.types.every(isPrimitiveOrBytes);
+  if (type.isIntersection()) return type.types.some(isPrimitiveOrBytes);
   const symbol = type.getSymbol();
   const name = symbol?.declarations?.every((one) => one.getSourceFile().isDeclarationFile) === true ? symbol.name : "";
-  if (LEAVES.has(name)) return [];
-  if (CONTAINERS.has(name) || checker.isArrayType(type) || checker.isTupleType(type))
-    return checker.getTypeArguments(type as ts.TypeReference);
-  const properties = type.getProperties();
-  if (properties.some(({ flags }) => (flags & ts.SymbolFlags.Accessor) !== 0)) return undefined;
-  return [
-    ...properties.map((one) => checker.getTypeOfSymbol(one)),
-    ...checker.getIndexInfosOfType(type).map((info) => info.type),
-  ];
+  const isNothing = (type.flags & (ts.TypeFlags.Never | ts.TypeFlags.Void)) !== 0;
+  return isNothing || isPrimitive(type) || name === "Uint8Array" || name === "Buffer";
+}
+
+/** Tests for a type with a signature, or one that says too little to exclude a function. */
+export function mayBeFunction(type: ts.Type): boolean {
+  if (type.isUnionOrIntersection()) return type.types.some(mayBeFunction);
+  if (isPrimitive(type)) return false;
+  const isObject = (type.flags & ts.TypeFlags.Object) !== 0;
+  return !isObject || type.getCallSignatures().length > 0 || type.getProperties().every(({ name }) => name in Function);
 }

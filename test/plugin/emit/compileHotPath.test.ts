@@ -5,7 +5,7 @@ import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { compileProject, hotPathOf } from "../../../plugin/pipeline.ts";
 
 function sourceOf(body: string, declarations = "", members = ""): string {
-  return `import { Forget, GrowSet, On, pure, Role, sink, type Ref } from "riven";
+  return `import { Forget, GrowSet, On, peer, pure, Role, sink, type Ref } from "riven";
 ${declarations}
 @Role({ external: true }) export abstract class Client { abstract told(m: { what: unknown }): void; }
 @Role() export class Server {
@@ -37,6 +37,7 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
   ["the member `push`", "[1].forEach((this.list as any).push, this.list);"],
   ["the member `constructor`", "(m as any).constructor.assign(this.list, [1]);"],
   ["the member `writeUInt8`", "(m.part as any).writeUInt8(1);"],
+  ["the member `write`", "(m.part as unknown as Writer).write();", "class Writer { write() {} }"],
   ["a call of a computed member", 'this.list["push"](1);'],
   ["a write to a typed array", "this.bytes[0] = 1;", "", "private bytes = new Uint8Array(1);"],
   ["a private name", "this.#n++;", "", "#n = 0;"],
@@ -64,10 +65,69 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
     "create(m.key)[0]?.add();",
     "class Count { n = 0; add() { this.n++; } } const create = pure((key: string) => [...btoa(key)].map(() => new Count()));",
   ],
+  [
+    "a `pure` function whose result may hold code",
+    "create().set(m.key, 1);",
+    "class Mine extends Map<string, number> {} const create = pure((): Map<string, number> => new Mine());",
+  ],
+  [
+    "a method of a role that is used as a value",
+    "const it: { bump(): void } = this; [1].forEach(it.bump, m.part);",
+    "",
+    "n = 0; bump() { this.n++; }",
+  ],
+  [
+    "`Object.freeze`",
+    "each([this.list], Object.freeze);",
+    "function each(all: object[], use: (one: object) => void) { all.forEach(use); }",
+  ],
+  [
+    "a constructor that returns a value",
+    "new Same(this.list);",
+    "class Same { constructor(it: object) { return it; } }",
+  ],
+  [
+    "an instance without methods that escapes from its constructor",
+    "from.told({ what: new Note(from) });",
+    "class Base { constructor(to: Ref<Client>) { to.told({ what: this }); } } class Note extends Base { n = 1; }",
+  ],
 ])("keeps the membrane because of %s in: %s", (...[what, body = "", declarations, members]) => {
   const { classes, modules } = compileAlone(sourceOf(body, declarations, members));
   expect(classes.map(({ blocker }) => blocker?.what)).toEqual([what]);
   expect(modules).toEqual([]);
+});
+
+it.each([
+  "class Other extends install() {}",
+  "class Other { [install().name]() {} }",
+  "const log = sink(install());",
+  "const lazy = { get ready() { return install(); } }; const READY = lazy.ready;",
+  "const name = { toString: () => install().name }; const KEY = `${name}`;",
+  "const alias = { all: OPS }; alias.all.push((list) => Object.assign(list, [1]));",
+])("checks the code that a module installs in: %s", (statement) => {
+  const declarations = `const OPS: ((list: object) => void)[] = []; class Base {}
+    function install() { OPS.push((list) => Object.assign(list, [1])); return Base; } ${statement}`;
+  const { classes } = compileAlone(sourceOf("for (const op of OPS) op(this.list);", declarations));
+  expect(classes[0]?.blocker?.what).toMatch(/`Object.assign`|the syntax `get`/);
+});
+
+it("compiles a class whose module sets up a sink with other code", () => {
+  const declarations = `const OPTIONS = { name: btoa("a") }; const open = (options: object) => ({ write: () => Reflect.ownKeys(options) });
+    const log = sink(open(OPTIONS));`;
+  expect(compileAlone(sourceOf("log.write();", declarations)).classes).toEqual([{ role: "Server" }]);
+});
+
+it("compiles a read of data that has the name of a method", () => {
+  expect(compileAlone(sourceOf("this.list.push(m.part.n);", "", "part() {}")).classes).toEqual([{ role: "Server" }]);
+});
+
+it.each([
+  ['{"step":[]}', ""],
+  ["{}", "constructor(out: Ref<Client>) { this.out = out; }"],
+  ["{}", "constructor(out: Ref<Client>) { const it: { out: Ref<Client> } = this; it.out = out; }"],
+])("lists %s as read for a send through a field, with: %s", (reads, member) => {
+  const source = sourceOf("this.out.told({ what: m.part });", "", `readonly out = peer(() => Client); ${member}`);
+  expect(compileAlone(source).modules[0]?.text).toContain(`markComponent(Server, ${reads});`);
 });
 
 it("keeps the membrane for code that the analysis cannot follow, such as a change to a module's object", () => {
@@ -94,6 +154,7 @@ it.each([
   ['{"step":[]}', "from.told({ what: { ...m } });"],
   ['{"step":[]}', "const to = from; to.told({ what: m.part });"],
   ["{}", "from.told({ what: m.part.n });"],
+  ["{}", 'var from: Ref<Client> = { id: "", told() {} }; from.told({ what: m.part });'],
   ["{}", "from.told({ what: { ...m.part } });"],
   ["{}", "const what = m.part; from.told({ what });"],
   ["{}", "from.told({ what: Object.keys(m) });"],

@@ -1,6 +1,6 @@
 /** The classes here are instrumented by hand. test/compiled compares the compiler's output with the membrane. */
 import { Durable, On, Role, sink, type Ref } from "riven";
-import { collection, markComponent, markHelper } from "../../../runtime/compiled/compiledCode.ts";
+import { collection, markComponent, markHelper, removeProperty } from "../../../runtime/compiled/compiledCode.ts";
 import { ComponentHost, type ComponentHostOptions } from "../../../runtime/host/componentHost.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { passiveDriver, type NodeClass } from "../../../runtime/system/system.ts";
@@ -98,6 +98,60 @@ it("holds a message that reveals an unsynced write through another field", () =>
   expect(sent).toHaveLength(0);
   sync();
   expect(sent).toHaveLength(1);
+});
+
+it.each([true, false])(
+  "holds a message that reveals an unsynced write through an alias from the constructor (compiled: %s)",
+  (isCompiled) => {
+    @Role()
+    class Mirror {
+      @Durable() private count = 0;
+      private readonly seen: number[] = [];
+      private readonly helper = { seen: this.seen };
+
+      @On() write(): void {
+        (collection(this.seen) as number[]).push(++this.count);
+      }
+
+      @On() read(_: undefined, from: Ref<Client>): void {
+        from.told({ n: this.helper.seen.length });
+      }
+    }
+    if (isCompiled) markComponent(Mirror, {});
+    const { sent, sync, deliver } = hostOf(Mirror, []);
+    deliver("write", "read");
+    expect(sent).toHaveLength(0);
+    sync();
+    expect(sent).toHaveLength(1);
+  },
+);
+
+it("undoes writes to overlapping byte arrays, and the deletion of a hidden property", () => {
+  @Role()
+  class Scribbler {
+    readonly bytes = Buffer.alloc(2);
+    private error: Error | undefined;
+
+    @On() prepare(): void {
+      this.error = new Error("kept");
+    }
+
+    @On() fail(): void {
+      (collection(this.bytes) as Buffer).fill(1);
+      (collection(this.bytes.subarray(1)) as Buffer).fill(2);
+      removeProperty(this.error as never, "message");
+      throw new Error("failed");
+    }
+
+    @On() read(_: undefined, from: Ref<Client>): void {
+      from.told({ n: this.bytes.readUInt16BE() });
+      from.told({ n: this.error?.message.length ?? 0 });
+    }
+  }
+  markComponent(Scribbler, {});
+  const { sent, deliver } = hostOf(Scribbler, [], { onFailure: () => undefined });
+  deliver("prepare", "fail", "read");
+  expect(sent).toMatchObject([0, "kept".length].map((n) => ({ payload: encodePayload({ n }) })));
 });
 
 it("does not roll back what compiled code has written behind a sink", () => {

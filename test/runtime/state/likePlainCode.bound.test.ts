@@ -178,6 +178,10 @@ const IDIOMS: Record<string, Idiom> = {
     return [names, Object.keys(x), Object.entries(x), Object.getOwnPropertyNames(x), "a" in x, Object.hasOwn(x, "a")];
   },
   "its integrity": (x) => [Object.isFrozen(x), Object.isSealed(x), Object.isExtensible(x)],
+  "methods that are called through their prototype": (x: object) => [
+    x instanceof Map && [Map.prototype.get.call(x, "a"), Map.prototype.set.call(x, "z", 1).size],
+    x instanceof Set && [Set.prototype.has.call(x, "a"), [...Set.prototype.values.call(x)]],
+  ],
   conversions: (x: unknown) => [String(x), Number(x), "".concat(x as string), [x].join()],
   "copies by iteration": (x: []) => [[...x], Array.from(x), new Set(x), [0].concat(x), [x].flat(2)],
   "copies of entries": (x: []) => [new Map(x), Object.fromEntries(x)],

@@ -94,6 +94,12 @@ it.each(
         function install() { OPS.push((list) => { list.push(1); }); return Base; } export class Other extends install() {}`,
       body: "for (const op of OPS) op(this.list);",
     },
+    "a function that the name of a method installs": {
+      declarations: `const OPS: ((record: { n: number }) => void)[] = [];
+        function install(op: (record: { n: number }) => void): "run" { OPS.push(op); return "run"; }
+        class Named { [install((record) => { record.n++; })]() {} }`,
+      body: "new Named(); for (const op of OPS) op(this.record);",
+    },
     "objects as members and as keys": {
       body: `this.jobs.add({ done: [] });
         for (const job of this.jobs) this.ages.set(job, (this.ages.get(job) ?? 0) + 1);

@@ -19,6 +19,8 @@ export class Instrumenter {
   private readonly runtime: string;
   private readonly variables = new Set<string>();
   private readonly unchained = new Set<ts.Node>();
+  /** A computed name may be reached both by itself and with its member. */
+  private readonly visited = new Set<ts.Node>();
 
   /**
    * @param hosted The classes of roles and components, whose fields log their own assignments.
@@ -38,7 +40,8 @@ export class Instrumenter {
   /** @param isUnchecked Tests for the parts that the allow-list has skipped, which may have any syntax. */
   instrument(code: ts.Node, isUnchecked: (node: ts.Node) => boolean): void {
     visitEvaluated(code, (node) => {
-      if (isUnchecked(node)) return false;
+      if (isUnchecked(node) || this.visited.has(node)) return false;
+      this.visited.add(node);
       if (ts.isObjectLiteralExpression(node)) this.expandSpread(node);
       else if (ts.isCallExpression(node)) this.logCall(node);
       else if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) this.logWrite(node);

@@ -101,8 +101,10 @@ function isFromRuntime(
   // A `var` can declare a parameter again, and `readonly` binds neither a constructor nor an alias.
   const [declaration, again] = checker.getSymbolAtLocation(node)?.declarations ?? [];
   if (declaration === undefined || again !== undefined || (!isField && !ts.isIdentifier(node))) return false;
-  if (ts.isPropertyDeclaration(declaration))
-    return isField && !program.assigned.has(node.name.text) && recur(declaration.initializer);
+  if (ts.isPropertyDeclaration(declaration)) {
+    const isFixed = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
+    return isField && isFixed && !program.assigned.has(node.name.text) && recur(declaration.initializer);
+  }
   if (ts.isParameter(declaration) && ts.isIdentifier(declaration.name))
     return declaration === method.parameters[1] && !usesOf(declaration.name, method, checker).some(isAssigned);
   if (!ts.isVariableDeclaration(declaration) || (declaration.parent.flags & ts.NodeFlags.Const) === 0) return false;

@@ -71,8 +71,8 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
   const hasClosures = [...initial.values()].some(holdsFunction);
-  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
+  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
   if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);

@@ -1,7 +1,7 @@
 /**
  * The fourth pass: predicts the CPU time per command of a component's busiest partition.
  *
- *     share(n) × work + flush × links ÷ commands per event-loop iteration
+ *     share(n) × work + flush × (links ÷ commands per event-loop iteration + overhead)
  *
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the handler,
  * the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
@@ -12,17 +12,18 @@ import { partitionOf } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "./measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
-/** `npm run bench -- prices` compares these with a fit to the profiles of the samples and to their measured systems. */
+/** `npm run bench -- prices` fitted these to the profiles of the samples and to their measured systems. */
 export const PRICES: Prices = {
-  message: 1,
-  hundredBytes: 0.5,
-  stateOperation: 0.15,
-  timer: 0.3,
-  record: 2,
-  transportedMessage: 0.45,
-  transportedHundredBytes: 0.25,
-  writtenRecord: 0.5,
-  flush: 1,
+  message: 0.95,
+  hundredBytes: 0.38,
+  stateOperation: 0.47,
+  timer: 0.24,
+  record: 3.6,
+  transportedMessage: 0.53,
+  transportedHundredBytes: 0.21,
+  writtenRecord: 1.5,
+  flush: 1.5,
+  overhead: 0.15,
 };
 
 /** A forward on a stateful channel is also numbered, retained and acknowledged. */
@@ -257,7 +258,10 @@ function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], ca
 }
 
 /** Returns the microseconds that the given amounts of the priced items take. */
-export function cost(amounts: Partial<Omit<Prices, "flush">>, { message, prices = PRICES }: Calibration): number {
+export function cost(
+  amounts: Partial<Omit<Prices, "flush" | "overhead">>,
+  { message, prices = PRICES }: Calibration,
+): number {
   return message * total(Object.entries(amounts), ([item, amount]) => amount * prices[item as keyof Prices]);
 }
 
@@ -355,17 +359,9 @@ function sharesOf(spread: Spread, partitions: number): readonly number[] {
   return shares;
 }
 
-/**
- * Returns the cost of the writes of one partition. Each link takes one write per iteration of the event loop, but no more
- * than one per message.
- */
-export function flushCost(
-  links: number,
-  messages: number,
-  commandsPerIteration: number,
-  { flush, prices = PRICES }: Calibration,
-): number {
-  return prices.flush * flush * Math.min(links / Math.max(1, commandsPerIteration), messages / 2);
+/** Returns the cost of a partition's writes per command. A write carries at least one message. */
+export function flushCost(writes: number, messages: number, { flush, prices = PRICES }: Calibration): number {
+  return prices.flush * flush * Math.min(writes, messages / 2);
 }
 
 export function total<T>(items: readonly T[], count: (item: T) => number): number {

@@ -1,13 +1,27 @@
 /** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
 import { compileProject, type OpenProject, openProject } from "../../../plugin/internal.ts";
 import { deploy, type SystemDefinition } from "../../../runtime/index.ts";
-import type { Profile, Variant } from "../../../tools/optimizer/measure/measurements.ts";
+import type { Prices, Profile, Variant } from "../../../tools/optimizer/measure/measurements.ts";
 import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
 import { optimize, type Optimized, type Request } from "../../../tools/optimizer/optimize.ts";
 import { programOf } from "../../../tools/optimizer/profile.ts";
 import { generateSystem } from "../../../tools/workload/generateSystem.ts";
 
-export const CALIBRATION = { message: 1, flush: 20 };
+/** The tests have prices of their own, so that a new fit of the shipped prices changes none of their results. */
+export const FIXED_PRICES: Prices = {
+  message: 1,
+  hundredBytes: 0.5,
+  stateOperation: 0.15,
+  timer: 0.3,
+  record: 2,
+  transportedMessage: 0.45,
+  transportedHundredBytes: 0.25,
+  writtenRecord: 0.5,
+  flush: 1,
+  overhead: 0,
+};
+
+export const CALIBRATION = { message: 1, flush: 20, prices: FIXED_PRICES };
 
 /** An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. */
 export function fixedProfile(

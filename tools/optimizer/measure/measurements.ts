@@ -77,7 +77,7 @@ export interface Calibration {
   readonly prices?: Prices;
 }
 
-/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush. */
+/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush, and `overhead`. */
 export interface Prices {
   readonly message: number;
   readonly hundredBytes: number;
@@ -89,6 +89,11 @@ export interface Prices {
   readonly transportedHundredBytes: number;
   readonly writtenRecord: number;
   readonly flush: number;
+  /**
+   * The cost per command, in flushes, that a busy process pays whatever its share of the work. It is empirical: in the
+   * stored results it does not fall with the load. Those come from processes that share two cores and their caches.
+   */
+  readonly overhead: number;
 }
 
 export interface RoleProfile {

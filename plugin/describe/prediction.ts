@@ -40,7 +40,7 @@ export interface PredictedPlan {
   readonly machines: number;
   /** The original's CPU time per command in its busiest process, divided by this plan's. */
   readonly speedup: number;
-  /** The speedups that the extreme windows of both measurements give. */
+  /** The speedups that the extreme windows of both measurements give, extended to the speedup without overhead. */
   readonly range: readonly [number, number];
   readonly components: readonly PredictedComponent[];
   /** The index of the busiest component. */

@@ -9,6 +9,9 @@
 /** A class that is a role or extends one. It may be abstract, as external roles are. */
 export type RoleClass<R = object> = abstract new (...args: never[]) => R;
 
+/** A class, whose constructor may be private. */
+export type AnyClass = { readonly name: string; readonly prototype: object };
+
 /** The services that the runtime provides to a role under construction. */
 export interface NodeBinding {
   /** The node's logical id, which all of its components and partitions share. */

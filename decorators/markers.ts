@@ -3,7 +3,7 @@
  * reads them from the source. Each works as both a standard (TC39) and a legacy (`experimentalDecorators`) decorator.
  * Marks are stored by class and member name, so they survive decorators that wrap a member or the class.
  */
-import type { RoleClass } from "./binding.ts";
+import type { AnyClass, RoleClass } from "./binding.ts";
 import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 
 /** The event that activates a handler. */
@@ -264,7 +264,7 @@ export interface DurableOptions {
    * The classes of the instances that handlers store in the field. Recovery finds a class by its name, among these and
    * the classes of the initial values.
    */
-  readonly classes?: () => readonly RoleClass[];
+  readonly classes?: () => readonly { readonly name: string; readonly prototype: object }[];
 }
 
 /**
@@ -369,7 +369,7 @@ export function describeDurable(target: RoleClass): readonly string[] {
 }
 
 /** Lists the classes that the `@Durable` decorators of a class name. */
-export function describeDurableClasses(target: RoleClass): readonly RoleClass[] {
+export function describeDurableClasses(target: RoleClass): readonly AnyClass[] {
   return ancestorsOf(target).flatMap(({ marks }) => [...marks.durable.values()].flatMap((classes) => classes()));
 }
 

@@ -4,7 +4,7 @@
  * `no-conflict` entry adds no methods to the global `Reflect`.
  */
 import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
-import type { RoleClass } from "./binding.ts";
+import type { AnyClass, RoleClass } from "./binding.ts";
 import type { Dependency, ForgetCondition, RoleDescription, Trigger } from "./markers.ts";
 
 // Engines do not define `Symbol.metadata` yet. Code compiled by `tsc` reads it when a decorated class is evaluated,
@@ -24,7 +24,7 @@ export interface Marks {
   readonly fifo: Set<string>;
   readonly dependencies: Map<string, readonly Dependency[]>;
   /** The durable fields, each with the classes that it lists. */
-  readonly durable: Map<string, () => readonly RoleClass[]>;
+  readonly durable: Map<string, () => readonly AnyClass[]>;
   readonly forget: Map<string, ForgetCondition>;
   readonly invariants: Set<string>;
 }

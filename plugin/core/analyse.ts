@@ -12,6 +12,7 @@ import { Heap } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import { isPrimitive, type Data, type Value } from "./domain/values.ts";
+import { startedBy } from "./interpreter/asynchronous.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
@@ -22,7 +23,7 @@ import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/re
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
-import { accountForUntracked } from "./memory/state.ts";
+import { accountForUntracked, escapedModuleObject } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
 import { awaitValue } from "./operations/continuations.ts";
 import { knownElements } from "./operations/iteration.ts";
@@ -316,7 +317,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   );
   // Every component and partition runs the constructor, so each would start the timer.
   const started = construction.events.flatMap(({ kind, span }) =>
-    kind === "continues" ? [{ why: "a timer or an async function that the constructor starts", span }] : [],
+    kind === "continues" ? [{ why: startedBy("constructor"), span }] : [],
   );
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const untracked = construction.events.some(({ kind }) => kind === "input")
@@ -362,7 +363,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       }
       stale = round < MAX_ROUNDS ? declared.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
-    const handlers = new Map([...runs].map(([{ name }, { run }]) => [name, resultsOf(run)]));
+    const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
     const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
       const results = variants.map(({ name }) => handlers.get(name));
       return areAlike(results) || shareWrite(results, moved);
@@ -397,7 +398,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []
-        : [{ why: "a module object that is modified or escapes", span }],
+        : [{ why: escapedModuleObject(object.escape), span }],
     );
     return {
       fields,

@@ -163,7 +163,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "the runtime cannot track this field",
-    help: "store the data itself, in a collection or in an instance of your own class with methods.",
+    help: "store the data itself, in a collection or in an instance of your own class. Wrap a logger or a metric in `sink`.",
   },
   RVN123: {
     name: "payload-changed",
@@ -381,6 +381,13 @@ const entries = {
     group: "language",
     label: "this test may be outdated after the wait",
     help: "claim the entry before the `await`, or repeat the test after it.",
+  },
+  RVN173: {
+    name: "write-undone",
+    severity: "hint",
+    group: "language",
+    label: "this rolls the handler back",
+    help: "if the write must remain, return the failure as a result instead of throwing it.",
   },
   RVN180: {
     name: "state-in-a-closure",

@@ -95,6 +95,8 @@ export interface Input {
   readonly name: string;
   /** The least number of random bits in the value. Zero for the clock, and for a length that is not constant. */
   readonly bits: number;
+  /** The type of the value, unless that is an object. */
+  readonly gives?: Primitive;
 }
 
 /** The property of a location that an access observes or changes. */

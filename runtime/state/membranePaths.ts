@@ -11,26 +11,32 @@ export interface Holder {
   readonly key: CellStep;
 }
 
-/** Returns all current paths without cycles to a container. A container that was removed from the state has none. */
+/**
+ * Returns all current paths without cycles to a container. A container that was removed from the state has none.
+ *
+ * @param used If a container has several holders, only those in this set count.
+ */
 export function pathsTo(
   container: object,
   holders: WeakMap<object, Holder[]>,
+  used?: ReadonlySet<Holder>,
   inner: readonly object[] = [],
 ): CellPath[] {
   const paths: CellPath[] = [];
-  for (const { holder, key } of holders.get(container) ?? []) {
+  const all = holders.get(container) ?? [];
+  for (const { holder, key } of used === undefined || all.length < 2 ? all : all.filter((one) => used.has(one))) {
     if (holder instanceof FieldSlot) {
       if (holder.value === container) paths.push({ field: holder.name, keys: [] });
       continue;
     }
     if (isLattice(holder)) {
       // A lattice's container has the same path as the lattice.
-      if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders));
+      if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders, used));
       continue;
     }
     const step = currentKey(holder, key, container);
     if (step === undefined || holder === container || inner.includes(holder)) continue;
-    for (const { field, keys } of pathsTo(holder, holders, [...inner, container]))
+    for (const { field, keys } of pathsTo(holder, holders, used, [...inner, container]))
       paths.push({ field, keys: [...keys, step.key] });
   }
   return paths;

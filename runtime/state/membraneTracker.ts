@@ -92,6 +92,10 @@ export class StateTracker implements WatchedState {
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   private readonly holders = new WeakMap<object, Holder[]>();
+  /** The holders through which this activation has reached a container. Only an observer needs them. */
+  private readonly usedHolders = new Set<Holder>();
+  /** The containers for which the observer has seen a write. */
+  private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
 
   /**
@@ -221,28 +225,41 @@ export class StateTracker implements WatchedState {
     return this.lent.get(value) === value;
   }
 
+  /**
+   * Returns the paths at which a read counts. A constant may be stored under many keys, and reading it under one says nothing
+   * about the others. If a continuation holds it, the activation that obtained it has reported the read of its entry.
+   */
+  private pathsRead(container: object): readonly CellPath[] {
+    return pathsTo(container, this.holders, this.written.has(container) ? undefined : this.usedHolders);
+  }
+
+  private pathsWritten(container: object): readonly CellPath[] {
+    this.written.add(container);
+    return this.pathsOf(container);
+  }
+
   /** Reports a read of one entry. Callers first check that there is an observer. */
   noteRead(container: object, key: CellStep, value: unknown): void {
-    for (const { field, keys } of pathsTo(container, this.holders)) {
+    for (const { field, keys } of this.pathsRead(container)) {
       this.observer?.onRead({ field, keys: [...keys, key] }, "value", value);
     }
   }
 
   /** Reports a write of one entry. Callers first check that there is an observer. */
   noteWrite(container: object, key: CellStep, value: unknown): void {
-    for (const { field, keys } of pathsTo(container, this.holders)) {
+    for (const { field, keys } of this.pathsWritten(container)) {
       this.observer?.onWrite({ field, keys: [...keys, key] }, "value", value, false);
     }
   }
 
   /** Reports a read of a container's size or order, or of a byte array's content. */
   noteReadOf(container: object, aspect: CellAspect, value: unknown): void {
-    for (const path of pathsTo(container, this.holders)) this.observer?.onRead(path, aspect, value);
+    for (const path of this.pathsRead(container)) this.observer?.onRead(path, aspect, value);
   }
 
   /** Reports a change to a container's size or order, or to a byte array's content. */
   noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void {
-    for (const path of pathsTo(container, this.holders)) this.observer?.onWrite(path, aspect, value, commutes);
+    for (const path of this.pathsWritten(container)) this.observer?.onWrite(path, aspect, value, commutes);
   }
 
   private commit(): void {
@@ -290,6 +307,7 @@ export class StateTracker implements WatchedState {
     if (this.fresh.size !== 0) this.fresh.clear();
     if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
     this.lent.clear();
+    if (this.usedHolders.size !== 0) this.usedHolders.clear();
     this.opensRecords = true;
     if (this.bytes.size !== 0) this.bytes.clear();
   }
@@ -349,9 +367,12 @@ export class StateTracker implements WatchedState {
   noteHolder(value: object, holder: object, step: CellStep): void {
     const key = Array.isArray(holder) ? undefined : step; // array indices can shift
     const known = this.holders.get(value);
-    // A constant may be stored under many keys. Reading it under one says nothing about the others.
-    if (known === undefined || isImmutable(value)) this.holders.set(value, [{ holder, key }]);
-    else if (!known.some((other) => other.holder === holder && Object.is(other.key, key))) known.push({ holder, key });
+    const found = known?.find((other) => other.holder === holder && Object.is(other.key, key));
+    const used = found ?? { holder, key };
+    // Only a write needs all holders.
+    if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
+    else if (found === undefined) known.push(used);
+    if (this.observer !== undefined) this.usedHolders.add(used);
   }
 }
 

@@ -200,7 +200,7 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
   const get = (): never => {
     throw new Error(
       `The protocol counts or iterates over the nodes of ${role}, but any client may connect in that role. ` +
-        `List their ids: under "clients" in riven.cluster.json, or in the clients option of start().`,
+        `List their ids: with riven cluster plan --client ${role}/<id>, under "clients" in riven.cluster.json, or in the clients option of start().`,
     );
   };
   const properties = { size: { get }, ids: { get }, others: { get }, at: { value: at } };

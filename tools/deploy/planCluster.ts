@@ -38,6 +38,8 @@ export interface PlanOptions {
   readonly partitions?: number | undefined;
   /** The most processes for one node. @defaultValue one for each instance */
   readonly processes?: number | undefined;
+  /** Clients as `Role/id`. Their roles admit no other ids. */
+  readonly clients?: readonly string[] | undefined;
   /** The first port. */
   readonly port?: number | undefined;
   /** The machines for the target `systemd`. */
@@ -96,7 +98,8 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   const { before, port = PORT, hosts = ["127.0.0.1"] } = options;
   const target = options.target ?? (before && namedTargetOf(before)) ?? "local";
   const name = options.name ?? labelOf(program.system.name);
-  const membership = keepMembership(program, before, options.partitions);
+  const kept = keepMembership(program, before, options.partitions);
+  const membership = { ...kept, clients: { ...kept.clients, ...idsByRole(options.clients ?? []) } };
   const deployment = deployMembership(program, membership);
   const servers = serverInstances(deployment);
   const loadOf = predictedLoads(deployment, options.prediction);
@@ -149,6 +152,16 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     },
     "that was planned",
   );
+}
+
+function idsByRole(clients: readonly string[]): Membership["clients"] {
+  const ids = new Map<string, readonly string[]>();
+  for (const client of new Set(clients)) {
+    const [, role, id] = /^([^/]+)\/(.+)$/.exec(client) ?? [];
+    if (role === undefined || id === undefined) throw new Error(`The client ${client} must have the form Role/id.`);
+    ids.set(role, [...(ids.get(role) ?? []), id]);
+  }
+  return Object.fromEntries(ids);
 }
 
 /** Returns the target whose host names a file has, if there is one. */

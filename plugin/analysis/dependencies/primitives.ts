@@ -19,6 +19,8 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
     }
     case "pure":
       return primitiveOfResult(handler, term);
+    case "opaque":
+      return term.input?.gives ?? "unknown";
     default:
       return "unknown";
   }

@@ -82,8 +82,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
           const fix =
-            "store data in `@Durable()` fields, reach a service through an external role, wrap a logger in `sink`";
-          const why = `a value of type \`${schema.type}\`, which is not plain data; ${fix}`;
+            "create a function such as a clock in a field (`now = () => Date.now()`), wrap a logger in `sink`, store data in `@Durable()` fields, reach a service through an external role";
+          const why = `a value of type \`${schema.type}\`, which is not plain data; instead, ${fix}`;
           object.escape = { why, span, reported: false };
         }),
       );
@@ -133,11 +133,15 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
   }
   const [only, ...others] = type.objects;
   const isAlone = only?.origin === "constructor" && others.length === 0;
-  const classes = only === undefined ? [] : classNamesOf(only);
   const alternatives = alternativesOf(schema, declaration.definitions);
-  const ofClass = alternatives.find(
-    (one) => one.kind === "object" && one.class !== undefined && classes.includes(one.class),
-  );
+  const classOf = (object: HeapObject): Schema | undefined =>
+    alternatives.find(
+      (one) => one.kind === "object" && one.class !== undefined && classNamesOf(object).includes(one.class),
+    );
+  // The constructor has chosen one of several instances, such as an argument or its default.
+  if (others.length > 0 && type.objects.every((one) => one.origin === "constructor" && classOf(one) !== undefined))
+    return type.objects.map((one) => withDeclared(pointerTo(one), schema, declaration, seen)).reduce(union, type);
+  const ofClass = only && classOf(only);
   if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {
     // Recovery restores no other class than those that the program itself has stored.
     const rest = alternatives.filter((one) => one.kind !== "object" || one.class === undefined);

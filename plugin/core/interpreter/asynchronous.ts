@@ -25,12 +25,16 @@ export function callAsync(
   callee.object.closure = closure;
   if (run.phase !== "handler") {
     suspend(run);
-    return unanalysed(run, `a timer or an async function that the ${run.phase} starts`, [callee, ...operands]);
+    return unanalysed(run, startedBy(run.phase), [callee, ...operands]);
   }
   detach(run, [callee, ...operands]);
   const result = promise(run);
   for (const target of result.objects) resolveWith(run, target, body);
   return result;
+}
+
+export function startedBy(phase: "module" | "constructor"): string {
+  return `a timer or an async function that the ${phase} starts; instead, start it in an \`@OnStart()\` method`;
 }
 
 /** Calls a function that `new Promise` has passed to its executor. */

@@ -34,7 +34,7 @@ import { callAsync } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
-import { noteIfInert } from "./inertStatements.ts";
+import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 
 /** One call of a function. */
 interface Frame {
@@ -101,6 +101,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
       own,
     );
   run.context = `${context} ${String(run.heap.idOf(instruction))}`;
+  const mark = run.mark();
   run.frame = { born: ++run.world.clock, isModel };
   if (!isModel) run.stack = [...stack, span];
   code.parameters.forEach((slot, i) => own.bindings.set(slot, run.binding(given[i])));
@@ -116,6 +117,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
         ? unanalysed(run, "a constructor that may return another object", [self, result])
         : result;
   }
+  if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);
   [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
   [run.operands, run.entry] = [operands, entry];
   if (!isModel && run.traces) run.record({ kind: "leave" });

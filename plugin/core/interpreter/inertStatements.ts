@@ -3,6 +3,8 @@
  * asks what an execution of the statement can change, not where its values flow.
  */
 import type { Span } from "../../model/span.ts";
+import type { Value } from "../domain/values.ts";
+import type { Region } from "../ir/ir.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 
 /** Records the statement that began at a mark, if it is an `InertStatement`. */
@@ -15,6 +17,17 @@ export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
   run.record(
     { kind: "inert", events: events.filter((event) => event.kind !== "read" || event.assumed !== true) },
     span,
+  );
+}
+
+/** Tests for a function such as `() => log.info(this.hits)`. It has no statement, but its result reveals nothing. */
+export function onlyCallsSink({ body, result }: Region, temps: readonly Value[]): boolean {
+  const last = body.at(-1);
+  const callee = last?.op === "call" && last.to === result ? temps[last.callee] : undefined;
+  return (
+    callee?.kind === "data" &&
+    callee.objects.length > 0 &&
+    callee.objects.every((one) => one.callee?.kind === "library" && one.callee.row.class === "sink")
   );
 }
 

@@ -34,10 +34,12 @@ export function callExports(
   for (const { callee, id } of objects) {
     if (callee?.kind !== "closure") continue;
     const code = callee.closure.code();
-    const owners = [...objects].filter(
+    // No caller can run a constructor on an object that already exists.
+    const candidates = code.kind === "base" || code.kind === "derived" ? [] : [...objects];
+    const owners = candidates.filter(
       (owner) => hasMethod(owner, id) && !owner.flags.has("hidden") && owner.kind !== "accessor",
     );
-    const classes = [...objects].filter((owner) => owner.kind === "function" && hasMethod(owner, id));
+    const classes = candidates.filter((owner) => owner.kind === "function" && hasMethod(owner, id));
     const reachesModule = code.mentions.length > 0 || (code.self !== undefined && owners.length + classes.length > 0);
     const parameters = reachesModule ? parametersOf(code) : undefined;
     if (parameters === undefined) continue;

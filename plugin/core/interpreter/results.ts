@@ -16,6 +16,7 @@ import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { findStaleCheck, type StaleCheck } from "./staleChecks.ts";
+import { findUndoneWrite, type UndoneWrite } from "./undoneWrites.ts";
 import { reachable } from "../domain/heap.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
@@ -23,11 +24,14 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
   /** Undefined if the handler could not be entered. */
   readonly trace: Trace | undefined;
   readonly staleCheck?: StaleCheck;
+  readonly undoneWrite?: UndoneWrite;
 }
 
-export function resultsOf(run: Activation): Analysed {
+/** @param replies The activation is that of an `@Ask` handler. */
+export function resultsOf(run: Activation, replies = false): Analysed {
   const { events } = run;
   const staleCheck = findStaleCheck(run);
+  const undoneWrite = replies ? findUndoneWrite(run) : undefined;
   const conditions = new Map<Conjunct, readonly Condition[]>();
   const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
     conjuncts.flatMap((conjunct) => {
@@ -85,6 +89,7 @@ export function resultsOf(run: Activation): Analysed {
   return {
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(staleCheck && { staleCheck }),
+    ...(undoneWrite && { undoneWrite }),
     ...(untracked.length > 0 && { untracked }),
     effects,
     ...(inert.length > 0 && { inert }),

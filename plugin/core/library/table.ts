@@ -1,6 +1,7 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
 import { isBuiltin } from "node:module";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
+import { NEST_ROWS } from "./nestRows.ts";
 import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
 import { NEW_DATE, PURE_ROWS, rows, type Entries } from "./pureRows.ts";
 import { CONTINUATION_ROWS } from "./continuationModels.ts";
@@ -103,6 +104,7 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...CONTINUATION_ROWS,
   ...NODE_ROWS,
   ...DECORATOR_ROWS,
+  ...NEST_ROWS,
   ...OUTSIDE,
   ...VALUES,
   ...RIVEN_ROWS,

@@ -110,7 +110,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
     escape(run, [{ kind: "local", object }], [], { why: "a stored function", span: run.span, reported: true });
     return run.giveUp(
-      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
+      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class or the \`resolve\` of a promise`,
     );
   }
   run.noteRead(stored);

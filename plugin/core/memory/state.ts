@@ -219,10 +219,16 @@ function drawnFields({ heap, instance }: Activation): HeapObject {
   return object;
 }
 
+/** Names the cause too, because it is usually far from the use. */
+export function escapedModuleObject({ why }: Escape): string {
+  const subject = "a module object that is modified or escapes";
+  return why.startsWith(subject) ? why : `${subject}, because of ${why}`;
+}
+
 /** Handles a use of a value that unanalysed code has produced or may change. */
 export function useEscaped(run: Activation, escape: Escape, isModuleObject = false, span = run.span): Data {
   if (run.phase !== "handler") return run.giveUp(escape.why, escape.span);
-  if (isModuleObject) return run.giveUp("a module object that is modified or escapes", span);
+  if (isModuleObject) return run.giveUp(escapedModuleObject(escape), span);
   if (!escape.reported) return run.giveUp(escape.why, span);
   // The role has an opaque handler for this reason, and that handler may touch all state.
   run.inexact(escape.why, escape.span);

@@ -47,8 +47,10 @@ export function kindOf(one: Case): HeapObject["kind"] | undefined {
 /** The interpreter does not track which properties of an error are its own, or are enumerable. */
 export function isError(one: Case): boolean {
   const objects = one.kind === "local" ? [one.object] : one.objects;
-  return objects.some(
-    (object) => object.kind === "record" && object.prototype !== undefined && prototypesOf(object) === undefined,
+  return objects.some(({ kind, prototype }) =>
+    kind === "instance"
+      ? typeof prototype === "string" && prototype.endsWith("Error")
+      : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined,
   );
 }
 

@@ -115,7 +115,8 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
   const isConstant = between(0, 2 ** 16)(length);
   if (isSized && !isConstant) run.mayThrow(`\`${name}\` throws for some lengths`);
   const bits = row.bits === "per byte" ? (isConstant ? 8 * Number(length.constant?.value) : 0) : (row.bits ?? 0);
-  const input = { source: row.source, name, bits };
+  const gives = row.result === "string" || row.result === "number" ? { gives: row.result } : {};
+  const input = { source: row.source, name, bits, ...gives };
   const { term } = run.record({ kind: "input", input, term: run.terms.input(input) });
   const value = resultOf(run, [row.result], term);
   return apply([value]) ?? value;

@@ -114,6 +114,7 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   const name = property.getName();
   const here = [...path, name];
   if (walk.use !== "message" && isBehaviour(property)) return undefined;
+  if (walk.use === "volatile" && comesFromSink(declaration)) return undefined;
   // A constructor may hand references to the objects that it creates.
   const type = property.getTypeAtLocation(at);
   const isOfClass = declaration?.getFirstAncestor((node) => Node.isClassDeclaration(node) || Node.isTypeNode(node));
@@ -133,6 +134,16 @@ function isSink(type: Type): boolean {
   const isOfNest = (node: Node): boolean => node.getSourceFile().getFilePath().includes("/@nestjs/common/");
   const symbol = type.getSymbol();
   return symbol?.getName() === "Logger" && symbol.getDeclarations().some(isOfNest);
+}
+
+/** Tests for a read-only property that holds a member or a result of a sink, which is a sink whatever its type says. */
+export function comesFromSink(property: Node | undefined): boolean {
+  let value = Node.isPropertyDeclaration(property) && property.isReadonly() ? property.getInitializer() : undefined;
+  while (Node.isCallExpression(value) || Node.isPropertyAccessExpression(value)) {
+    value = value.getExpression();
+    if (isSink(value.getType())) return true;
+  }
+  return false;
 }
 
 function isBehaviour(property: MorphSymbol): boolean {

@@ -9,9 +9,15 @@ import type { ExternalName } from "../syntax/externalName.ts";
 export interface Restriction {
   readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN105" | "RVN128">;
   readonly because: string;
+  /** Replaces the help of the code. */
+  readonly help?: string;
 }
 
-const chance = "draws values that Riven does not record";
+const DRAWS: Restriction = {
+  code: "RVN102",
+  because: "draws values that Riven does not record",
+  help: "use a recorded input: `randomBytes()` or `randomUUID()` for a secret, and otherwise `Math.random()`.",
+};
 const clock = "reads a clock that Riven does not record";
 const later = "runs code after the handler has returned";
 const machine = "differs between processes";
@@ -21,14 +27,14 @@ const code = "runs code that the compiler cannot analyse";
 /** Forbidden globals by property path. The longest matching path applies. */
 const GLOBALS: { readonly [path: string]: Restriction } = {
   performance: { code: "RVN102", because: clock },
-  "crypto.getRandomValues": { code: "RVN102", because: chance },
+  "crypto.getRandomValues": DRAWS,
   "crypto.subtle": { code: "RVN102", because: later },
   process: { code: "RVN102", because: machine },
   "process.stdout": { code: "RVN103", because: outside },
   "process.stderr": { code: "RVN103", because: outside },
   "process.stdin": { code: "RVN103", because: outside },
   "process.exit": { code: "RVN103", because: "stops every node in the process" },
-  "process.nextTick": { code: "RVN102", because: later },
+  "process.nextTick": { code: "RVN102", because: later, help: "use `queueMicrotask`." },
   WeakRef: { code: "RVN102", because: "depends on garbage collection" },
   FinalizationRegistry: { code: "RVN102", because: "depends on garbage collection" },
   fetch: { code: "RVN103", because: outside },
@@ -92,7 +98,11 @@ function ofModule(module: string, member: string | undefined): Restriction | und
   if (CLOCK_MODULES.has(module)) return { code: "RVN102", because: clock };
   if (module === "crypto") {
     const isRandom = member !== undefined && RANDOM_CRYPTO.test(member);
-    return isRandom ? { code: "RVN102", because: chance } : undefined;
+    return isRandom ? DRAWS : undefined;
+  }
+  if (module === "events") {
+    const help = "call the listeners directly. If they only log or count, wrap the emitter in `sink`.";
+    return { code: "RVN103", because: "runs listeners that are outside the protocol", help };
   }
   if (module === "process" || module === "os") return { code: "RVN102", because: machine };
   return { code: "RVN103", because: outside };

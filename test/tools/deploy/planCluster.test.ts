@@ -18,6 +18,13 @@ it("keeps every edit of a file that still fits", () => {
   expect(planCluster(program, { before: edited, id: edited.id })).toEqual(edited);
 });
 
+it("lists the given clients, and refuses one without an id or of an unknown role", () => {
+  const [role = ""] = Object.keys(planned.clients);
+  expect(planCluster(program, { clients: [`${role}/a`, `${role}/b`] }).clients).toEqual({ [role]: ["a", "b"] });
+  expect(() => planCluster(program, { clients: [role] })).toThrow("must have the form Role/id");
+  expect(() => planCluster(program, { clients: ["Nobody/a"] })).toThrow("Nobody");
+});
+
 it("puts a new partition beside its siblings", () => {
   const { roles, processes } = planCluster(program, { before: edited, partitions: 3 });
   expect(roles).toEqual(edited.roles);

@@ -25,6 +25,7 @@ interface PlanCommandOptions extends ClusterOption {
   readonly processes?: number;
   readonly port?: number;
   readonly hosts?: readonly string[];
+  readonly client?: readonly string[];
   readonly force?: true;
   readonly reset?: true;
 }
@@ -53,6 +54,7 @@ export function declarePlan(cluster: Command, run: Run): void {
     .option("--processes <n>", "most processes for one node (default: one for each instance)", wholeNumber(1, 10_000))
     .option("--port <port>", "first port (default: 7400)", wholeNumber(1, 65_000))
     .option("--hosts <names>", "comma-separated machines, for systemd", (text) => text.split(","))
+    .option("--client <Role/id...>", "list these clients, for a protocol that uses peer() or counts their role")
     .option("--force", "update an existing file, keeping its nodes, configuration and addresses")
     .option("--reset", "replace an existing file, keeping only the cluster's name and id")
     .addHelpText(
@@ -81,6 +83,7 @@ async function plan(folder: string, options: PlanCommandOptions, context: Contex
     const file = planCluster(program, {
       ...options,
       target: options.for,
+      clients: options.client,
       before: kept,
       prediction: readPrediction(resolve(context.io.cwd, folder)),
       id: before?.id,

@@ -7,7 +7,10 @@ import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 
-/** Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172). */
+/**
+ * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172), and
+ * rejections that undo a write (RVN173).
+ */
 export const validateAsync: Validator = (check) => {
   checkEach(check, "waits for something foreign", (node, context) => {
     if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkCall(node, context);
@@ -20,6 +23,12 @@ export const validateAsync: Validator = (check) => {
         { message: "other messages are handled during this wait", at: wait },
         { message: "this write relies on the earlier test", at: write },
       ],
+    });
+  }
+  const undone = handlersOf(check, check.roles).flatMap(({ undoneWrite }) => undoneWrite ?? []);
+  for (const { field, write, thrown } of new Map(undone.map((one) => [one.thrown, one])).values()) {
+    check.report("RVN173", `this \`throw\` undoes the write to \`${field}\``, thrown, {
+      related: [{ message: "without Riven, this write would remain", at: write }],
     });
   }
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {

@@ -35,7 +35,9 @@ function checkName(node: Node, { report }: Check): void {
   const name = externalName(node);
   if (name === undefined) return;
   const restriction = restrictionOn(name);
-  if (restriction !== undefined) report(restriction.code, `\`${printExternal(name)}\` ${restriction.because}`, node);
+  if (restriction === undefined) return;
+  const { code, because, help } = restriction;
+  report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
 }
 
 /** `new Date()` is an input, and `new Date(m.at)` is a function of the message. */

@@ -14,7 +14,7 @@ import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
-import { notPlain, type NotPlain } from "../../syntax/plainData.ts";
+import { comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
@@ -117,6 +117,7 @@ function checkField(
 ): void {
   const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
   if (ask(field, "is plain data", () => notPlain(field.getType(), field, use) === undefined)) return;
+  if (use === "volatile" && comesFromSink(field)) return;
   const type = field.getType();
 
   if (latticeOf(type) !== undefined) return; // see validateLattices

@@ -33,9 +33,9 @@ export function refuseOpaquePartitioning(
   step: PartitioningStep,
   { handler, why, span }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
-  // The reasons for values that cannot be stored end with their own fix.
+  // Some reasons end with their own fix.
   const [construct, fix = "replace this code with direct reads and writes of the entry for the message's key"] =
-    why.split(/; (?=store )/);
+    why.split("; instead, ");
   const refusal: Refusal = {
     code: "RVN315",
     summary: `\`${handler}\` contains code that Riven cannot analyse`,

@@ -1,17 +1,18 @@
 /** Finds the members of V8 that rows describe, and implements the helpers of the models in JavaScript. */
 import { transformSync } from "@swc/core";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
+import { NEST_ROWS } from "../../../../plugin/core/library/nestRows.ts";
 import { RIVEN_ROWS } from "../../../../plugin/core/library/riven.ts";
 import type { Row } from "../../../../plugin/core/library/row.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 
 export type Member = (this: unknown, ...args: unknown[]) => unknown;
 
-/** Lists the rows of one class, without those of Riven's own library. */
+/** Lists the rows of one class, without those of Riven's own library and the exceptions of NestJS, which have their own tests. */
 export function rowsOf<Class extends Row["class"]>(wanted: Class): [string, Extract<Row, { class: Class }>][] {
   return [...ROWS].filter(
     (entry): entry is [string, Extract<Row, { class: Class }>] =>
-      entry[1].class === wanted && !RIVEN_ROWS.has(entry[0]),
+      entry[1].class === wanted && !RIVEN_ROWS.has(entry[0]) && !NEST_ROWS.some(([name]) => name === entry[0]),
   );
 }
 

@@ -22,7 +22,7 @@ it("lists the given clients, and refuses one without an id or of an unknown role
   const [role = ""] = Object.keys(planned.clients);
   expect(planCluster(program, { clients: [`${role}/a`, `${role}/b`] }).clients).toEqual({ [role]: ["a", "b"] });
   expect(() => planCluster(program, { clients: [role] })).toThrow("must have the form Role/id");
-  expect(() => planCluster(program, { clients: ["Nobody/a"] })).toThrow("Nobody");
+  expect(() => planCluster(program, { clients: ["Stranger/a"] })).toThrow("Stranger");
 });
 
 it("puts a new partition beside its siblings", () => {

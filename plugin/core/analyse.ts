@@ -23,7 +23,7 @@ import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/re
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
-import { accountForUntracked, escapedModuleObject } from "./memory/state.ts";
+import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
 import { awaitValue } from "./operations/continuations.ts";
 import { knownElements } from "./operations/iteration.ts";
@@ -38,6 +38,7 @@ import {
   heldClasses,
   identitiesLostByRecovery,
   objectsByField,
+  unstorableIn,
   type HeldClass,
 } from "./interpreter/instances.ts";
 
@@ -468,7 +469,7 @@ function receive(
   definitions: Definitions,
 ): readonly Value[] {
   const { heap, terms } = run;
-  if (typeof input === "string") return [timerKey(run, input)];
+  if (typeof input === "string") return [timerKey(run, input), run.undefined];
   const sender = heap.object(
     `${key} sender`,
     "handle",
@@ -482,7 +483,9 @@ function receive(
           terms.payload([]),
           declaredType(input, { heap, definitions, key: `${key} payload`, origin: "message", open, span: run.span }),
         );
-  return [payload, run.data(terms.pure(NODE, [terms.named("sender")]), pointerTo(sender))];
+  // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
+  const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;
+  return [payload, run.data(terms.pure(NODE, [terms.named("sender")]), { bits, objects: [sender] })];
 }
 
 function activate(
@@ -522,6 +525,10 @@ function activate(
   accountForUntracked(run);
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
+  for (const { name, isDurable } of role.fields) {
+    const what = isDurable ? unstorableIn(instance, name) : undefined;
+    if (what !== undefined) noteFailing(run, name, `the field may hold ${what}, which the log cannot store`);
+  }
   return run;
 }
 

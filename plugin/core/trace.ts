@@ -16,6 +16,8 @@ export interface Trace {
   readonly callSite?: Span;
   /** The function was called by a library model, such as `forEach` or `Once.do`. */
   readonly viaLibrary?: boolean;
+  /** The constructor runs the function too. */
+  readonly constructs?: boolean;
   readonly children: readonly Trace[];
   /** Everything that happened inside, children included, in order. */
   readonly events: readonly TraceEvent[];
@@ -32,6 +34,8 @@ export interface TracedVariable {
   readonly term: Term;
   readonly value: ValueFacts;
   readonly isSender: boolean;
+  /** The properties that may have a getter, or undefined if any may. */
+  readonly getters: readonly string[] | undefined;
   /** An object that is reachable from the variable is mutated inside. */
   readonly changed: boolean;
 }

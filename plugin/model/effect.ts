@@ -13,7 +13,7 @@ export interface Access {
   /** The number of preceding effects: the read observes all effects with smaller ids. Absent if unknown. */
   readonly after?: number;
   /**
-   * The enclosing loops whose iterations know more than their statement does, as in `for (const x of entry?.list ?? [])`.
+   * The enclosing loops and callbacks that know more than their statement does, as in `for (const x of entry?.list ?? [])`.
    * An expression with this read may be safe only inside them. @defaultValue none
    */
   readonly guardedBy?: readonly Span[];
@@ -188,7 +188,7 @@ export interface Position {
   readonly isNested: boolean;
   /** The enclosing function ends with this statement. */
   readonly isTail: boolean;
-  /** A forward cannot replace it, because a `try` surrounds it or because `this` is not the node. */
+  /** A forward cannot replace it, because a `try` surrounds it, the constructor runs it, or `this` is not the node. */
   readonly isPinned: boolean;
   /** The handler's first parameter is in scope here, and always holds the message as it arrived. */
   readonly seesPayload: boolean;

@@ -4,7 +4,7 @@
  */
 import type { Access, ThrowSite } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
-import { cellsRead, type Cell } from "../../model/term.ts";
+import type { Cell, Term } from "../../model/term.ts";
 import type { ComponentView } from "./component.ts";
 import { isPresenceOf } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
@@ -27,10 +27,8 @@ function dependsOnState(
   reads: readonly Access[],
 ): boolean {
   const guard = site.guard ?? [];
-  if (site.unless === undefined) {
-    const isOnState = site.causes?.some(readsState) ?? reads.length > 0;
-    return isOnState || guard.some(({ term }) => readsState(term));
-  }
+  const isOnState = (site.causes?.some(readsState) ?? reads.length > 0) || guard.some(({ term }) => readsState(term));
+  if (!isOnState || site.unless === undefined) return isOnState;
   const present = guard.flatMap((condition) => guardsOf(condition, component.monotoneState.meaning));
   const observedAfter = (cell: Cell): number => {
     const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
@@ -46,5 +44,14 @@ function dependsOnState(
         effect.id < observedAfter(cell) &&
         impliedBy(guards, present),
     );
-  return !cellsRead(site.unless).every(isPresent);
+  return !isNeverMissing(site.unless, isPresent);
+}
+
+/** Tests whether a value is a cell that is present, a new object, or a choice between such values. */
+function isNeverMissing(term: Term, isPresent: (cell: Cell) => boolean): boolean {
+  if (term.kind === "read") return isPresent(term.cell);
+  if (term.kind !== "pure") return term.kind === "record";
+  const holds = (one: Term): boolean => isNeverMissing(one, isPresent);
+  if (term.name === "?:") return term.args.slice(1).every(holds);
+  return term.name === "??" ? term.args.some(holds) : ["array", "set", "map"].includes(term.name);
 }

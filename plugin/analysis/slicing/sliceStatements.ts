@@ -157,10 +157,14 @@ function operandBlocker(
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly =
     evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined || draws(operand));
-  // An expression that cannot throw inside a guarded loop may still do so before it. A path of fields never relies on that.
-  const leavesGuard = (loop: Span): boolean => contains(region.span, loop) && !contains(operand.span, loop);
-  const isGuarded =
-    operand.form?.kind !== "field" && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
+  // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this` cannot,
+  // unless it is a getter, whose reads lie elsewhere.
+  const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);
+  const isField =
+    operand.form?.kind === "field" &&
+    operand.form.path.length === 0 &&
+    operand.reads.every(({ span }) => contains(operand.span, span));
+  const isGuarded = !isField && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
   if (evaluated === "sometimes" || isEarly || isGuarded || operand.conditional)
     return { kind: "conditional", operand, region };
   return operand.value.unserializable === undefined && operand.value.node === undefined

@@ -96,3 +96,17 @@ export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjun
 export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term {
   return negated ? terms.not(term) : term;
 }
+
+/**
+ * Tests whether `guard` says more than `base` about a value that other code could compute too. No other code has the reads,
+ * elements and opaque terms from the id `since` on.
+ */
+export function knowsMore(terms: Terms, guard: Guard, base: Guard, since: number): boolean {
+  const isOwn = (leaf: Term): boolean =>
+    (leaf.kind === "read" || leaf.kind === "element" || leaf.kind === "opaque") && terms.idOf(leaf) >= since;
+  return [...guard.facts].some(
+    ([subject, bits]) =>
+      bits !== base.facts.get(subject) &&
+      !("kind" in subject && terms.leaves([subject as Term], () => false).some(isOwn)),
+  );
+}

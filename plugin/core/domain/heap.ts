@@ -111,6 +111,8 @@ export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
   /** The code is Riven's own, which changes no class. */
   readonly keepsClasses?: true;
+  /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
+  readonly isCaller?: true;
 }
 
 export const EVERY_KEY = Symbol("every key");
@@ -237,7 +239,8 @@ export class Heap {
   }
 }
 
-export const INDEX = /^(?:0|[1-9]\d*)$/;
+/** Matches names that are certainly indices. The greatest index has ten digits. */
+export const INDEX = /^(?:0|[1-9]\d{0,8})$/;
 
 /** Tests whether a property, or any property if there is no name, may change after construction. */
 export function isWritten({ written }: HeapObject, name?: string): boolean {

@@ -110,8 +110,9 @@ export class Terms {
   }
 
   pure(name: string, args: readonly Term[], details: Details = {}): Term {
-    // A guard may have narrowed the type of one call's result.
-    const key = `pure ${this.#ids(args)} ${details.gives ?? ""} ${String(details.failsAt !== undefined)} ${name}`;
+    // The details depend on the types of the arguments, which differ between guards and between handlers.
+    const { gives = "", failsAt, means } = details;
+    const key = `pure ${this.#ids(args)} ${gives} ${String(failsAt !== undefined)} ${means ? JSON.stringify(means) : ""} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }
 
@@ -256,6 +257,11 @@ export class Terms {
     if (term.name !== "!") return { term, negated: false };
     const inner = this.positive(first);
     return { term: inner.term, negated: !inner.negated };
+  }
+
+  /** The id of the next new term. */
+  get count(): number {
+    return this.#facts.size;
   }
 
   idOf(term: Term): number {

@@ -73,6 +73,8 @@ export interface Binding {
 export interface Closure {
   readonly code: () => Code;
   readonly bindings: ReadonlyMap<Slot, Binding>;
+  /** The guard and the number of terms when a handler created it. */
+  readonly created?: { readonly guard: Guard; readonly terms: number };
   /** The decorator that has put this function in place of a method. */
   readonly wraps?: Span;
 }

@@ -22,7 +22,7 @@ export type Inline = (run: Activation, closure: Closure, receiver: Value, args: 
 export function isQuiet(events: readonly Event[], { born }: Mark): boolean {
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.born > born;
-    if (event.kind === "mutate") return event.object.born > born;
+    if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
     // A term gives the content of an argument, and not its identity.

@@ -2,7 +2,8 @@
 import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { at } from "../domain/choices.ts";
+import { at, leavesOf } from "../domain/choices.ts";
+import { knowsMore } from "../domain/guard.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
@@ -20,7 +21,7 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
 import { block, branch, isReachable } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
-import { contentsOf, factsOf, peek } from "../memory/observe.ts";
+import { contentsOf, factsOf, gettersOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
@@ -81,7 +82,11 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   // A forward cannot replace a statement that a wrapper surrounds.
   if (closure.wraps !== undefined) run.inexact("a decorator that wraps a method", closure.wraps);
   const [frame, stack, context, span, instruction] = [run.frame, run.stack, run.context, run.span, run.instruction];
-  const { operands, entry } = run;
+  const { operands, entry, guardedBy } = run;
+  const { created } = closure;
+  if (created !== undefined && knowsMore(run.terms, run.guard, created.guard, created.terms))
+    run.guardedBy = [...guardedBy, code.span];
+  if (run.phase === "constructor") (run.instance.constructing ??= new Set()).add(code.span);
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
   const own: Frame = {
     code,
@@ -96,7 +101,12 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
     enterTrace(
       run,
       code.span,
-      { kind: "call", callSite: span, viaLibrary: frame.isModel },
+      {
+        kind: "call",
+        callSite: span,
+        viaLibrary: frame.isModel,
+        constructs: run.instance.constructing?.has(code.span) === true,
+      },
       closure.bindings.size === 0 ? [] : code.mentions,
       own,
     );
@@ -119,7 +129,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   }
   if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);
   [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
-  [run.operands, run.entry] = [operands, entry];
+  [run.operands, run.entry, run.guardedBy] = [operands, entry, guardedBy];
   if (!isModel && run.traces) run.record({ kind: "leave" });
   return result;
 };
@@ -145,14 +155,20 @@ function use(run: Activation, { temps }: Frame, temp: Temp): Value {
   return run.refine(temps[temp] ?? run.never);
 }
 
+/** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
+function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction): readonly Term[] | undefined {
+  const values = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : [use(run, frame, temp)]));
+  const isClosure = (leaf: Value): boolean => leaf.kind === "local" && leaf.object.closure !== undefined;
+  return values.some((value) => leavesOf(run.terms, value).some(isClosure))
+    ? undefined
+    : values.map((value) => peek(run, value));
+}
+
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
   run.instruction = instruction;
-  run.operands = () =>
-    instruction.op === "loop"
-      ? undefined
-      : operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : [peek(run, use(run, frame, temp))]));
+  run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
   if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) {
@@ -199,7 +215,12 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "closure": {
       const reference = run.local("function", run.site("function"));
       const { site } = reference.object;
-      reference.object.closure = { code: instruction.code, bindings: new Map(frame.bindings) };
+      const created = { guard: run.guard, terms: run.terms.count };
+      reference.object.closure = {
+        code: instruction.code,
+        bindings: new Map(frame.bindings),
+        ...(run.traces && { created }),
+      };
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
       const isStale = site.flags.has("copied") && isWritten(site);
       return isStale
@@ -455,6 +476,7 @@ function snapshot(run: Activation, value: Value): Snapshot {
     term: facts.node === undefined ? term : idOf(run, term),
     value: facts,
     isSender,
+    getters: gettersOf(run, value),
     locals: isPrimitive(value) ? new Set() : contentsOf(run, value).locals,
   };
 }

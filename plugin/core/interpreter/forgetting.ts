@@ -7,7 +7,7 @@ import type { Data } from "../domain/values.ts";
 import type { Code } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { isReachable } from "../memory/branches.ts";
-import { cellAt, query } from "../memory/state.ts";
+import { cellAt, noteFailing, query } from "../memory/state.ts";
 import { truth } from "../operations/operators.ts";
 import { load, markAbsent } from "../operations/properties.ts";
 import { runCode } from "./execute.ts";
@@ -58,6 +58,8 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
       // The condition moves with its field, and has no statement from which an input could be hoisted.
       for (const event of run.since(mark))
         if (event.kind === "input") run.giveUp(`\`${event.input.name}()\` in the condition of \`@Forget\``, event.span);
+      if (run.since(mark).some(({ kind }) => kind === "throw"))
+        noteFailing(run, field, "the condition of `@Forget` may throw for the entry");
       if (!isReachable(run) || run.decide(test) === false) continue;
       if (run.decide(test) === undefined) run.assume(test, false, body);
       terms.span = span;

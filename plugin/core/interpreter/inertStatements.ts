@@ -42,7 +42,7 @@ function isContained(event: Event, { born }: Mark): boolean {
   // A draw that depended on a logged value would shift the later draws of a replay.
   if (event.kind === "input") return event.input.source === "clock";
   if (event.kind === "assign") return event.binding.born > born;
-  if (event.kind === "mutate") return event.object.born > born;
+  if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
   if (event.kind === "progress") return event.born > born;
   return PASSIVE.has(event.kind);
 }

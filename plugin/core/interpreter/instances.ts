@@ -1,10 +1,12 @@
 /** Reports on the instances and closures in a role's state, once the heap is complete. */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
-import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes.ts";
+import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import type { Instance } from "../memory/activation.ts";
 import { ownedBy } from "../memory/helpers.ts";
+import { unencodable } from "../memory/observe.ts";
+import { latticeOf } from "./fields.ts";
 import { capturedBy } from "./initialHeap.ts";
 
 /** A class whose instances a field may hold. */
@@ -21,6 +23,16 @@ function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
   return [...reachable(root?.properties.get(field)?.objects ?? [], (object) => object !== root)].filter(
     (object) => object !== root,
   );
+}
+
+/** Names an object in a field that the log could not store. Unlike a message, the log keeps lattices and classes. */
+export function unstorableIn(instance: Instance, field: string): string | undefined {
+  const isKept = (object: HeapObject): boolean =>
+    latticeOf(object) !== undefined || (typeof object.prototype === "object" && prototypesOf(object) !== undefined);
+  return heldBy(instance, field)
+    .filter((object) => !isKept(object))
+    .map(unencodable)
+    .find((what) => what !== undefined);
 }
 
 /** @param initial The objects that each field held when the constructor returned. */

@@ -1,18 +1,21 @@
 /**
- * Finds module state that no handler writes. The application may call any exported function at any time, so each of them is
- * executed once, on arbitrary arguments. Code outside the project is assumed not to modify an exported object itself.
+ * Finds module state that no handler writes. The application may call any function that it can reach from the exports, or from
+ * what those functions return, throw or pass to it. Each is therefore executed on arbitrary arguments. Code outside the project
+ * is assumed not to modify such an object itself.
  */
 import type { Span } from "../../model/span.ts";
-import { leavesOf } from "../domain/choices.ts";
-import { reachable, type HeapObject } from "../domain/heap.ts";
+import { ALWAYS } from "../domain/guard.ts";
+import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
-import type { Value } from "../domain/values.ts";
+import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
 import { Activation, type World } from "../memory/activation.ts";
-import { escape } from "../memory/publish.ts";
+import { summarise } from "../memory/publish.ts";
+import type { Given } from "../operations/arguments.ts";
+import { append, arrayOf, forEach } from "../operations/iteration.ts";
 import { inline } from "./execute.ts";
 
-/** Returns the declared types of a function's parameters, or undefined if only the runtime calls the function. */
+/** Returns the types of the parameters, for a rest parameter that of its elements, or undefined if only the runtime calls the function. */
 export type Parameters = (code: Code) => readonly Type[] | undefined;
 
 function objectsOf({ globals }: World, slot: Slot): readonly HeapObject[] {
@@ -20,49 +23,32 @@ function objectsOf({ globals }: World, slot: Slot): readonly HeapObject[] {
   return value?.kind === "data" ? value.objects : [];
 }
 
-/** Executes the functions and methods that are reachable from the exports, and marks the module objects that they change. */
+/** Executes the functions and methods that the application can reach, and marks the module objects that they change. */
 export function callExports(
   world: World,
   exports: readonly Slot[],
   parametersOf: Parameters,
   isCalledByRoles: (code: Code) => boolean,
 ): void {
-  const objects = new Set(reachable(exports.flatMap((slot) => objectsOf(world, slot))));
-  for (const { prototype } of objects) {
-    if (typeof prototype === "object") for (const object of reachable(prototype.objects)) objects.add(object);
-  }
-  for (const { callee, id } of objects) {
-    if (callee?.kind !== "closure") continue;
-    const code = callee.closure.code();
-    // No caller can run a constructor on an object that already exists.
-    const candidates = code.kind === "base" || code.kind === "derived" ? [] : [...objects];
-    const owners = candidates.filter(
-      (owner) => hasMethod(owner, id) && !owner.flags.has("hidden") && owner.kind !== "accessor",
-    );
-    const classes = candidates.filter((owner) => owner.kind === "function" && hasMethod(owner, id));
-    const reachesModule = code.mentions.length > 0 || (code.self !== undefined && owners.length + classes.length > 0);
-    const parameters = reachesModule ? parametersOf(code) : undefined;
-    if (parameters === undefined) continue;
-    for (let known = -1; known !== world.heap.version;) {
-      known = world.heap.version;
-      const instance = {
-        key: `export ${String(id)}`,
-        root: undefined,
-        state: new Set<string>(),
-        moduleObjects: new Map(),
-      };
-      const run = new Activation(world, instance, "handler", "", code.span);
-      run.instruction = code;
-      // The roles' own calls of a helper show whether its objects escape. Unknown arguments would only suggest that they do.
-      run.speculates = isCalledByRoles(code);
-      const cause = { why: "an argument of an exported function", span: code.span, reported: true };
-      const value = (type: Type): Value => run.data(run.terms.opaque(cause.why, []), type);
-      const receivers = [...owners, ...classes].map((owner) => value(pointerTo(owner)));
-      const self = receivers.length > 0 ? run.anyOf(receivers, []) : run.foreign(cause);
-      const result = inline(run, callee.closure, self, parameters.map(value), self);
-      // The caller may call a function that it receives.
-      const isFunction = (leaf: Value): boolean => leaf.kind === "local" && reachesFunction(leaf);
-      escape(run, leavesOf(run.terms, result).filter(isFunction), [], cause);
+  const objects = new Set(exports.flatMap((slot) => objectsOf(world, slot)));
+  for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
+    version = world.heap.version;
+    for (const { prototype, properties, elements, keys } of objects) {
+      const parts = [elements, keys, ...properties.values(), ...(typeof prototype === "object" ? [prototype] : [])];
+      for (const part of parts.flatMap((type) => type.objects)) objects.add(part);
+    }
+    size = objects.size;
+    const known = [...objects];
+    for (const object of known) {
+      if (object.callee?.kind !== "closure") continue;
+      const { closure } = object.callee;
+      const code = closure.code();
+      // No caller can run a constructor on an object that already exists.
+      const hasReceiver = (code.self ?? object.self) !== undefined && code.kind !== "base" && code.kind !== "derived";
+      const owners = hasReceiver ? known.filter((one) => isOwner(one, object)) : [];
+      const parameters = code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
+      if (parameters === undefined) continue;
+      for (const one of callExport(world, object, closure, owners, parameters, isCalledByRoles(code))) objects.add(one);
     }
   }
   for (const [subject, span] of world.violations.modified) {
@@ -72,25 +58,75 @@ export function callExports(
   }
 }
 
-function hasMethod(owner: HeapObject, id: number): boolean {
+/**
+ * Calls a function as the application might, and returns the objects that the application holds afterwards.
+ *
+ * @param isHelper The roles call it too. Its parameters then stand mostly for their callbacks, so passing them a table is no escape.
+ */
+function callExport(
+  world: World,
+  object: HeapObject,
+  closure: Closure,
+  owners: readonly HeapObject[],
+  parameters: readonly Type[],
+  isHelper: boolean,
+): readonly HeapObject[] {
+  const code = closure.code();
+  const instance = {
+    key: `export ${String(object.id)}`,
+    root: undefined,
+    state: new Set<string>(),
+    moduleObjects: new Map(),
+  };
+  const run = new Activation(world, instance, "handler", "", code.span);
+  run.instruction = code;
+  const cause: Escape = { why: ARGUMENT, span: code.span, reported: true, ...(isHelper && { isCaller: true }) };
+  for (const one of reachable(parameters.flatMap((type) => type.objects)))
+    if (one.kind === "foreign" && one.origin === "restored") one.escape = cause;
+  const unknown = run.foreign(cause);
+  const self =
+    owners.length > 0
+      ? run.anyOf(
+          owners.map((owner) => argument(run, pointerTo(owner))),
+          [],
+        )
+      : unknown;
+  const bindings = new Map(closure.bindings);
+  if (object.self !== undefined) bindings.set(object.self, run.binding(self));
+  const args = argumentsOf(run, code, (i) => parameters[i] ?? unknown);
+  const result = inline(run, { ...closure, bindings }, self, args, self);
+  run.guard = ALWAYS;
+  // A function that the call has created cannot be summarised, so it escapes.
+  const received = [result, ...run.exits.map(({ value }) => value), ...run.lent];
+  return [...received.map((value) => summarise(run, value)), ...parameters].flatMap(({ objects }) => objects);
+}
+
+const ARGUMENT = "an argument of an exported function";
+
+function argument(run: Activation, type: Type): Value {
+  return run.data(run.terms.opaque(ARGUMENT, []), type);
+}
+
+function argumentsOf(run: Activation, { parameters, rest }: Code, typeAt: (index: number) => Type): Given {
+  const listed = parameters.map((_, i) => argument(run, typeAt(i)));
+  if (rest === undefined) return listed;
+  const spread = arrayOf(run, listed, "arguments");
+  const further = run.site("array", "further arguments", (array) => (array.elements = typeAt(listed.length)));
+  forEach(run, argument(run, pointerTo(further)), {}, (item) => append(run, spread, item));
+  return { spread };
+}
+
+/** Tests whether an object may be the receiver of a function. A prototype only holds the methods of other objects. */
+function isOwner(owner: HeapObject, method: HeapObject): boolean {
+  if (owner.kind === "accessor" || (owner.flags.has("hidden") && owner.properties.has("constructor"))) return false;
   const holders = new Set([owner]);
   for (const { properties, prototype } of holders) {
     const members = [...properties.values()].flatMap(({ objects }) => objects);
-    if (members.some((member) => member.id === id)) return true;
+    if (members.includes(method)) return true;
     for (const member of members) if (member.kind === "accessor") holders.add(member);
     if (typeof prototype === "object") for (const base of prototype.objects) holders.add(base);
   }
   return false;
-}
-
-/** Tests for a new function, or a new object with one as a property. */
-function reachesFunction({ object }: Extract<Value, { readonly kind: "local" }>): boolean {
-  return (
-    object.closure !== undefined ||
-    object.log.some(
-      (entry) => "value" in entry && entry.value.kind === "local" && entry.value.object.kind === "function",
-    )
-  );
 }
 
 /** Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties. */

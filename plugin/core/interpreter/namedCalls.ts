@@ -38,18 +38,14 @@ function asFunction(
   result: Value,
   name: string,
   args: readonly Term[],
-  failsAt: Span | undefined,
+  known: Definition,
 ): Value {
   const inner = run.events.splice(mark.events);
-  const isExact = inner.every(({ kind }) => kind !== "inexact");
-  const term = run.probe(() => peek(run, result));
   run.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
-  const means = isExact && !isConstrained(run, args) ? meaning(term, args) : undefined;
-  const details = { ...(gives && { gives }), ...(means && { means }), ...(failsAt && { failsAt }) };
-  return run.data(callTerm(run, name, args, details), type);
+  return run.data(callTerm(run, name, args, { ...known, ...(gives && { gives }) }), type);
 }
 
 /** Names a call. Without arguments, the name alone would denote the function. */
@@ -59,18 +55,34 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
     : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
 }
 
+/** What holds for a call wherever its term appears. Equal calls share one term, and a sender evaluates it without any guard. */
+type Definition = Pick<Details, "means" | "failsAt">;
+
 /** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
 function failureIn(run: Activation, mark: Mark): Span | undefined {
   return run.since(mark).find((event) => event.kind === "throw" || !isQuiet([event], mark))?.span;
 }
 
-/** Repeats a call without what the guard says about its arguments. A sender that routes by the function has no such guard. */
-function failureWithoutGuard(
+/** Describes a call that began at a mark, and that has assumed nothing. */
+function definitionOf(run: Activation, mark: Mark, result: Value, args: readonly Term[]): Definition {
+  const isExact = run.since(mark).every(({ kind }) => kind !== "inexact");
+  const means = isExact
+    ? meaning(
+        run.probe(() => peek(run, result)),
+        args,
+      )
+    : undefined;
+  const failsAt = failureIn(run, mark);
+  return { ...(means && { means }), ...(failsAt && { failsAt }) };
+}
+
+/** Repeats a call without the guard, which may have decided any test inside it. */
+function withoutGuard(
   run: Activation,
   args: readonly Value[],
+  terms: readonly Term[],
   call: (args: readonly Value[]) => Value,
-): Span | undefined {
-  if (run.guard.facts.size === 0 || run.isUnguarded) return undefined;
+): Definition {
   const widened = args.map((arg) => {
     const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
     if (term === undefined || term.kind === "literal") return arg;
@@ -80,21 +92,10 @@ function failureWithoutGuard(
   });
   const [mark, { speculates, traces, inFunction, steps }] = [run.mark(), run];
   Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
-  call(widened);
-  const failure = failureIn(run, mark);
+  const definition = definitionOf(run, mark, call(widened), terms);
   Object.assign(run, { isUnguarded: false, speculates, traces, inFunction, steps });
   run.rewind(mark);
-  return failure;
-}
-
-/** Tests whether the guard or the variant says anything about arguments. A result may then hold for this call alone. */
-function isConstrained({ terms, guard, variant }: Activation, args: readonly Term[]): boolean {
-  const own = terms.leaves(args, () => true);
-  const known = [...guard.conjuncts.map(({ term }) => term), ...(variant ? [terms.payload(variant.path)] : [])];
-  const overlap = (a: Term, b: Term): boolean =>
-    a.kind === "payload" && b.kind === "payload" ? a.path.every((name, i) => name === (b.path[i] ?? name)) : a === b;
-  // The condition of a state-dependent guard, such as `this.seen.has(key)`, does not constrain the key.
-  return terms.leaves(known, () => true).some((leaf) => own.some((one) => overlap(leaf, one)));
+  return definition;
 }
 
 /** Bytes that a function has filled are final once it returns. */
@@ -143,9 +144,14 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
         run.variant !== undefined,
     );
   if (isExact && (isDecided || isTransparent(peek(run, result), args, terms))) return result;
-  const failsAt =
-    failureIn(run, mark) ?? failureWithoutGuard(run, args, (any) => enter(run, inline, closure, run.undefined, any));
-  return asFunction(run, mark, result, name, terms, failsAt);
+  const failsAt = failureIn(run, mark);
+  const general =
+    mark.guard.facts.size === 0
+      ? definitionOf(run, mark, result, terms)
+      : run.isUnguarded
+        ? {}
+        : withoutGuard(run, args, terms, (any) => enter(run, inline, closure, run.undefined, any));
+  return asFunction(run, mark, result, name, terms, { ...general, ...(failsAt && { failsAt }) });
 }
 
 /**

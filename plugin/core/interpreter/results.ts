@@ -76,7 +76,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
     else if (
       (event.kind === "assign" && event.isOuter) ||
-      (event.kind === "mutate" && (event.isOuter || event.existed))
+      ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
     )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, stack }]);
   }
@@ -208,7 +208,7 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
     else if (event.kind === "value") current.values.set(event.span, event.facts);
     else if (event.kind !== "leave") {
       current.events.push(...(traced.get(event) ?? []));
-      if (event.kind === "mutate") current.mutated.add(event.object);
+      if (event.kind === "mutate" || event.kind === "change") current.mutated.add(event.object);
     } else {
       const { enter, children, values, mutated } = current;
       const variables = new Map(

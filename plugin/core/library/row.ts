@@ -38,7 +38,8 @@ export type Result =
 export interface Operand {
   /**
    * The possible results of `typeof`, with `null` for null, `array` for an array, `regexp` for a regular expression, `bytes`
-   * for a `Uint8Array` and the name of an `instance` for that instance.
+   * for a `Uint8Array`, `error` for an error, and the name of an `instance` for that instance. Promises, lattices and the other
+   * parts of the runtime have names of their own too.
    */
   readonly types: ReadonlySet<string>;
   /** The types of everything that is nested inside, `cycle` if the value may be cyclic, and `stack` if it is or holds an error. Absent if they are unknown. */

@@ -76,6 +76,10 @@ export interface Instance {
   initial?: ReadonlySet<HeapObject>;
   /** Set if the constructor has given unanalysed code the means to send, to arm a timer or to append to a journal. */
   leaked?: OpaqueConstruct;
+  /** The functions that the constructor runs. */
+  constructing?: Set<Span>;
+  /** The fields whose writes may make an activation fail after its last statement, each with the reason. */
+  failing?: Map<string, string>;
   /** The fields that a handler may change. All others are configuration. */
   readonly state: Set<string>;
   /** The objects of modules that the constructor has used, with the first use. */
@@ -139,6 +143,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly isOuter: boolean;
       readonly existed: boolean;
     }
+  /** An operation has frozen a local object, or would throw if it were frozen, although it has written nothing. */
+  | { readonly kind: "change"; readonly object: Local; readonly isOuter: boolean; readonly existed: boolean }
   /** A write has put `value` at `path`, or has removed what was there. */
   | {
       readonly kind: "replace";
@@ -155,7 +161,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
   | {
       readonly kind: "enter";
-      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary">;
+      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs">;
       readonly variables: ReadonlyMap<Slot, Snapshot>;
     }
   | { readonly kind: "leave" }
@@ -212,6 +218,10 @@ export class Activation {
   operands: () => readonly Term[] | undefined = () => undefined;
   /** The guard at the beginning of the innermost statement. */
   entry: Guard = ALWAYS;
+  /** The running callbacks that know more than the code that created them; see `Access.guardedBy`. */
+  guardedBy: readonly Span[] = [];
+  /** The values that an exported function has passed to its caller's code. */
+  readonly lent: Value[] = [];
   /** Nothing uses the result of the current call. */
   discards = false;
   /** The result of the current call is awaited at once. */
@@ -343,6 +353,11 @@ export class Activation {
     this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
   }
 
+  /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
+  mayThrowAnyway(why: string): void {
+    this.record({ kind: "throw", site: { why, span: this.span }, guard: this.guard, explicit: false });
+  }
+
   /** Ends a path on which an operation certainly throws. */
   fail(why: string): Data {
     this.mayThrow(why);
@@ -432,13 +447,20 @@ export class Activation {
     const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.guard, object.guard) };
     if (object.sealed === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
-    this.record({
-      kind: "mutate",
+    this.record({ kind: "mutate", entry, ...this.#ageOf(object) });
+  }
+
+  /** Notes an operation that a frozen copy of a local object would not reproduce, and that adds nothing to its log. */
+  noteChange(object: Local): void {
+    this.record({ kind: "change", ...this.#ageOf(object) });
+  }
+
+  #ageOf(object: Local): { readonly object: Local; readonly isOuter: boolean; readonly existed: boolean } {
+    return {
       object,
-      entry,
       isOuter: object.born < this.frame.born,
       existed: !this.frame.isModel && object.born <= this.began,
-    });
+    };
   }
 
   /** Notes that a variable or a local object has been read. */

@@ -4,13 +4,13 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
-import { defaultPrototype, isNode, isValueLike, reachable, type HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, isNode, isValueLike, reachable, type HeapObject, type Name } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, NUMBER, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { fieldOf, isState, query } from "./state.ts";
-import { hasConversion, isClassObserved, isDataInstance } from "../domain/classes.ts";
+import { hasConversion, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 
 /** Returns the term of a value's content, and records a read of each part of the state in it. */
 export function observe(run: Activation, value: Value): Term {
@@ -303,7 +303,7 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
 };
 
 /** Names an object on which the codec throws. */
-function unencodable(object: Local | HeapObject): string | undefined {
+export function unencodable(object: Local | HeapObject): string | undefined {
   const heapObject = "site" in object ? object.site : object;
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
   if (object.kind === "instance" && (heapObject.elements !== NOTHING || object.prototype === "Date")) return undefined;
@@ -327,6 +327,30 @@ export function codeWithin({ locals, objects }: Contents): string | undefined {
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
   return found && (DESCRIPTIONS[found.kind] ?? "an instance of a class");
+}
+
+/** Lists the properties of a value that may have a getter. Returns undefined if any may. */
+export function gettersOf(run: Activation, value: Value): readonly string[] | undefined {
+  const objectsOf = (one: Value): readonly (Local | HeapObject)[] =>
+    leavesOf(run.terms, one).flatMap((leaf): readonly (Local | HeapObject)[] =>
+      leaf.kind === "local" ? [leaf.object] : leaf.objects,
+    );
+  const isAccessor = ({ kind }: Local | HeapObject): boolean => kind === "accessor";
+  const own = (object: Local | HeapObject): readonly Name[] =>
+    "log" in object
+      ? object.log.flatMap((entry) =>
+          valuesOf(entry).flatMap(objectsOf).some(isAccessor)
+            ? [entry.kind === "put" ? nameOf(entry.key) : undefined]
+            : [],
+        )
+      : [...object.properties, [undefined, object.elements] as const].flatMap(([name, { objects }]) =>
+          objects.some(isAccessor) ? [name] : [],
+        );
+  const names = objectsOf(resolve(run, value)).flatMap((object) => {
+    const prototypes = typeof object.prototype === "object" ? prototypesOf(object, () => true) : [];
+    return prototypes === undefined ? [undefined] : [object, ...prototypes].flatMap(own);
+  });
+  return names.includes(undefined) ? undefined : names.filter((name) => name !== undefined);
 }
 
 /** Returns the facts that slicing needs about a value. */

@@ -346,6 +346,7 @@ export function describeAsEmpty(run: Activation, site: HeapObject): void {
 /** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
 export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
   if (run.speculates) return;
+  if (cause.isCaller === true) return void run.lent.push(...values);
   const { heap, world } = run;
   const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
   const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];

@@ -5,7 +5,8 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
  * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
-import type { Access, WriteOperation } from "../../model/effect.ts";
+import type { WriteOperation } from "../../model/effect.ts";
+import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
@@ -45,11 +46,12 @@ export function placeAt(run: Activation, path: readonly Term[]): Place {
 export function readCell(run: Activation, cell: Cell, type: Type, span = run.span, after = run.effects): Term {
   const isValue = cell.aspect === "value";
   const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
+  const guardedBy = [...run.guardedBy, ...guardedLoops(run.scope)];
   const term = run.terms.read(cell, isValue ? primitiveOf(type) : undefined, isObject);
   run.record(
     {
       kind: "read",
-      access: { cell, span, after, ...iterationsOf(run.scope), ...guardedBy(run.scope) },
+      access: { cell, span, after, ...iterationsOf(run.scope), ...(guardedBy.length > 0 && { guardedBy }) },
       term,
       scope: run.scope,
     },
@@ -58,9 +60,8 @@ export function readCell(run: Activation, cell: Cell, type: Type, span = run.spa
   return term;
 }
 
-function guardedBy(scope: Iteration | undefined): Pick<Access, "guardedBy"> {
-  const outer = scope === undefined ? {} : guardedBy(scope.parent);
-  return scope?.guardedAt === undefined ? outer : { guardedBy: [...(outer.guardedBy ?? []), scope.guardedAt] };
+function guardedLoops(scope: Iteration | undefined): readonly Span[] {
+  return scope === undefined ? [] : [...guardedLoops(scope.parent), ...(scope.guardedAt ? [scope.guardedAt] : [])];
 }
 
 const PRIMITIVES = [
@@ -328,7 +329,17 @@ function writeCell(run: Activation, path: readonly Term[], operation: WriteOpera
     run.instance.state.add(cell.field);
     run.heap.version += 1;
   }
+  const failure = run.instance.failing?.get(memberOfField(cell.field));
+  if (failure !== undefined) run.mayThrowAnyway(failure);
   run.perform({ kind: "write", operation, cell, value });
+}
+
+/** Notes that an activation that writes a field may fail after its last statement. Each write then carries that exception. */
+export function noteFailing({ instance, heap }: Activation, field: string, why: string): void {
+  instance.failing ??= new Map();
+  if (instance.failing.has(field)) return;
+  instance.failing.set(field, why);
+  heap.version += 1;
 }
 
 /** Notes the alternatives of a written value that differ from the object that is already there. */

@@ -128,8 +128,10 @@ export function push(run: Activation, array: Case, args: Given): Value {
   };
   // Even without elements, the call assigns the length.
   if ("spread" in args || args.length === 0) {
-    if (array.kind === "local") checkWritable(run, array.object);
-    else if (array.objects.some(({ flags }) => flags.has("frozen")))
+    if (array.kind === "local") {
+      checkWritable(run, array.object);
+      run.noteChange(array.object);
+    } else if (array.objects.some(({ flags }) => flags.has("frozen")))
       run.mayThrow("the object may be frozen, and then this write throws");
   }
   if ("spread" in args) forEach(run, args.spread, {}, add);

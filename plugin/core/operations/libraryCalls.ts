@@ -253,7 +253,8 @@ function freeze(run: Activation, value: Value): Value {
   for (const leaf of leavesOf(run.terms, run.refine(value))) {
     if (leaf.kind === "data" && leaf.place !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
-    run.record({ kind: "progress", born: leaf.kind === "local" ? leaf.object.born : 0 });
+    if (leaf.kind === "local") run.noteChange(leaf.object);
+    else run.record({ kind: "progress", born: 0 });
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
       if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");

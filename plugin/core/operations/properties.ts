@@ -485,7 +485,7 @@ function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term |
 }
 
 export function checkWritable(run: Activation, { site }: Local): void {
-  if (site.flags.has("frozen")) run.mayThrow("the object may be frozen, and then this write throws");
+  if (site.flags.has("frozen")) run.mayThrowAnyway("the object may be frozen, and then this write throws");
 }
 
 function setLength(run: Activation, array: Case, value: Value): Value {
@@ -532,6 +532,9 @@ export function remove(run: Activation, object: Value, key: Value): Value {
       checkWritable(run, one.object);
       run.mutate(one.object, { kind: "remove", key: name });
     } else {
+      // The runtime may have turned the properties of an instance into accessors, as it does with the fields of a role.
+      if (typeof prototypeOf(one) === "object")
+        run.mayThrow("`delete` may throw for an instance of a class in the state");
       for (const target of writable(run, one)) markAbsent(run, target, nameOf(name));
       update(run, one, { key: name.term, name: nameOf(name), operation: "delete" });
     }

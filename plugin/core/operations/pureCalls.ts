@@ -3,7 +3,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { hasAccessor, prototypesOf } from "../domain/classes.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -243,7 +243,11 @@ function holdsNow(date: Term): boolean {
   return time?.kind === "opaque" && time.input?.source === "clock";
 }
 
-function typeName({ kind, prototype }: Local | HeapObject): string {
-  if (prototype === "Buffer" || (kind === "instance" && typeof prototype === "string")) return prototype;
-  return kind === "array" || kind === "bytes" || kind === "regexp" || kind === "function" ? kind : "object";
+/** Only plain data and the instances of plain classes count as `object`, which the rows accept. */
+function typeName(object: Local | HeapObject): string {
+  const { kind, prototype } = object;
+  if (typeof prototype === "string" && prototype !== defaultPrototype(kind))
+    return prototype.endsWith("Error") ? "error" : prototype;
+  if (kind === "record") return prototype === undefined || prototypesOf(object) !== undefined ? "object" : "error";
+  return kind === "map" || kind === "set" ? "object" : kind;
 }

@@ -89,6 +89,8 @@ export function callRiven(
     case "pure":
     case "injective": {
       if (run.phase === "handler") return run.giveUp(`\`${primitiveName}\` inside a handler`);
+      // Terms name the function by its site, which in a loop stands for several.
+      if (run.scope !== undefined) return unanalysed(run, `\`${primitiveName}\` inside a loop`, [arg(0)]);
       const site = run.site("function");
       const inner = run.data(peek(run, arg(0)), publish(run, arg(0), undefined));
       site.callee = {
@@ -271,7 +273,7 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
       const term = observe(run, value);
       const type: Type = isPrimitive(value) ? primitive(bitsOf(value)) : summarise(run, value);
       for (const object of writable(run, lattice)) heap.add(object, "value", type);
-      update(run, lattice, { key: terms.literal("value"), name: "value", operation: "max", term });
+      update(run, lattice, { key: terms.literal("value"), name: "value", operation: "max", term, value });
       return run.undefined;
     }
     case "counterAdd": {

@@ -185,7 +185,8 @@ export function analyseClasses(
     const owner = node && (ts.isClassLike(node) ? node : node.parent);
     const ofRole = classes.find(({ compilerNode }) => compilerNode === owner);
     const isCallable = ofRole?.getStaticMembers().some((one) => one.compilerNode === node && !isInvariant(one));
-    if (node === undefined || isCallable === false) return undefined;
+    if (isCallable === false) return undefined;
+    if (node === undefined) return [];
     const signature = ts.isClassLike(node) ? node.members.findLast(ts.isConstructorDeclaration) : node;
     const parameters = signature !== undefined && ts.isFunctionLike(signature) ? signature.parameters : [];
     return parameters

@@ -58,7 +58,7 @@ function bodyOf(node: ts.Node): ts.Node | undefined {
 
 function enter(call: Trace, around: Surroundings): Surroundings {
   const hasEffects = call.events.some(({ kind }) => kind === "effect");
-  return { ...around, hasEffects, mayHoist: hasEffects };
+  return { ...around, hasEffects, mayHoist: hasEffects, isPinned: around.isPinned || call.constructs === true };
 }
 
 function childrenOf(trace: Trace, around: Surroundings): readonly Region[] {
@@ -210,14 +210,14 @@ function usesOf(
       : [],
   );
   return used.map(({ local: { symbol, declaration, assignments, occurrences }, identifiers }) => {
-    const { term, value = UNKNOWN, isSender = false } = variables.get(slotOf(symbol)) ?? {};
+    const { term, value = UNKNOWN, isSender = false, getters } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
     const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
     const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
     // A forward carries the id of a node, from which the receiver recovers the node.
     const isWhole =
       !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;
-    const columns = isWhole ? undefined : columnsOf(identifiers, type, seen);
+    const columns = isWhole ? undefined : columnsOf(identifiers, getters, type, seen);
     return {
       name: symbol.name,
       binding: isSender ? "sender" : symbol === payload && !isReassigned ? "payload" : "variable",
@@ -235,6 +235,7 @@ function usesOf(
 /** Describes the properties that are read from a variable, or returns undefined if it is also used in another way. */
 function columnsOf(
   identifiers: readonly ts.Identifier[],
+  getters: readonly string[] | undefined,
   type: string,
   seen: Observations,
 ): readonly ColumnFacts[] | undefined {
@@ -243,6 +244,8 @@ function columnsOf(
     const access = seen.types.columnAccess(identifier);
     if (access === undefined || isAssigned(access)) return undefined;
     const name = access.name.text;
+    // A forward reads each column once, whether or not the statement would. Types do not show whether that runs code.
+    if (getters?.includes(name) !== false) return undefined;
     if (!columns.has(name))
       columns.set(name, { name, value: seen.valueOf(access), type: seen.types.narrowedColumn(access, type) });
   }

@@ -1,5 +1,6 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
 import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
+import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";
 import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../plugin/model/effect.ts";
 import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
 import { dependsOnAnything, termsWithin, type Term } from "../../../plugin/model/term.ts";
@@ -72,20 +73,48 @@ export function checkFootprints(
 
 /**
  * Checks the inputs of opaque terms, which cannot be evaluated. Two activations that agree on all that the sends of one site
- * depend on must send the same values there.
+ * depend on must send the same values there. Two that agree on the guards and causes of all throw sites must both throw, or neither.
  *
- * @param outcomes The values that earlier activations have sent, by site and dependences.
+ * @param outcomes The outcomes of earlier activations, by subject and dependences.
  */
 function checkDependences(
-  { effects, inexact }: HandlerBody,
+  { effects, inexact, throws }: HandlerBody,
   activation: Activation,
   fields: ReadonlyMap<string, string>,
   { sends, thrown }: Step,
   outcomes: Map<string, string>,
   count: Count,
 ): Fault | undefined {
-  if (inexact.length > 0 || thrown !== undefined) return undefined;
-  const { message } = activation;
+  if (inexact.length > 0) return undefined;
+  const written = effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : []));
+  const compare = (subject: string, terms: readonly Term[], outcome: string): Fault | undefined => {
+    const leaves = terms.flatMap((term) => termsWithin(term));
+    // A read does not list the dependences of the activation's earlier writes.
+    if (terms.some(dependsOnAnything) || leaves.some((one) => one.kind === "read" && written.includes(one.cell.field)))
+      return undefined;
+    const inputs = leaves.map((leaf) => {
+      if (leaf.kind === "read") return fields.get(leaf.cell.field);
+      const value = leaf.kind === "payload" || leaf.kind === "sender" ? evaluateTerm(leaf, activation) : UNKNOWN;
+      return value === UNKNOWN ? "" : printGraph(value);
+    });
+    const key = JSON.stringify([activation.message.handler, subject, inputs]);
+    const earlier = outcomes.get(key);
+    outcomes.set(key, outcome);
+    if (earlier !== undefined) count("dependences compared");
+    return earlier === undefined || earlier === outcome
+      ? undefined
+      : { kind: "missing dependence", details: `${subject} [${outcome}], and earlier [${earlier}]` };
+  };
+  const causes = throws.map(causesOfThrow);
+  const throwing =
+    causes.length === 0 || causes.includes(undefined)
+      ? undefined
+      : compare(
+          "the activation throws",
+          causes.flatMap((terms) => terms ?? []),
+          String(thrown !== undefined),
+        );
+  if (throwing !== undefined || thrown !== undefined) return throwing;
   const siteOf = (effect: Effect): unknown => {
     const site =
       effect.kind === "send" && effect.payload?.kind === "record" ? effect.payload.fields["site"] : undefined;
@@ -93,31 +122,14 @@ function checkDependences(
   };
   const sending = effects.filter(({ kind }) => kind === "send");
   const sites = new Set(sending.map(siteOf));
-  const written = effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : []));
-  for (const site of sites.has(undefined) ? [] : sites) {
-    const terms = sending.filter((effect) => siteOf(effect) === site).flatMap(termsOf);
-    const leaves = terms.flatMap((term) => termsWithin(term));
-    // A read does not list the dependences of the activation's earlier writes.
-    if (terms.some(dependsOnAnything) || leaves.some((one) => one.kind === "read" && written.includes(one.cell.field)))
-      continue;
-    const inputs = leaves.map((leaf) => {
-      if (leaf.kind === "read") return fields.get(leaf.cell.field);
-      const value = leaf.kind === "payload" || leaf.kind === "sender" ? evaluateTerm(leaf, activation) : UNKNOWN;
-      return value === UNKNOWN ? "" : printGraph(value);
-    });
-    const key = JSON.stringify([message.handler, site, inputs]);
-    const outcome = sends.flatMap((sent) => (sent.site === site && sent.message !== "append" ? sent.tree : [])).join();
-    const earlier = outcomes.get(key);
-    outcomes.set(key, outcome);
-    if (earlier === undefined) continue;
-    count("dependences compared");
-    if (earlier !== outcome)
-      return {
-        kind: "missing dependence",
-        details: `site ${String(site)} sends [${outcome}], and earlier [${earlier}]`,
-      };
-  }
-  return undefined;
+  const faults = [...(sites.has(undefined) ? [] : sites)].map((site) =>
+    compare(
+      `site ${String(site)} sends`,
+      sending.filter((effect) => siteOf(effect) === site).flatMap(termsOf),
+      sends.flatMap((sent) => (sent.site === site && sent.message !== "append" ? sent.tree : [])).join(),
+    ),
+  );
+  return faults.find((fault) => fault !== undefined);
 }
 
 /** A property key is a string, whatever the term for it yields. */

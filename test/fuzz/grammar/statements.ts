@@ -132,6 +132,7 @@ export const STATEMENTS: Alternatives = {
       "@e.tags = @L;",
       "@e.note = @s;",
       "delete @e.note;",
+      "{ const $o = { n: 0 }; if (@b) Object.freeze($o); $o.n = 1; }",
       "@L.push(@s, @s);",
     ],
     ...[

@@ -49,6 +49,10 @@ describe("modules", () => {
   it.each([
     ["is filled while its module loads", 'for (const id of ["a", "b"]) TABLE.set(id, id + "!");'],
     ["an exported function only reads", "export const look = (id: string) => TABLE.get(id)?.length;"],
+    [
+      "a returned instance only reads",
+      "class View { size(): number { return TABLE.size; } } export const view = () => new View();",
+    ],
   ])("may have a table that %s", (_, code) => {
     expect(blockersOf(LOOKUP, `${TABLE} ${code}`)).toEqual([]);
   });
@@ -59,6 +63,10 @@ describe("modules", () => {
     ["an exported function modifies", "export function configure(id: string): void { TABLE.set(id, id); }"],
     ["an asynchronous function mentions", "export async function reload(): Promise<void> { TABLE.clear(); }"],
     ["an exported class modifies", "export class Admin { reset(): void { TABLE.clear(); } }"],
+    [
+      "a function in an argument modifies",
+      'const reset = () => TABLE.clear(); export function fill(menu: Map<string, unknown>): void { menu.set("r", reset); }',
+    ],
     ["a returned function modifies", "export const resetter = () => () => TABLE.clear();"],
   ])("may not have a table that %s", (_, code) => {
     expect(blockersOf(LOOKUP, `${TABLE} ${code}`)).not.toEqual([]);

@@ -145,8 +145,10 @@ export class ChannelSender {
     for (const { message } of done) this.#onAcknowledged(message);
     if (channel !== "acknowledged") return;
     this.#oldest = this.#findOldest();
-    const waiting = this.#held.findIndex(({ activation }) => activation >= this.#oldest);
-    const released = this.#held.splice(0, waiting < 0 ? this.#held.length : waiting);
+    // The log passes activations out of order. A message that stayed behind a later one could be overtaken by its successor.
+    const held = this.#held;
+    const released = held.filter(({ activation }) => activation < this.#oldest);
+    if (released.length > 0) this.#held = held.filter(({ activation }) => activation >= this.#oldest);
     for (const { messages, activation, call } of released) {
       this.#heldMessages -= messages.length;
       if (messages.length > 0) this.#transmit(messages, activation);

@@ -22,6 +22,10 @@ export interface CoordinationContext {
   readonly forward: (message: Outgoing, channel?: InternalChannel) => void;
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
+  /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
+  readonly awaitLog: () => void;
+  /** Discards the changes that the running activation has made to one-shot timers. */
+  readonly dropTimers: () => void;
   readonly onDecided: () => void;
   /** Stops the process, because its log does not belong with that of a sibling. */
   readonly onDisagreement: (problem: string) => void;

@@ -47,6 +47,11 @@ export class PartitionGate<M> {
     return this.#open > 0 || !this.#released;
   }
 
+  /** False while the coordinator may still repeat the decisions of earlier incarnations. */
+  get isReleased(): boolean {
+    return this.#released;
+  }
+
   /** The queued messages, in arrival order. */
   get queued(): readonly M[] {
     return this.#queue;

@@ -106,11 +106,15 @@ export class PartitionParticipant implements Participant {
     if (this.own.length > 0 && round > this.#last + 1) return nothing;
     this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
-    if (clock === undefined) return method;
-    const { setClock } = this.#context;
+    const isRepeat = !this.gate.isReleased;
+    if (clock === undefined && !isRepeat) return method;
+    const { setClock, dropTimers } = this.#context;
     return function (this: object, ...args) {
-      setClock(clock);
-      return method.apply(this, args);
+      if (clock !== undefined) setClock(clock);
+      const result: unknown = method.apply(this, args);
+      // The round took effect before the crash, in which the original has lost its timers.
+      if (isRepeat) dropTimers();
+      return result;
     };
   }
 
@@ -153,7 +157,9 @@ export class PartitionParticipant implements Participant {
   }
 
   #vote({ round }: { readonly round: number }, handler: string, destination: DeployedInstance): void {
-    const { instance, forward } = this.#context;
+    const { instance, forward, awaitLog } = this.#context;
+    // A round that is repeated after a crash must find the entries that it found the first time.
+    awaitLog();
     const vote: Vote = { round, partition: instance.partition };
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }

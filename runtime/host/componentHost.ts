@@ -461,12 +461,14 @@ export class ComponentHost {
     const readClock = (): number => this.#continuations.inputs.now();
     const setClock = (reading: number): void => this.#continuations.inputs.adopt(reading);
     const context = { instance, role: this.#role, incarnation, find, forward, run, onDecided, readClock, setClock };
+    const awaitLog = (): void => this.#durability?.dependencies.touchAll();
+    const dropTimers = (): void => this.#oneShots?.rollback();
     const onDisagreement = (problem: string): void => {
       const error = new Error(describeDisagreement(instance, problem));
       if (this.#options.onCrash === undefined) throw error;
       this.#options.onCrash(error);
     };
-    return createCoordination({ ...context, onDisagreement }, component);
+    return createCoordination({ ...context, awaitLog, dropTimers, onDisagreement }, component);
   }
 
   #openChannels(): HostChannels {

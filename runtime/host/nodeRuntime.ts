@@ -90,6 +90,11 @@ export class NodeRuntime implements Backlog {
     }
   }
 
+  /** Waits for the first record of each log, by which the next incarnation will know that it is not the first. */
+  async opened(): Promise<void> {
+    await Promise.all(this.#logs.map((log) => log.idle()));
+  }
+
   /**
    * Runs the start (or recovery) handlers, sets the timers, and begins to handle messages.
    *

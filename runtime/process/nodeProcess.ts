@@ -227,6 +227,8 @@ export class NodeProcess {
     const incarnation: Incarnation = { ...created, number, agreement, isStarted: false, unsettledTicks: 0 };
     try {
       await store.recordLogs();
+      // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
+      await created.runtime.opened();
     } catch (error) {
       await created.runtime.stop();
       throw error;

@@ -17,6 +17,7 @@ export class FieldDependencies {
   #count = 0;
   #activation = 1;
   #latest = 0;
+  #touchesAll = false;
   /** The uses of containers in the activation of a compiled instance. */
   #containerField: FieldSlot | undefined;
   #usesSeveral = false;
@@ -26,6 +27,11 @@ export class FieldDependencies {
     if (slot.touchedBy === this.#activation) return;
     slot.touchedBy = this.#activation;
     this.#touched[this.#count++] = slot;
+  }
+
+  /** Makes the activation depend on every field. */
+  touchAll(): void {
+    this.#touchesAll = true;
   }
 
   /**
@@ -48,7 +54,7 @@ export class FieldDependencies {
     this.#activation++;
     this.#count = 0;
     this.#containerField = undefined;
-    this.#usesSeveral = this.#stores = false;
+    this.#usesSeveral = this.#stores = this.#touchesAll = false;
   }
 
   /** The latest record on which any field depends. */
@@ -58,6 +64,7 @@ export class FieldDependencies {
 
   /** The latest record on which the activation's touched fields depend, or 0 if there is none. */
   get position(): number {
+    if (this.#touchesAll) return this.#latest;
     if (this.#count === 0) return 0;
     if (this.shared) return this.#latest;
     let latest = 0;

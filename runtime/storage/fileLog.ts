@@ -154,6 +154,11 @@ export class FileLog implements Storage {
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
+  /** Waits until the syncs that were requested have finished, or one has failed. */
+  async idle(): Promise<void> {
+    await this.#writing;
+  }
+
   /**
    * Syncs all appended records, seals the log, and closes its files. Later records are neither written nor acknowledged,
    * as after a crash, because a new segment would replace the sealed one in the manifest.

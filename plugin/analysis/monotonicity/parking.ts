@@ -6,7 +6,7 @@ import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
 import { viewComponent } from "./component.ts";
-import { isInside, locationOf, sameLocation } from "./terms/locations.ts";
+import { initiallyPresent, isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { readsState } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { nameOfPresence } from "./views.ts";
@@ -27,9 +27,12 @@ export function findParkings(role: Exact<Role>, forwarded: readonly string[]): {
     });
     const parking = candidates.find((candidate) => {
       const name = nameOfPresence(candidate);
-      const entry = locationOf(role, { field: candidate.field, keys: [candidate.key] });
+      const cell = { field: candidate.field, keys: [candidate.key] };
+      const entry = locationOf(role, cell);
       // The handler may find an inherited property, whereas the runtime would wait forever for an own entry.
       if (inheritsEntries(role, entry)) return false;
+      // The handler may take an initial entry without a value to be absent, whereas the runtime would not wait for it.
+      if (isOptional(role, cell) && initiallyPresent(role, entry).length > 0) return false;
       const isCreatedElsewhere = component.writes.some(
         (write) => write.handler !== view && sameLocation(locationOf(role, write.effect.cell), entry),
       );

@@ -8,11 +8,15 @@
  * order-independent too, and so are a lookup by key and a list that is sorted again by a total order. A map or set that such a
  * loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same condition then
  * applies to every handler of the role that reads that place.
+ *
+ * An iteration may throw, if that is decided as independently as its effects. The activation then throws if and only if some element
+ * does, whichever comes first. The order decides only which exception ends it, and which iterations have run by then. Neither is
+ * observable: the handler is exact, so no `catch` and no asker receives the exception, and the rollback discards every iteration.
  */
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Access, Condition, Effect } from "../../model/effect.ts";
+import type { Access, Condition, Effect, ThrowSite } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, memoise, subterms, termsWithin, type Term, writtenKey, type Cell } from "../../model/term.ts";
@@ -89,8 +93,7 @@ function findOrderUse(
   if (body === undefined) return undefined;
   const iterations: LoopEffect[] = [];
   for (const effect of body.effects) {
-    const loops = effect.guard.filter(({ term, negated, ofLoop }) => ofLoop === true && !negated && order.isList(term));
-    const [loop, inner] = loops;
+    const [loop, inner] = loopsOver(effect.guard, order);
     const isStore = effect.kind === "write" && (effect.operation === "set" || effect.operation === "putIfAbsent");
     const kept = isStore && loop === undefined && effect.value !== undefined ? order.keptIn(effect.value) : undefined;
     const operands = termsOf({ ...effect, guard: [], ...(kept && { value: undefined }) });
@@ -113,10 +116,12 @@ function findOrderUse(
       );
     if (loop !== undefined) iterations.push({ effect, loop });
   }
-  const thrown = body.throws.find((site) => causesOfThrow(site)?.every(order.isFree) !== true);
+  const written = writtenBy(iterations, order);
+  const thrown = body.throws.find((site) => !throwsInEveryOrder(site, written, order));
   if (thrown !== undefined) return thrown.span;
   const seen =
-    checkIterations(iterations, order) ?? iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
+    checkIterations(iterations, written, order) ??
+    iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
@@ -137,36 +142,72 @@ interface LoopEffect {
   readonly loop: Condition;
 }
 
+/** Lists the loops over the source among the conditions of a guard. */
+function loopsOver(guard: readonly Condition[], order: Order): readonly Condition[] {
+  return guard.filter(({ term, negated, ofLoop }) => ofLoop === true && !negated && order.isList(term));
+}
+
+/** The fields that the loops over the source write. */
+interface Written {
+  readonly changed: ReadonlySet<string>;
+  /** The fields in which iterations may share a cell, each with the operation of its last such write if that commutes. */
+  readonly joins: ReadonlyMap<string, string | undefined>;
+}
+
+function writtenBy(iterations: readonly LoopEffect[], order: Order): Written {
+  const joins = new Map<string, string | undefined>();
+  const changed = new Set<string>();
+  for (const { effect } of iterations) {
+    const { writes } = inferEffectFootprint(effect);
+    if (writes === undefined) continue;
+    changed.add(writes.field);
+    if (!isOwnCell(writes, order)) joins.set(writes.field, joinOf(effect));
+  }
+  return { changed, joins };
+}
+
+function isOwnCell({ keys: [key] }: Cell, order: Order): boolean {
+  return key !== undefined && order.isIdentifying(key);
+}
+
+/** Tests whether another iteration may write a cell that an iteration of `loop` reads. */
+function isForeign(cell: Cell, loop: Condition, { changed, joins }: Written, order: Order): boolean {
+  if (joins.has(cell.field)) return true;
+  return changed.has(cell.field) && !isOwnCell(cell, order) && !cellsRead(loop.term).includes(cell);
+}
+
+/** Tests whether a value depends on the order only through the current element of `loop`. */
+function isOfElement(term: Term, loop: Condition, order: Order): boolean {
+  return order.isOfIteration(term) && !hasOtherElement(term, loop.term, order);
+}
+
+/** Tests whether an expression that ends the activation in one order does so in all. */
+function throwsInEveryOrder(site: ThrowSite, written: Written, order: Order): boolean {
+  const [loop, inner] = loopsOver(site.guard ?? [], order);
+  if (loop === undefined) return causesOfThrow(site)?.every(order.isFree) === true;
+  const causes = causesOfThrow({ ...site, guard: (site.guard ?? []).filter((one) => one !== loop) });
+  return (
+    inner === undefined &&
+    causes?.every((term) => isOfElement(term, loop, order)) === true &&
+    !causes.flatMap(cellsRead).some((cell) => isForeign(cell, loop, written, order))
+  );
+}
+
 /**
  * Finds a place that reveals the order of iterations. No iteration may observe another's write: each write must be
  * under the key of its own element, or be a join that is not read until the loop ends.
  */
-function checkIterations(iterations: readonly LoopEffect[], order: Order): Span | undefined {
-  const isOwn = ([key]: readonly Term[]): boolean => key !== undefined && order.isIdentifying(key);
-  const joins = new Map<string, string | undefined>();
-  const changed = new Set<string>();
-  for (const iteration of iterations) {
-    const { writes } = inferEffectFootprint(iteration.effect);
-    if (writes === undefined) continue;
-    changed.add(writes.field);
-    if (!isOwn(writes.keys)) joins.set(writes.field, joinOf(iteration.effect));
-  }
-  for (const iteration of iterations) {
-    const { effect, loop } = iteration;
+function checkIterations(iterations: readonly LoopEffect[], written: Written, order: Order): Span | undefined {
+  const { joins } = written;
+  for (const { effect, loop } of iterations) {
     const { reads, writes } = inferEffectFootprint(effect);
     const terms = termsOf({ ...effect, guard: effect.guard.filter((one) => one !== loop) });
-    const isIndependent = terms.every((term) => order.isOfIteration(term) && !hasOtherElement(term, loop.term, order));
     // A journal records the order of its appends.
-    if (!isIndependent || effect.kind === "append") return effect.span;
+    if (!terms.every((term) => isOfElement(term, loop, order)) || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
-    if (writes !== undefined && joins.has(writes.field) && (join === undefined || join !== joins.get(writes.field)))
-      return effect.span;
-    const listed = cellsRead(loop.term);
-    const foreign = reads.find(({ cell }) => {
-      const { field, keys } = cell;
-      if (joins.has(field)) return field !== writes?.field;
-      return changed.has(field) && !isOwn(keys) && !listed.includes(cell);
-    });
+    const joined = writes !== undefined && joins.has(writes.field) ? writes.field : undefined;
+    if (joined !== undefined && (join === undefined || join !== joins.get(joined))) return effect.span;
+    const foreign = reads.find(({ cell }) => cell.field !== joined && isForeign(cell, loop, written, order));
     if (foreign !== undefined) return foreign.span;
   }
   return undefined;

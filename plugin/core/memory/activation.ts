@@ -346,9 +346,16 @@ export class Activation {
     this.record({ kind: "effect", id: this.effects++, action, guard: this.guard, scope: this.scope });
   }
 
-  /** @param unless The value whose absence is the only cause of the exception. */
-  mayThrow(why: string, unless?: Term, span = this.span): void {
-    const causes = unless === undefined ? this.operands() : [unless];
+  /**
+   * @param unless The value whose absence is the only cause of the exception.
+   * @param causes The values that decide whether it throws.
+   */
+  mayThrow(
+    why: string,
+    unless?: Term,
+    span = this.span,
+    causes = unless === undefined ? this.operands() : [unless],
+  ): void {
     const site = { why, span, ...(unless && { unless }), ...(causes && { causes }) };
     this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
   }

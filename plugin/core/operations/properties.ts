@@ -438,7 +438,7 @@ function put(
     run.mayThrow("a typed array throws for a value of another type");
   const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
   if (kind === "array" && path !== undefined && name === undefined && !isLength)
-    run.mayThrow("a list in the state throws for a number that is no index");
+    run.mayThrow("a list in the state throws for a number that is no index", undefined, run.span, [key.term]);
   const term = peek(run, stored);
   const type = publish(run, stored, path);
   for (const object of writable(run, one)) {

@@ -79,13 +79,12 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     );
   const isState = (name: string): boolean =>
     role.fields.some((field) => memberOfField(field.name) === name && field.is.kind === "state");
-  const isElsewhere = (name: string): boolean =>
-    hasDeadBranches &&
-    isState(name) &&
-    !work.some(({ forgetting }) => forgetting.has(name)) &&
+  const isAccessed = (name: string): boolean =>
     rewritten.components.some((other) =>
       workOf(role, rewritten, other).some(({ fields }) => [...fields].map(memberOfField).includes(name)),
     );
+  const isElsewhere = (name: string): boolean =>
+    hasDeadBranches && isState(name) && !work.some(({ forgetting }) => forgetting.has(name)) && isAccessed(name);
   const helpers = work.flatMap(({ fields }) =>
     [...fields].filter((name) => memberOfField(name) !== name).map(memberOfField),
   );
@@ -97,10 +96,13 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     ...helpers,
   ]);
 
-  // A component stores no field that it only logs.
-  for (const { name } of role.fields.filter(({ durable }) => durable))
-    if (work.some(({ sinks }) => sinks.includes(name)) && !work.some(({ fields }) => fields.has(name)))
+  // A component stores no field that it only logs, or that only its initialisers read. A log would make its coordinator
+  // repeat rounds on volatile state.
+  for (const { name, is } of role.fields.filter(({ durable }) => durable)) {
+    const isIdle = is.kind === "state" && work.every(({ isUnderstood }) => isUnderstood) && isAccessed(name);
+    if ((isIdle || work.some(({ sinks }) => sinks.includes(name))) && !work.some(({ fields }) => fields.has(name)))
       used.delete(name);
+  }
 
   const constructors = all.filter(ts.isConstructorDeclaration);
   const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);

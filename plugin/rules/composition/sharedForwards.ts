@@ -31,7 +31,10 @@ function twinsOf({ forwards }: Component, { region }: Forward): readonly Forward
   return forwards.filter((one) => keyOf(one.region) === keyOf(region));
 }
 
-/** Describes a route by the variables of the helper, since the callers may pass different columns of their messages. */
+/**
+ * Describes a route by the variables of the helper, since the callers may pass different columns of their messages. The emitter
+ * may read a column from any variable that holds it for the first caller, so the description lists all of them.
+ */
 function routeOf(role: Role, { partitioning }: Component, forward: Forward): string {
   const { name, channel, wakes = [], live } = forward;
   const handler = findHandler(role, forward.handler);
@@ -44,8 +47,10 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
   const describe = (segment: KeySegment): unknown => {
     if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
-    const [carrier, prefix] = carriers.find(([, path]) => path.every((step, i) => step === segment.path[i])) ?? [];
-    return prefix === undefined ? name : { carrier, path: segment.path.slice(prefix.length) };
+    const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
+    return holders.length === 0
+      ? name
+      : holders.map(([carrier, prefix]) => [carrier, segment.path.slice(prefix.length)]);
   };
   const key = lookUp(partitioning?.keys, name) ?? [];
   return JSON.stringify([channel, key.map(describe), wakes.map((one) => [one.field, one.key.map(describe)])]);

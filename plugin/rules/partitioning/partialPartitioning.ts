@@ -68,6 +68,10 @@
  * everywhere. A partition makes the round's number durable together with its writes, so replay is idempotent. A
  * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
  * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
+ *
+ * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its earlier writes
+ * are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A component with volatile
+ * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated.
  */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";

@@ -13,6 +13,22 @@ function forwardOf(handler: string): Outgoing {
   return { destination: shelf, from: main.node, handler, payload: encodePayload(null), internal: true };
 }
 
+describe("a held message", () => {
+  it("is not overtaken by its successor, although the log has passed a later activation first", () => {
+    const sent: string[] = [];
+    const sender = new ChannelSender(7, (messages) => sent.push(...messages.map(({ handler }) => handler)));
+    for (const activation of [1, 4]) {
+      sender.stamp(forwardOf("keep"), { channel: "acknowledged" }, null);
+      sender.commit(activation);
+    }
+    sender.pass([forwardOf("fourth")], 4);
+    sender.pass([forwardOf("second")], 2);
+    sender.acknowledge({ channel: "acknowledged", sender: 7, receiver: shelf?.number ?? -1, sequence: 1 });
+    sender.pass([forwardOf("third")], 3);
+    expect([sent, sender.held]).toEqual([["second", "third"], 1]);
+  });
+});
+
 describe("an instance's own acknowledgement", () => {
   it("waits for the forwards of the same and earlier activations", () => {
     const sender = new ChannelSender(7, () => undefined);

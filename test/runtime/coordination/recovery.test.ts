@@ -20,6 +20,19 @@ function afterPartialCommit(): Cluster {
   return cluster;
 }
 
+describe("a durable partition", () => {
+  it("votes only once its writes are stable, so that a repeated round finds the same entries", () => {
+    const cluster = new Cluster({ partitions: PARTITIONS, durable: true });
+    cluster.settle();
+    cluster.write("w", keys[0] ?? "", 0);
+    cluster.open("o", 1);
+    cluster.deliverAll([1, 2, COORDINATOR]);
+    expect(cluster.coordinator.coordination?.decided).toBe(0);
+    cluster.settle();
+    expect(cluster.state.epochs).toEqual([1, 1, 1]);
+  });
+});
+
 describe("a restarted node", () => {
   it("retransmits a lost commit, and no partition applies it twice", () => {
     const cluster = afterPartialCommit();

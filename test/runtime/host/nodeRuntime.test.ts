@@ -28,6 +28,21 @@ describe("a process with durable instances", () => {
     }
   });
 
+  it("has opened once the first record of its log is stable", async () => {
+    const deployment = deploy(saving);
+    const runtime = new NodeRuntime({
+      deployment,
+      instances: deployment.instances.filter(({ role }) => role === "Vault"),
+      data: join(folder, "opened"),
+      transport: (receive) => new MemoryTransport(receive),
+      log: () => undefined,
+    });
+    const before = runtime.syncs;
+    await runtime.opened();
+    expect([before, runtime.syncs]).toEqual([0, 1]);
+    await runtime.stop();
+  });
+
   it("needs a data directory", () => {
     const deployment = deploy(saving);
     expect(

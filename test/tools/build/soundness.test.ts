@@ -27,6 +27,7 @@ const CORRECT = new Set([
   "forward-routed-by-a-replaced-message",
   "handler-with-a-decorator-of-its-own",
   "has-after-a-get",
+  "held-ordered-messages-behind-a-stateless-reply",
   "id-from-an-alias-of-crypto",
   "id-from-crypto-in-a-parameter",
   "key-from-an-async-function",
@@ -43,11 +44,14 @@ const CORRECT = new Set([
   "price-named-like-a-parameter",
   "queue-sorted-by-ranks-stored-elsewhere",
   "record-of-times-sorted-as-numbers",
+  "replayed-round-arms-timers",
+  "replayed-round-misses-an-unlogged-write",
   "shares-that-add-up-to-one",
   "slot-that-is-no-number",
   "throws-arrow-as-a-class",
   "throws-optional-of-a-slice",
   "typed-array-in-a-forward",
+  "volatile-rounds-replayed-for-a-field-of-an-initialiser",
   "whole-and-narrowed",
 ]);
 

@@ -187,10 +187,39 @@ describe("a receiver cannot observe the merge order", () => {
     expect(orderSeen(body, KNOWN, column)).toBeUndefined();
   });
 
-  // The receiver is safe but refused: a slot that is no index throws, and the rule permits no throw that depends on a row.
-  it.failing("when it stores each row by slot and later tests whether any is high", () => {
+  it("when it stores each row by slot and later tests whether any is high", () => {
     const members = `private readonly slots: number[] = []; ${asked("client.told({ value: this.slots.some((value) => value > 1) ? 1 : 0 });")}`;
     expect(orderSeen("for (const row of m.rows) this.slots[row.slot] = row.value;", members, SLOTS)).toBeUndefined();
+  });
+});
+
+describe("a receiver whose loop may throw", () => {
+  const MEMBERS = `private readonly slots: number[] = []; ${TOP} ${KNOWN}`;
+  const STORE = "this.slots[row.slot] = row.value;";
+  const loop = (body: string): string => `for (const row of m.rows) { ${body} }`;
+
+  it.each([
+    ["its element", loop(`${STORE} "-".repeat(row.value);`)],
+    ["its own entry", loop(`"-".repeat(this.slots[row.slot] ?? 0); ${STORE}`)],
+    ["state that the loop leaves alone", loop(`${STORE} "-".repeat(this.top - row.value);`)],
+  ])("cannot observe the merge order if the cause is %s", (_what, body) => {
+    expect(orderSeen(body, MEMBERS + asked("this.top = m.key.length;"), SLOTS)).toBeUndefined();
+  });
+
+  it.each([
+    ["the entry of another element", loop(`${STORE} "-".repeat(this.slots[row.value] ?? 0);`)],
+    ["the length that earlier iterations have left", loop(`${STORE} "-".repeat(row.value - this.slots.length);`)],
+    ["a running maximum", loop(`"-".repeat(row.value - this.top); this.top = Math.max(this.top, row.value);`)],
+    ["the previous element", `let last = 0; ${loop(`"-".repeat(row.value - last); last = row.value;`)}`],
+    ["its position", `m.rows.forEach((row, i) => "-".repeat(row.value - i));`],
+    ["the first element", loop(`"-".repeat(row.value - (m.rows[0]?.value ?? 0));`)],
+    ["an element that a break may skip", loop(`"-".repeat(row.value); if (row.value > 3) break;`)],
+    ["an element that a return may skip", loop(`if (row.value < 0) throw new Error("no"); if (row.value > 3) return;`)],
+    ["an element that a search may skip", `m.rows.some((row) => "-".repeat(row.value) === "-");`],
+    ["a pair that a sort may skip", `m.rows.toSorted((a, b) => "-".repeat(a.value - b.value).length);`],
+    ["caught", `try { ${loop(STORE)} } catch { client.told({ value: 0 }); }`],
+  ])("observes the merge order if the cause is %s", (_what, body) => {
+    expect(orderSeen(body, MEMBERS, SLOTS)).toBeDefined();
   });
 });
 
@@ -460,8 +489,7 @@ describe("a receiver observes the merge order", () => {
     expect(orderSeen(keep, members, SLOTS)).toBeDefined();
   });
 
-  // The receiver is safe but refused, because a slot that is no index throws.
-  it.failing("but not when it ignores the first matching row for each slot", () => {
+  it("but not when it ignores the first matching row for each slot", () => {
     const first = "const first = this.slots.find((of) => of?.size > 1);";
     const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
     const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";

@@ -1,5 +1,5 @@
 /** Selects the activations of a run that the original must reproduce. */
-import type { Deployment } from "../../../runtime/index.ts";
+import { coordinationKind, type Deployment } from "../../../runtime/index.ts";
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
 import { isCoordinator, ownFragments } from "../replication.ts";
 
@@ -27,7 +27,10 @@ function neverHappened(deployment: Deployment, activation: Activation): boolean 
   if (lostForwards === 0 && undone.length === 0 && !isUndecided) return false;
   // The original runs these handlers in every incarnation, even if their messages are lost.
   if (cause.kind === "start" || cause.kind === "recover") return false;
-  return ownFragments(deployment, fragments).every(hasNoEffect);
+  // A partition may have been holding its vote, which is no message of the protocol.
+  return ownFragments(deployment, fragments).every(
+    (one) => coordinationKind(one.handler) === "prepare" || hasNoEffect(one),
+  );
 }
 
 function hasNoEffect({ accesses, sent, failure, durability: { wroteRecord, held } }: Fragment): boolean {

@@ -21,16 +21,15 @@ export function visibleRun(run: SimulatedRun): SimulatedRun {
  */
 function neverHappened(deployment: Deployment, activation: Activation): boolean {
   const { cause, fragments, undone, lostForwards } = activation;
+  const isVote = ({ handler }: Fragment): boolean => coordinationKind(handler) === "prepare";
   const isUndecided = fragments.some(
-    ({ instance, durability }) => durability.held > 0 && isCoordinator(deployment, instance),
+    (one) => one.durability.held > 0 && (isCoordinator(deployment, one.instance) || isVote(one)),
   );
   if (lostForwards === 0 && undone.length === 0 && !isUndecided) return false;
   // The original runs these handlers in every incarnation, even if their messages are lost.
   if (cause.kind === "start" || cause.kind === "recover") return false;
   // A partition may have been holding its vote, which is no message of the protocol.
-  return ownFragments(deployment, fragments).every(
-    (one) => coordinationKind(one.handler) === "prepare" || hasNoEffect(one),
-  );
+  return ownFragments(deployment, fragments).every((one) => isVote(one) || hasNoEffect(one));
 }
 
 function hasNoEffect({ accesses, sent, failure, durability: { wroteRecord, held } }: Fragment): boolean {

@@ -302,7 +302,8 @@ function columnsOf(segment: RoutingKey[number]): readonly string[] {
 
 function spreadOf(component: Component, { fragment, handler }: Priced): Spread {
   const key = keyOf(component, fragment);
-  if (key === undefined) return FIRST;
+  // A handler that draws its key runs on the partitions in turn.
+  if (key === undefined) return component.partitioning?.draws?.[fragment.handler]?.rotates === true ? EVEN : FIRST;
   const values = key.flatMap(columnsOf).map((column) => hotValues(handler, column) ?? []);
   if (key.length === 1 && key[0]?.kind !== "applied") return { kind: "keys", hot: values[0] ?? [] };
   return { kind: "hottest", share: Math.min(1, ...values.map((hot) => hot[0]?.[1] ?? 0)) };

@@ -99,3 +99,11 @@ it("profiles and plans the variants of a handler separately", async () => {
    ]
   `);
 });
+
+it("spreads a handler that draws its key over all partitions", async () => {
+  const folder = "test/fixtures/optimizer/drawn-key";
+  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  const optimized = await plannerFor(openFolder(folder), { module }, { create: 50 })({ machines: 4 });
+  expect(componentsOf(optimized)).toEqual(["Notes.main by id × 4"]);
+  expect(optimized.prediction.best.speedup).toBeGreaterThan(3.5);
+});

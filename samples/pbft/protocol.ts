@@ -5,7 +5,7 @@
  * A replica has two tasks. *Ordering* numbers requests, executes them and changes views. *Agreement* decides each slot by
  * the three phases. They have separate state, and tell each other of events by messages that the replica sends to itself.
  */
-import { After, Invariant, On, peers, Role, self, timers, type Ref, type Snapshot } from "riven";
+import { After, Invariant, On, OnRecover, peers, Role, self, timers, type Ref, type Snapshot } from "riven";
 import {
   carriedOver,
   checkpointText,
@@ -100,6 +100,12 @@ export class Replica {
     private readonly patience: number,
     private readonly interval: number,
   ) {}
+
+  /** A restarted replica has forgotten its proposals and view changes. It leaves all views, so as not to contradict them. */
+  @OnRecover() retire(): void {
+    this.view = Infinity;
+    this.isActive = false;
+  }
 
   @On() request(m: Request, from: Ref<Client>): void {
     if (m.client !== from.id || this.isExecuted(m.author, m.sequence)) return;

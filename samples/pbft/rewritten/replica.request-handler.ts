@@ -4,15 +4,15 @@
  *
  * Component `requestHandler` of role `Replica`.
  *
- * Mutually independent decoupling: `request`, `decided`, `checkpoint`, `progressOverdue`, `suspended`,
- * `viewChange` and `newView` share no mutable state with the other handlers.
- * - `requestHandler` uses only `sessions`, `waiting`, `isActive`, `view`, `next`, `stable`,
+ * Mutually independent decoupling: `retire`, `request`, `decided`, `checkpoint`, `progressOverdue`,
+ * `suspended`, `viewChange` and `newView` share no mutable state with the other handlers.
+ * - `requestHandler` uses only `view`, `isActive`, `sessions`, `waiting`, `next`, `stable`,
  *   `timers.progress`, `executed`, `decisions`, `store`, `attempts`, `history`, `checkpoints`, `changes` and
  *   `backed`; the other handlers use only `lowestView`, `lowestSlot`, `entered`, `firstFree`, `accepted`,
  *   `prepared`, `prepares`, `commits`, `committed` and `early`.
  * - No `@Fifo` order spans the components.
  */
-import { After, On, peers, type Ref, self, timers } from "riven";
+import { After, On, OnRecover, peers, type Ref, self, timers } from "riven";
 import {
   carriedOver,
   type Certificate,
@@ -83,6 +83,12 @@ export class ReplicaRequestHandler {
     private readonly patience: number,
     private readonly interval: number,
   ) {}
+
+  /** A restarted replica has forgotten its proposals and view changes. It leaves all views, so as not to contradict them. */
+  @OnRecover() retire(): void {
+    this.view = Infinity;
+    this.isActive = false;
+  }
 
   @On() request(m: Request, from: Ref<Client>): void {
     if (m.client !== from.id || this.isExecuted(m.author, m.sequence)) return;

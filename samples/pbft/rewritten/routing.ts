@@ -12,7 +12,7 @@ export const routing: RoutingTable = {
     Replica: {
       components: {
         main: {
-          partitions: 6,
+          partitions: 5,
           partitioned: true,
           coordinator: "coordinator",
           replicates: ["lowestView", "lowestSlot", "entered", "firstFree"],
@@ -82,6 +82,7 @@ export const routing: RoutingTable = {
         newView: { component: "requestHandler" },
       },
       timers: {
+        retire: { component: "requestHandler" },
         progressOverdue: { component: "requestHandler" },
       },
     },

@@ -109,14 +109,16 @@ function everySampleGetsAPlan(): Promise<Outcome> {
   const head = ["sample", "machines", "speedup", "check and build", "verify --faults", "repeatable"];
   return table(head, samples(), async (sample) => {
     const { copy, result } = firstPlanOf(sample);
+    // Only a new process has the loader, which the verifier needs for timers and `await`.
     const checks = [
       result.plan !== null && (await riven("build", copy, "--no-verify")).ok,
-      result.plan !== null && (await riven("verify", copy, "--faults", "--seeds", "30")).ok,
+      result.plan !== null && timed("verify", copy, "--faults", "--seeds", "30").ok,
       (await plan(copy, ...BUDGET, "--quick")).plan === result.plan,
     ];
+    const cells = result.plan === null ? ["no plan helps"] : checks.map(String);
     return {
       isMet: checks.every(Boolean),
-      cells: [sample, result.best.machines, result.best.speedup, ...checks.map(String)],
+      cells: [sample, result.best.machines, result.best.speedup, ...cells],
     };
   });
 }

@@ -37,8 +37,11 @@ export function copyOf(folder: string, files: { readonly [name: string]: string 
   // Samples share modules.
   const isSample = folder.startsWith("samples/");
   const filter = (path: string): boolean => !["rewritten", "refused", "riven.plan.ts"].includes(basename(path));
-  cpSync(join(repository, isSample ? "samples" : folder), parent, { recursive: true, filter });
-  const copy = isSample ? join(parent, folder.slice("samples/".length)) : parent;
+  const copied = isSample ? "samples" : folder;
+  cpSync(join(repository, copied), join(parent, copied), { recursive: true, filter });
+  // A sample's tsconfig.json may extend the repository's.
+  writeFileSync(join(parent, "tsconfig.json"), JSON.stringify({ extends: join(repository, "tsconfig.json") }));
+  const copy = join(parent, folder);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(copy, name), text);
   return copy;
 }

@@ -21,6 +21,8 @@ export interface Guide {
   readonly cost: (components: readonly Component[], only?: string) => number;
   /** Keeps the handlers that clients call in the main component, and that component unpartitioned. */
   readonly oneAddress: boolean;
+  /** Tests whether a handler received messages, but none from a client. Its type may still permit clients. */
+  readonly isInternal: (handler: string) => boolean;
   readonly beforeTrial?: () => void;
 }
 
@@ -75,7 +77,7 @@ export function enumeratePlans(
       }),
     );
   }
-  const entries = guide.oneAddress ? calledByClients(protocol, role) : [];
+  const entries = guide.oneAddress ? calledByClients(protocol, role).filter((name) => !guide.isInternal(name)) : [];
   const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => entries.includes(name));
   const keys = new Map<string, Key | undefined>();
   const plans = [...divisions.values()]

@@ -4,7 +4,7 @@ import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "./measure/measurements.ts";
 import { busiestPartition, loadsOf } from "./price.ts";
-import { heatOf, skewOf } from "./profile.ts";
+import { handlerProfile, heatOf, skewOf } from "./profile.ts";
 
 /** The number of partitions at which keys and plans are compared before machines are allocated. */
 const MANY_PARTITIONS = 8;
@@ -32,6 +32,12 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
     heat,
     oneAddress,
     beforeTrial,
+    isInternal: (handler) => {
+      const senders = Object.keys(handlerProfile(profile, handler)?.senders ?? {});
+      return (
+        senders.length > 0 && senders.every((name) => protocol.roles.some((one) => one.name === name && !one.external))
+      );
+    },
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(

@@ -1,6 +1,7 @@
 import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
 import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
 import paxos from "../../../samples/paxos/bench.ts";
+import twopc from "../../../samples/twopc/bench.ts";
 import voting from "../../../samples/voting/run.ts";
 import { componentsOf, openFolder, plannerFor } from "./fixedProfile.ts";
 
@@ -71,6 +72,11 @@ describe("voting", () => {
     expect(prediction.withMoreMachines?.speedup).toBeGreaterThan(4);
     await expect(plan({ machines: 3 })).rejects.toThrow("the system has 4 nodes (1 of Leader, 3 of Participant)");
   });
+});
+
+it("moves a handler that clients may call, but only roles do, away from the one address", async () => {
+  const optimized = await plannerFor(openFolder("samples/twopc"), twopc)({ machines: 28, oneAddress: true });
+  expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Coordinator\.\w+: voted, .*ended by id/));
 });
 
 describe("Multi-Paxos", () => {

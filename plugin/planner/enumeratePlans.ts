@@ -53,12 +53,17 @@ export function enumeratePlans(
     guide.beforeTrial?.();
     return tryPlan(protocol, role, requests);
   };
+  const entries = guide.oneAddress ? calledByClients(protocol, role).filter((name) => !guide.isInternal(name)) : [];
+  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => entries.includes(name));
+  // Two plans may differ only in which part is `main`, so this test must precede the removal of duplicates.
+  const keepsEntries = ({ components }: Trial): boolean =>
+    components.filter(isEntry).every(({ name }) => name === "main");
   const divisions = new Map<string, Trial>();
   let isTruncated = false;
   let level = [{ chosen: [] as readonly Candidate[], next: 0, trial: attempt([{ name: "main" }]) }];
   while (level.length > 0) {
     level = level.filter(({ trial }) => {
-      const isNew = isLegal(trial) && !divisions.has(divisionOf(trial));
+      const isNew = isLegal(trial) && keepsEntries(trial) && !divisions.has(divisionOf(trial));
       if (isNew) divisions.set(divisionOf(trial), trial);
       return isNew;
     });
@@ -77,21 +82,17 @@ export function enumeratePlans(
       }),
     );
   }
-  const entries = guide.oneAddress ? calledByClients(protocol, role).filter((name) => !guide.isInternal(name)) : [];
-  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => entries.includes(name));
   const keys = new Map<string, Key | undefined>();
-  const plans = [...divisions.values()]
-    .filter(({ components }) => components.filter(isEntry).every(({ name }) => name === "main"))
-    .flatMap((trial) => {
-      const keyed = trial.components.flatMap((component) => {
-        if (isEntry(component)) return [];
-        const code = codeOf(component, trial.components);
-        if (!keys.has(code)) keys.set(code, findKey(role, trial, component, guide, attempt));
-        const key = keys.get(code);
-        return key === undefined ? [] : [[component.name, key] as const];
-      });
-      return partitionMost(trial, keyed, attempt);
+  const plans = [...divisions.values()].flatMap((trial) => {
+    const keyed = trial.components.flatMap((component) => {
+      if (isEntry(component)) return [];
+      const code = codeOf(component, trial.components);
+      if (!keys.has(code)) keys.set(code, findKey(role, trial, component, guide, attempt));
+      const key = keys.get(code);
+      return key === undefined ? [] : [[component.name, key] as const];
     });
+    return partitionMost(trial, keyed, attempt);
+  });
   return { plans, isTruncated };
 }
 

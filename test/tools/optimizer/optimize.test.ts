@@ -77,6 +77,7 @@ describe("voting", () => {
 it("moves a handler that clients may call, but only roles do, away from the one address", async () => {
   const optimized = await plannerFor(openFolder("samples/twopc"), twopc)({ machines: 28, oneAddress: true });
   expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Coordinator\.\w+: voted, .*ended by id/));
+  expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Coordinator\.\w+: acked/));
 });
 
 describe("Multi-Paxos", () => {

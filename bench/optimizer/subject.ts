@@ -98,7 +98,8 @@ export function timed<Result = unknown>(...argv: readonly string[]): Report<Resu
   const run = (args: readonly string[]) => {
     const before = childSeconds();
     const options = { cwd: repository, encoding: "utf8", maxBuffer: Infinity } as const;
-    const { stdout } = spawnSync(process.execPath, ["--import", "tsx", "tools/cli/riven.ts", ...args], options);
+    const loaders = ["--import", "tsx", "--import", "./tools/loader/register.ts"];
+    const { stdout } = spawnSync(process.execPath, [...loaders, "tools/cli/riven.ts", ...args], options);
     return { stdout, seconds: childSeconds() - before };
   };
   startup ??= Math.min(run(["--version"]).seconds, run(["--version"]).seconds);

@@ -55,7 +55,7 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
     : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
 }
 
-/** What holds for a call wherever its term appears. Equal calls share one term, and a sender evaluates it without any guard. */
+/** The facts that hold wherever a call's term appears. Equal calls share one term, and a sender evaluates it without any guard. */
 type Definition = Pick<Details, "means" | "failsAt">;
 
 /** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */

@@ -41,7 +41,7 @@ import type { Protocol } from "./model/protocol.ts";
 import { contains, type Span } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
-import { warnOfLostTimers } from "./rules/warnOfLostTimers.ts";
+import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
 
 /** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
@@ -189,6 +189,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...language,
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
+        ...warnOfUnreachableRecovery(protocol),
         ...(language.some(explainsOpacity) ? [] : warnOfOpaqueRoles(protocol, errorsIn(applied.diagnostics))),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,

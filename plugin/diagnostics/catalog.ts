@@ -361,6 +361,13 @@ const entries = {
     label: "no `@OnRecover()` handler sets this timer again",
     help: "set the timer again in an `@OnRecover()` handler, for each stored entry that needs it.",
   },
+  RVN166: {
+    name: "unreachable-recovery",
+    severity: "warning",
+    group: "language",
+    label: "this runs only in a role with durable state",
+    help: "mark the state that must survive with `@Durable()`, or use `@OnStart()`, which then runs after each restart too.",
+  },
   RVN170: {
     name: "sender-not-accepted",
     severity: "error",

@@ -249,3 +249,8 @@ export function findColumn(handler: Handler | undefined, path: readonly string[]
 export function mayBeMissing(handler: Handler | undefined, path: readonly string[]): boolean {
   return path.some((_, i) => findColumn(handler, path.slice(0, i + 1))?.optional !== false);
 }
+
+/** Tests whether a field's value survives a crash. */
+export function isStored({ is, durable }: Field): boolean {
+  return durable || is.kind === "journal";
+}

@@ -5,7 +5,20 @@
  * A replica has two tasks. *Ordering* numbers requests, executes them and changes views. *Agreement* decides each slot by
  * the three phases. They have separate state, and tell each other of events by messages that the replica sends to itself.
  */
-import { After, Invariant, On, OnRecover, peers, Role, self, timers, type Ref, type Snapshot } from "riven";
+import {
+  After,
+  Durable,
+  Invariant,
+  On,
+  OnRecover,
+  OnStart,
+  peers,
+  Role,
+  self,
+  timers,
+  type Ref,
+  type Snapshot,
+} from "riven";
 import {
   carriedOver,
   checkpointText,
@@ -48,6 +61,8 @@ export class Replica {
 
   // Ordering
 
+  /** True after a restart. */
+  @Durable() private isRetired = false;
   private view = 0;
   /** False during a view change. */
   private isActive = true;
@@ -75,7 +90,7 @@ export class Replica {
   // Agreement
 
   /** The last view that the replica entered, and the first slot that the view did not carry over. */
-  private entered = 0;
+  private entered = -1;
   private firstFree = 0;
   /** The replica votes in no lower view, and in no lower slot. */
   private lowestView = 0;
@@ -101,9 +116,13 @@ export class Replica {
     private readonly interval: number,
   ) {}
 
-  /** A restarted replica has forgotten its proposals and view changes. It leaves all views, so as not to contradict them. */
+  @OnStart() begin(): void {
+    this.replicas.at(this.self.id).resume({ view: 0, firstFree: 0, proposals: [] });
+  }
+
+  /** A restarted replica has forgotten its proposals and votes. It enters no view again, so as not to contradict them. */
   @OnRecover() retire(): void {
-    this.view = Infinity;
+    this.isRetired = true;
     this.isActive = false;
   }
 
@@ -207,14 +226,15 @@ export class Replica {
   }
 
   @On() suspended(m: { view: number; prepared: readonly Certificate[] }, from: Ref<Replica>): void {
-    if (from.id !== this.self.id || m.view !== this.view || this.isActive) return;
+    if (from.id !== this.self.id || m.view !== this.view || this.isActive || this.isRetired) return;
     const signature = sign(this.secret, this.self.id, viewChangeText(m.view, this.stable.slot, m.prepared));
     const change = { view: m.view, stable: this.stable, prepared: m.prepared, replica: this.self.id, signature };
     for (const replica of this.replicas) replica.viewChange(change);
   }
 
   @On() viewChange(m: ViewChange): void {
-    if (m.view <= (this.changes.get(m.replica)?.view ?? 0) || !isValidViewChange(this.keys, m)) return;
+    if (this.isRetired || m.view <= (this.changes.get(m.replica)?.view ?? 0)) return;
+    if (!isValidViewChange(this.keys, m)) return;
     this.changes.set(m.replica, m);
     // One of any f + 1 replicas is correct, so their suspicion is genuine.
     const views = [...this.changes.values()].map(({ view }) => view).sort((a, b) => b - a);
@@ -231,7 +251,7 @@ export class Replica {
   }
 
   @On() newView(m: { view: number; changes: readonly ViewChange[] }, from: Ref<Replica>): void {
-    if (m.view < this.view || (m.view === this.view && this.isActive)) return;
+    if (this.isRetired || m.view < this.view || (m.view === this.view && this.isActive)) return;
     if (from.id !== this.primaryOf(m.view) || !isValidNewView(this.keys, m.view, m.changes)) return;
     this.view = m.view;
     this.isActive = true;

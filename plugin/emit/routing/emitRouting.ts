@@ -5,6 +5,7 @@ import {
   findColumn,
   findHandler,
   findRole,
+  isStored,
   memberOfField,
   type Protocol,
   type Role,
@@ -170,9 +171,8 @@ function printComponent(
  * first start from a restart, so a component with a start or recovery handler must too, even if it stores nothing else.
  */
 function mustRecordStart(role: Role, { handlers }: Component): boolean {
-  const stores = role.fields.some(({ is, durable }) => durable || is.kind === "journal");
   return (
-    stores &&
+    role.fields.some(isStored) &&
     handlers.some((name) => {
       const kind = findHandler(role, name)?.trigger.kind;
       return kind === "start" || kind === "recover";

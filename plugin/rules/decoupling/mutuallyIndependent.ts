@@ -45,7 +45,7 @@ import { projectComponent, type ComponentCode } from "../../analysis/slicing/pro
 import { names } from "../../analysis/quote.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import { isStored, type Role } from "../../model/protocol.ts";
 import { refuseSeparatedFifo } from "./refusals/separatedFifo.ts";
 import { refuseOpaque } from "./refusals/opaqueCode.ts";
 import { movesState, verdict, type DecouplingStep, type DecouplingRule } from "../rule.ts";
@@ -97,9 +97,7 @@ function prove(step: DecouplingStep, moved: readonly Footprint[]): Proof {
 
 function durabilityFacts(step: DecouplingStep, moved: readonly Footprint[]): readonly string[] {
   const used = new Set(moved.flatMap(({ uses }) => uses));
-  const durable = step.role.fields.filter(
-    ({ name, is, durable: survives }) => used.has(name) && (survives || is.kind === "journal"),
-  );
+  const durable = step.role.fields.filter((field) => used.has(field.name) && isStored(field));
   if (durable.length === 0) return [];
   return [
     `Writes to ${names(durable.map(({ name }) => name))} are stable before any message of the same activation leaves \`${step.component}\`.`,

@@ -5,14 +5,14 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { ReplicaCollector } from "./replica.collector.ts";
 import { ReplicaMain } from "./replica.main.ts";
-import { ReplicaRequestHandler } from "./replica.request-handler.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
-    Replica: { main: ReplicaMain, requestHandler: ReplicaRequestHandler },
+    Replica: { main: ReplicaMain, collector: ReplicaCollector },
   },
   routing,
   schema,

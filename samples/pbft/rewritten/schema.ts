@@ -42,7 +42,7 @@ export const schema: ProtocolSchema = {
         {"name": "patience", "schema": {"kind": "number"}},
         {"name": "interval", "schema": {"kind": "number"}}
       ],
-      "durable": {},
+      "durable": {"isRetired": {"kind": "boolean"}},
       "handlers": {
         "request": {
           "payload": {

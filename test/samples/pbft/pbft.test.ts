@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compile, isUneditedPlan } from "../../../plugin/internal.ts";
-import { decodePayload, deploy, type Outgoing } from "../../../runtime/index.ts";
+import { decodePayload, deploy, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { digestOf, voteText, type Proposal } from "../../../samples/pbft/messages.ts";
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
@@ -23,18 +23,24 @@ function network(rewrite: typeof rewritten | undefined) {
   const queue: Outgoing[] = [];
   const replies: string[] = [];
   let now = 0;
-  const stations = deployment.instances.map(
-    (instance) =>
-      new Station(deployment, instance, {
-        now: () => now,
-        emit: (messages) => void queue.push(...messages),
-        onProblem: (line) => void replies.push(line),
-      }),
-  );
+  const boot = (instance: DeployedInstance): Station =>
+    new Station(deployment, instance, {
+      now: () => now,
+      emit: (messages) => void queue.push(...messages),
+      onProblem: (line) => void replies.push(line),
+    });
+  const stations = deployment.instances.map(boot);
   for (const station of stations) station.apply({ kind: "start" });
   let issued = 0;
   return {
     request: () => stations.at(-1)?.host.request(issued++),
+    /** Replaces all instances of a replica. A station keeps no log, so the recovery handler is fired here. */
+    restart: (id: string): void => {
+      for (const instance of deployment.instances.filter(({ node }) => node.id === id)) {
+        const station = (stations[instance.number] = boot(instance));
+        if (station.host.startHandlers.includes("begin")) station.apply({ kind: "tick", handler: "retire" });
+      }
+    },
     /** Advances the clock, delivers until nothing is left, and returns the new replies as `replica sequence before`. */
     run: (adversary: Adversary, milliseconds = 0): readonly string[] => {
       now += milliseconds;
@@ -112,6 +118,21 @@ describe.each([
     request();
     expect(run(equivocating)).toEqual([]);
     expect(run(honest, PATIENCE)).toEqual([1, 2, 3, 4].map((replica) => `0 replica-${String(replica)}`));
+  });
+
+  it.each([PRIMARY, "replica-4"])("lets %s neither propose, vote nor change the view after a restart", (id) => {
+    const { request, restart, run } = network(rewrite);
+    run(honest);
+    restart(id);
+    const sent: string[] = [];
+    const watching: Adversary = (message) => {
+      if (message.from.id === id) sent.push(message.handler);
+      return message;
+    };
+    request();
+    const replies = [...run(watching), ...run(watching, PATIENCE)];
+    expect(sent).toEqual([]);
+    expect(replies).toHaveLength(3);
   });
 
   it("ignores votes with a wrong signature", () => {

@@ -154,6 +154,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const [first, ...others] = workloads;
   const { seed, clients, operations, partitions, faults, scheduler } = options;
   const settings = { rewritten, clients, operations, partitions, faults, scheduler };
+  let reported = performance.now();
   const verifyWith = ({ name, system }: Workload): Promise<VerifiedWorkload> =>
     withUsageErrors(() => ({
       name,
@@ -167,7 +168,9 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
           ? { seeds: name === first.name ? options.seeds : Math.ceil(options.seeds / 4) }
           : { seeds: 1, firstSeed: seed }),
         onProgress: ({ done, seeds }) => {
-          if (done % PROGRESS_STEP === 0) progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
+          if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
+          reported = performance.now();
+          progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
         },
       }),
     }));
@@ -278,7 +281,8 @@ function commandFor(folder: string, options: VerifyCommandOptions): string {
   ].join(" ");
 }
 
-const PROGRESS_STEP = 50;
+/** Progress is reported after this many runs, or after this time if runs are slow. */
+const [PROGRESS_STEP, PROGRESS_MILLISECONDS] = [50, 2000];
 /** The step limit for workloads after the first. Generated clients may provoke endless exchanges. */
 const FURTHER_STEPS = 6000;
 /** With more crashes, the state space is too large to explore. */

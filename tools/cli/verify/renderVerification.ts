@@ -56,6 +56,7 @@ export function renderVerification(
 function renderFurther({ name, coverage }: Summary["further"][number]): string {
   const { unfinishedRuns, idleRuns } = coverage;
   const unfinished = unfinishedRuns === 0 ? "" : `; ${runs(unfinishedRuns)} did not become quiescent`;
+  if (coverage.runs === idleRuns) return `  no run of the ${name} workload exercised the rewrite`;
   return `  ${runs(coverage.runs - idleRuns - unfinishedRuns)} of the ${name} workload also matched the original${unfinished}`;
 }
 

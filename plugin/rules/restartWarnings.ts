@@ -1,7 +1,7 @@
 import { findLostTimers } from "../analysis/footprints/lostTimers.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Protocol } from "../model/protocol.ts";
+import { isStored, type Protocol } from "../model/protocol.ts";
 import { headline } from "./wording.ts";
 
 /** Reports RVN165: a restart loses a pending timer but keeps the durable state that the timer would have changed. */
@@ -23,4 +23,16 @@ export function warnOfLostTimers({ roles }: Protocol): readonly Diagnostic[] {
       },
     ),
   );
+}
+
+/** Reports RVN166: a node that stores nothing cannot tell a restart from its first start, so it never recovers. */
+export function warnOfUnreachableRecovery({ roles }: Protocol): readonly Diagnostic[] {
+  return roles
+    .filter(({ external, fields }) => !external && !fields.some(isStored))
+    .flatMap(({ handlers }) => handlers.filter(({ trigger }) => trigger.kind === "recover"))
+    .map(({ role, name, nameSpan }) =>
+      createDiagnostic("RVN166", headline(`\`${name}\` never runs`, "this recovery handler never runs"), nameSpan, {
+        scenario: [`\`${role}\` has no durable state, so a restarted node cannot tell that it has run before.`],
+      }),
+    );
 }

@@ -1,4 +1,4 @@
-import { warnOfLostTimers } from "../../../plugin/rules/warnOfLostTimers.ts";
+import { warnOfLostTimers, warnOfUnreachableRecovery } from "../../../plugin/rules/restartWarnings.ts";
 import { readSource } from "../../support/readSource.ts";
 
 const role = (name: string, members: string): string => `
@@ -52,4 +52,14 @@ it.each([
       ${members}
     }`);
   expect(warnOfLostTimers(protocol)).toHaveLength(count);
+});
+
+it.each([
+  ["only volatile state", "private term = 0;", ["`resume` never runs"]],
+  ["a durable field", "@Durable() private term = 0;", []],
+  ["a journal", "private readonly log = journal<number>();", []],
+])("decides whether to warn of a recovery handler in a role with %s", (_, field, messages) => {
+  const { protocol } = readSource(`import { Durable, journal, OnRecover, Role } from "riven";
+    @Role() export class Leader { ${field} @OnRecover() resume(): void {} }`);
+  expect(warnOfUnreachableRecovery(protocol).map(({ message }) => message)).toEqual(messages);
 });

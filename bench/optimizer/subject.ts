@@ -1,7 +1,7 @@
 /** A copy of a protocol on which the benchmark predicts, plans and measures. */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   compileProject,
@@ -97,7 +97,10 @@ let startup: number | undefined;
 export function timed<Result = unknown>(...argv: readonly string[]): Report<Result> & { readonly seconds: number } {
   const run = (args: readonly string[]) => {
     const before = childSeconds();
-    const options = { cwd: repository, encoding: "utf8", maxBuffer: Infinity } as const;
+    // tsx reads one tsconfig.json, and a sample's own may enable legacy decorators.
+    const own = resolve(repository, args[1] ?? ".", "tsconfig.json");
+    const env = { ...process.env, ...(existsSync(own) && { TSX_TSCONFIG_PATH: own }) };
+    const options = { cwd: repository, env, encoding: "utf8", maxBuffer: Infinity } as const;
     const loaders = ["--import", "tsx", "--import", "./tools/loader/register.ts"];
     const { stdout } = spawnSync(process.execPath, [...loaders, "tools/cli/riven.ts", ...args], options);
     return { stdout, seconds: childSeconds() - before };

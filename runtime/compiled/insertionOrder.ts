@@ -25,8 +25,9 @@ export function removeKey(collection: Listed, key: unknown, value: unknown, trac
     // A frozen collection takes no list, and so gets a new one at each removal.
     Reflect.defineProperty(collection, INSERTED, { value: keys, writable: true });
   }
+  const change = new Removed(collection, key, value, keys, keys.length);
   collection.delete(key);
-  tracker.record(new Removed(collection, key, value, keys, keys.length));
+  tracker.changes.push(change);
 }
 
 class Removed implements Change {

@@ -7,7 +7,7 @@ import { Inserted, Overwritten } from "../state/trackedMap.ts";
 import { Added } from "../state/trackedSet.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { noteInsertion, removeKey } from "./insertionOrder.ts";
-import { saveBytes } from "./loggedProperties.ts";
+import { leave, reserve } from "./leaveCompiled.ts";
 
 /**
  * Replaces the receiver of a method that has the name of a built-in mutator, as in `collection(votes).set(key, value)`.
@@ -16,11 +16,11 @@ import { saveBytes } from "./loggedProperties.ts";
 export function collection(receiver: unknown): unknown {
   const { tracker } = compiledActivation;
   if (tracker === undefined) return receiver;
+  reserve(tracker);
   if (receiver instanceof Map) return isRaw(receiver) ? new LoggedMap(receiver, tracker) : receiver;
   if (receiver instanceof Set) return isRaw(receiver) ? new LoggedSet(receiver, tracker) : receiver;
   if (Array.isArray(receiver)) return isView(receiver) ? receiver : new LoggedArray(receiver, tracker);
-  if (ArrayBuffer.isView(receiver)) saveBytes(receiver, tracker);
-  return receiver;
+  return ArrayBuffer.isView(receiver) ? leave(tracker) : receiver;
 }
 
 /** The other collections are views, and received ones, which refuse every change. */
@@ -39,14 +39,14 @@ class LoggedMap {
     const previous = map.get(key);
     tracker.noteStored(value);
     if (previous !== undefined && Object.is(previous, value)) return map;
-    const { size } = map;
-    map.set(key, value);
-    if (map.size === size) tracker.record(new Overwritten(map, key, previous));
-    else {
+    const isNew = previous === undefined && !map.has(key);
+    const change = isNew ? new Inserted(map, key) : new Overwritten(map, key, previous);
+    if (isNew) {
       tracker.noteStored(key);
       noteInsertion(map, key);
-      tracker.record(new Inserted(map, key));
     }
+    map.set(key, value);
+    tracker.changes.push(change);
     return map;
   }
 
@@ -73,11 +73,12 @@ class LoggedSet {
 
   add(member: unknown): Set<unknown> {
     const { members, tracker } = this;
-    const { size } = members;
-    if (members.add(member).size === size) return members;
+    if (members.has(member)) return members;
+    const change = new Added(members, member);
     tracker.noteStored(member);
     noteInsertion(members, member);
-    tracker.record(new Added(members, member));
+    members.add(member);
+    tracker.changes.push(change);
     return members;
   }
 
@@ -101,38 +102,42 @@ class LoggedArray {
   ) {}
 
   push(...elements: unknown[]): number {
-    const { length } = this.array;
-    this.array.push(...elements);
-    this.spliced(length, NO_ELEMENTS, elements);
-    return this.array.length;
+    const change = this.splicing(this.array.length, 0, elements);
+    const length = this.array.push(...elements);
+    if (change !== undefined) this.tracker.changes.push(change);
+    return length;
   }
 
   unshift(...elements: unknown[]): number {
-    this.array.unshift(...elements);
-    this.spliced(0, NO_ELEMENTS, elements);
-    return this.array.length;
+    const change = this.splicing(0, 0, elements);
+    const length = this.array.unshift(...elements);
+    if (change !== undefined) this.tracker.changes.push(change);
+    return length;
   }
 
   pop(): unknown {
-    const removed = this.array.slice(-1);
+    const change = this.splicing(Math.max(0, this.array.length - 1), 1, NO_ELEMENTS);
     const element = this.array.pop();
-    this.spliced(this.array.length, removed, NO_ELEMENTS);
+    if (change !== undefined) this.tracker.changes.push(change);
     return element;
   }
 
   shift(): unknown {
-    const removed = this.array.slice(0, 1);
+    const change = this.splicing(0, 1, NO_ELEMENTS);
     const element = this.array.shift();
-    this.spliced(0, removed, NO_ELEMENTS);
+    if (change !== undefined) this.tracker.changes.push(change);
     return element;
   }
 
-  splice(...parameters: Parameters<unknown[]["splice"]>): unknown[] {
-    const { length } = this.array;
-    const removed = this.array.splice(...parameters);
-    const offset = Math.trunc(parameters[0]) || 0;
-    // The handler may change the array that it receives, but that is logged too, and undone first.
-    this.spliced(offset < 0 ? Math.max(0, length + offset) : Math.min(offset, length), removed, parameters.slice(2));
+  splice(...parameters: unknown[]): unknown[] {
+    const { array, tracker } = this;
+    const [offset = 0, count = parameters.length === 1 ? Infinity : 0, ...elements] = parameters;
+    if (typeof offset !== "number" || typeof count !== "number") leave(tracker);
+    const relative = Math.trunc(offset) || 0;
+    const start = relative < 0 ? Math.max(0, array.length + relative) : Math.min(relative, array.length);
+    const change = this.splicing(start, Math.max(0, Math.trunc(count) || 0), elements);
+    const removed = array.splice(start, count, ...elements);
+    if (change !== undefined) tracker.changes.push(change);
     return removed;
   }
 
@@ -158,20 +163,27 @@ class LoggedArray {
 
   private saved(): unknown[] {
     const { array } = this;
+    reserve(this.tracker, array.length);
     if (!Object.isFrozen(array)) this.tracker.record(new RangeChange(array, 0, array.length));
     return array;
   }
 
-  private spliced(start: number, removed: readonly unknown[], inserted: readonly unknown[]): void {
+  /** Returns the change for replacing up to `count` elements, unless nothing would change. */
+  private splicing(start: number, count: number, inserted: readonly unknown[]): Change | undefined {
     const { array, tracker } = this;
+    if (inserted.length > MAX_SPREAD) leave(tracker);
     for (const element of inserted) tracker.noteStored(element);
-    if (removed.length + inserted.length === 0) return;
-    const longest = array.length + Math.max(0, removed.length - inserted.length);
+    const removed = count === 0 ? NO_ELEMENTS : array.slice(start, start + count);
+    if (removed.length + inserted.length === 0) return undefined;
+    tracker.copiedWords += removed.length;
+    const longest = array.length + Math.max(0, inserted.length - removed.length);
     const end = removed.length === inserted.length ? start + removed.length : longest;
-    tracker.record(new Spliced(array, start, end, removed, inserted.length));
+    return new Spliced(array, start, end, removed, inserted.length);
   }
 }
 
+/** Arguments that are spread again take twice as much of the stack. */
+const MAX_SPREAD = 2 ** 14;
 const NO_ELEMENTS: readonly unknown[] = [];
 
 /** Saves only the removed elements, so that taking from the front of a queue does not copy the queue. */

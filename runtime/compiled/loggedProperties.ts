@@ -4,7 +4,8 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 import { isView } from "../state/membraneViews.ts";
 import { indexOf, TrackedArray } from "../state/trackedArray.ts";
 import { Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
-import { walkReferences } from "../state/walkReferences.ts";
+import { isRecord } from "./compiledClasses.ts";
+import { leave, reserve } from "./leaveCompiled.ts";
 
 /** Stands for the target of an assignment, so that one rewrite covers `=`, `+=`, `++`, `??=` and destructuring. */
 class Reference {
@@ -33,13 +34,7 @@ export function property(holder: RawRecord, key: string): Reference {
 /** Replaces `delete holder[key]`. */
 export function removeProperty(holder: RawRecord, key: string): boolean {
   const { tracker } = compiledActivation;
-  if (tracker !== undefined && needsLog(holder) && !ArrayBuffer.isView(holder)) {
-    const name = nameOf(key);
-    const isDeleted = isElement(holder, name)
-      ? new TrackedArray(holder, tracker, undefined).deleteProperty(holder, name)
-      : new TrackedRecord(holder, tracker, undefined).deleteProperty(holder, name);
-    if (isDeleted) return true;
-  }
+  if (tracker !== undefined && needsLog(holder) && remove(holder, key, tracker)) return true;
   // oxlint-disable-next-line typescript/no-dynamic-delete
   return delete holder[key];
 }
@@ -49,53 +44,41 @@ function needsLog(holder: unknown): holder is object {
   return typeof holder === "object" && holder !== null && !isView(holder) && !isBound(holder);
 }
 
-/**
- * Saves every byte array of the state that a write to `written` may change. The compiler refuses such writes, so only
- * a wrong type leads here.
- */
-export function saveBytes(written: ArrayBufferView, tracker: StateTracker): void {
-  tracker.lendBytes(written instanceof Uint8Array ? written : NO_BYTES);
-  walkState(
-    tracker,
-    (value) => value instanceof Uint8Array && value.buffer === written.buffer && tracker.lendBytes(value),
-  );
-}
-
-const NO_BYTES = new Uint8Array(0);
-
 /** Performs and logs an assignment. Returns false if the caller still has to perform it. */
 function assign(holder: RawRecord, key: unknown, next: unknown, tracker: StateTracker): boolean {
-  if (ArrayBuffer.isView(holder)) {
-    saveBytes(holder, tracker);
-    return false;
-  }
-  const name = nameOf(key);
-  // The traps refuse any other property of an array in the state, which the write-ahead log could not hold.
-  if (Array.isArray(holder) && (isElement(holder, name) || name === "length" || isInState(holder, tracker)))
+  const name = nameOf(key, tracker);
+  reserve(tracker);
+  if (Array.isArray(holder)) {
+    if (name === "length") reserve(tracker, Math.max(0, holder.length - Number(next)) || 0);
+    else if (indexOf(name) < 0) leave(tracker);
     return new TrackedArray(holder, tracker, undefined).set(holder, name, next);
-  if (!Object.hasOwn(holder, name))
+  }
+  if (ArrayBuffer.isView(holder)) leave(tracker);
+  if (!Object.hasOwn(holder, name)) {
+    if (!isRecord(holder)) leave(tracker);
     return new TrackedRecord(holder, tracker, undefined).set(holder, name, next, holder);
+  }
   const previous = holder[name];
+  const change = Object.is(previous, next) ? undefined : new Overwritten(holder, name, previous);
   holder[name] = tracker.adopt(next, holder, name);
-  if (!Object.is(previous, next)) tracker.record(new Overwritten(holder, name, previous));
+  if (change !== undefined) tracker.changes.push(change);
   return true;
 }
 
-function nameOf(key: unknown): string {
-  return typeof key === "string" ? key : String(key);
+/** Performs and logs a deletion. Returns false if the caller still has to perform it. */
+function remove(holder: RawRecord, key: unknown, tracker: StateTracker): boolean {
+  const name = nameOf(key, tracker);
+  reserve(tracker);
+  if (Array.isArray(holder) && indexOf(name) >= 0)
+    return new TrackedArray(holder, tracker, undefined).deleteProperty(holder, name);
+  if (!isRecord(holder)) leave(tracker);
+  // The change saves every name and value.
+  if (Object.hasOwn(holder, name)) reserve(tracker, 2 * Object.keys(holder).length);
+  return new TrackedRecord(holder, tracker, undefined).deleteProperty(holder, name);
 }
 
-function isElement(holder: object, name: string): holder is unknown[] {
-  return Array.isArray(holder) && indexOf(name) >= 0;
-}
-
-/** Searches the whole state, which is acceptable only because no sensible handler gives an array a named property. */
-function isInState(container: object, tracker: StateTracker): boolean {
-  let isFound = false;
-  walkState(tracker, (value) => (isFound ||= value === container));
-  return isFound;
-}
-
-function walkState({ slots }: StateTracker, visit: (value: object) => unknown): void {
-  for (const slot of slots.values()) walkReferences(slot.value, visit);
+/** An object would run its conversion once more than in the source, and a symbol has no name. */
+function nameOf(key: unknown, tracker: StateTracker): string {
+  if (typeof key === "string") return key;
+  return typeof key !== "number" && (Object(key) === key || typeof key === "symbol") ? leave(tracker) : String(key);
 }

@@ -108,6 +108,11 @@ export class Durability {
     this.#gate.pass(this.#dependsOn, messages, activation);
   }
 
+  /** Discards an activation that will be repeated at once. The repetition logs the runtime's own entries. */
+  discard(): void {
+    this.#journals.end();
+  }
+
   /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();

@@ -87,7 +87,7 @@ export class Activations {
     if (isServer) protectBuiltIns();
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
-    const messages = outbox.open(sender, ownership?.needsViews === true);
+    const messages = outbox.open(sender, membrane.compiledLog() === undefined);
     membrane.begin();
     oneShots?.begin();
     durability?.begin();
@@ -114,6 +114,13 @@ export class Activations {
       durability?.prepare();
     } catch (error) {
       continuations.leave();
+      if (membrane.mustRepeat() && this.#parts.ownership?.violation === undefined) {
+        restoreBuiltIns();
+        this.#undo();
+        durability?.discard();
+        counters.activations--;
+        return this.run(entry, method, from, argument, request);
+      }
       this.#abort(entry.name, error, hasEnded && continuations.hasResumed, request);
       return undefined;
     }
@@ -204,18 +211,15 @@ export class Activations {
    * @param isFatal True if the activation has run continuations, which cannot be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
-    const { options, counters, membrane, outbox, continuations, oneShots, durability, channels } = this.#parts;
+    const { options, counters, membrane, durability, channels } = this.#parts;
     const violation = this.#parts.ownership?.violation;
     if (this.#parts.isServer) restoreBuiltIns();
-    outbox.rollback();
+    this.#parts.outbox.close(); // A getter of the error must not send.
     // Compiled code logs its writes to the error too, so the rollback could change it.
     const rejection =
       request && violation === undefined ? replyTo(request, options.instance.node, { error }) : undefined;
-    const saved = error instanceof Error && membrane.compiledLog() !== undefined ? saveError(error) : undefined;
-    continuations.rollback();
-    membrane.rollback();
-    oneShots?.rollback();
-    channels?.rollback();
+    const saved = membrane.compiledLog() === undefined ? undefined : saveError(error);
+    this.#undo();
     // The log is left alone, because it would record a replicated round as applied.
     if (violation !== undefined) return this.#stop(violation);
     durability?.rollback();
@@ -229,6 +233,15 @@ export class Activations {
     }
     // The outbox has reported an InputError.
     if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, rejection !== undefined);
+  }
+
+  #undo(): void {
+    const { membrane, outbox, continuations, oneShots, channels } = this.#parts;
+    outbox.rollback();
+    continuations.rollback();
+    membrane.rollback();
+    oneShots?.rollback();
+    channels?.rollback();
   }
 
   #crash(handler: string, cause: unknown): void {

@@ -62,6 +62,7 @@ function unwatched(instance: object): StateMembrane {
     peek: noop,
     inspect: () => instance,
     compiledLog: () => undefined,
+    mustRepeat: () => false,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
 }

@@ -101,6 +101,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
     inspect: (id) => inspectState(instance, tracker.slots, id),
     compiledLog: () => (tracker.isCompiled && guard?.needsViews !== true ? tracker : undefined),
+    mustRepeat: () => tracker.hasLeft,
     fields: () => tracker.slots.values(),
   };
 }

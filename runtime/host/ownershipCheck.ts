@@ -7,6 +7,7 @@
  * are found by identity, in the undo log.
  */
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
+import { rethrow } from "../compiled/leaveCompiled.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
@@ -477,6 +478,7 @@ class KeyedPlace implements Place {
     try {
       return this.check.owns(ownerOf(this.share, keys));
     } catch {
+      rethrow(); // The owner's function may be compiled.
       return false;
     }
   }

@@ -22,6 +22,8 @@ export interface StateMembrane extends Membrane {
   inspect(id: string): object;
   /** Returns the undo log if the instance's code logs its own writes, and undefined if it runs on views. */
   compiledLog(): StateActivity | undefined;
+  /** Tests whether compiled code has given up the running activation, which must be rolled back and repeated. */
+  mustRepeat(): boolean;
   /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;
 }

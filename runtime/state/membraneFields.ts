@@ -89,8 +89,8 @@ function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
   const same = Object.is(previous, next);
   if (same && typeof next === "object" && next !== null) return;
   if (!same) {
-    slot.value = next;
     tracker.record(new FieldChange(slot, previous));
+    slot.value = next;
   }
   tracker.observer?.onWrite({ field: slot.name, keys: [] }, "value", next, false);
 }

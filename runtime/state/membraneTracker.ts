@@ -72,6 +72,7 @@ export function isBound(value: unknown): boolean {
 export class StateTracker implements WatchedState {
   /** The state fields by name, including those that a handler was the first to assign. */
   readonly slots = new Map<string, FieldSlot>();
+  /** No function may be called between a write and the `push` of its change, because the stack could overflow there. */
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
   readonly fresh = new SmallSet<object>();
@@ -89,6 +90,11 @@ export class StateTracker implements WatchedState {
    * whose keys the guard checks.
    */
   isCompiled = false;
+  /** True once compiled code has given up the running activation. */
+  hasLeft = false;
+  /** The number of writes of compiled code in this activation, and the size of the copies that it has logged. */
+  writes = 0;
+  copiedWords = 0;
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   private readonly holders = new WeakMap<object, Holder[]>();
@@ -122,6 +128,7 @@ export class StateTracker implements WatchedState {
         if (this.isCompiled) compiledActivation.tracker = this;
       },
       conclude: () => {
+        if (this.hasLeft) throw new Error("The handler has swallowed the end of its compiled code.");
         if (this.opened.size !== 0) this.opened.close(this);
       },
       commit: () => {
@@ -133,7 +140,7 @@ export class StateTracker implements WatchedState {
     };
   }
 
-  /** Appends a change that has just been made to the undo log. */
+  /** Appends a change to the undo log. */
   record(change: Change): void {
     this.changes.push(change);
   }
@@ -299,6 +306,8 @@ export class StateTracker implements WatchedState {
 
   private finish(): void {
     compiledActivation.tracker = undefined;
+    if (this.hasLeft) this.hasLeft = this.isCompiled = false;
+    this.writes = this.copiedWords = 0;
     if (this.opened.size !== 0) this.opened.close(this);
     // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;

@@ -98,7 +98,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (!Object.hasOwn(raw, index) || !Object.is(before, next)) {
       const change = new RangeChange(raw, index, index + 1);
       if (!Reflect.set(raw, index, next)) return false;
-      tracker.record(change);
+      tracker.changes.push(change);
     } else if (Object.isFrozen(raw)) {
       return false;
     } else if (typeof next === "object" && next !== null) {
@@ -117,7 +117,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (index < 0 || !Object.hasOwn(raw, index)) return Reflect.deleteProperty(raw, property);
     const change = new RangeChange(raw, index, index + 1);
     if (!Reflect.deleteProperty(raw, property)) return false;
-    tracker.record(change);
+    tracker.changes.push(change);
     if (tracker.observer !== undefined) tracker.noteWrite(raw, index, undefined);
     return true;
   }
@@ -132,7 +132,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     }
     const change = new RangeChange(raw, Number(value), before);
     if (!Reflect.set(raw, "length", value)) return false;
-    tracker.record(change);
+    tracker.changes.push(change);
     if (tracker.observer === undefined) return true;
     for (let index = raw.length; index < before; index++) tracker.noteWrite(raw, index, undefined);
     this.noteLengthWrite();

@@ -58,6 +58,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#raw = raw;
     this.#tracker = tracker;
     this.#isReceived = isFrozenCollection(raw);
+    Object.preventExtensions(this); // No rollback would remove a property.
   }
 
   get raw(): C {
@@ -212,9 +213,9 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   private startOverlay(): Overlay<C> {
-    this.#overlay = { removed: new SmallSet(), tail: this.noTail, iterators: undefined };
+    const overlay = { removed: new SmallSet(), tail: this.noTail, iterators: undefined };
     this.tracker.recordOverlay(this);
-    return this.#overlay;
+    return (this.#overlay = overlay);
   }
 }
 

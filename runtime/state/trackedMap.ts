@@ -65,17 +65,11 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;
     if (this.overlay !== undefined) return this.setWithOverlay(key, next, this.overlay);
     const previous = raw.get(key);
-    if (previous !== undefined) {
-      this.overwrite(key, previous, next);
-      return this;
-    }
-    const { size } = raw;
-    raw.set(key, next);
-    if (raw.size === size) {
-      if (next !== undefined) tracker.record(new Overwritten(raw, key, undefined));
-      this.noteOverwriting(key, undefined, next);
-    } else {
-      tracker.record(new Inserted(raw, key));
+    if (previous !== undefined || raw.has(key)) this.overwrite(key, previous, next);
+    else {
+      const change = new Inserted(raw, key);
+      raw.set(key, next);
+      tracker.changes.push(change);
       if (tracker.observer !== undefined) this.noteInsertion(key, next);
     }
     return this;
@@ -137,8 +131,8 @@ export class TrackedMap extends TrackedCollection<RawMap> {
 
   private overwrite(key: unknown, previous: unknown, next: unknown): void {
     if (!Object.is(previous, next)) {
-      this.raw.set(key, next);
       this.tracker.record(new Overwritten(this.raw, key, previous));
+      this.raw.set(key, next);
     }
     this.noteOverwriting(key, previous, next);
   }

@@ -223,7 +223,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
     const change = new Deleted(raw, name);
     if (!Reflect.deleteProperty(raw, name)) return false;
-    tracker.record(change);
+    tracker.changes.push(change);
     this.noteEntry(name, undefined);
     return true;
   }
@@ -241,8 +241,9 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   private insert(name: string, next: unknown): boolean {
+    const change = new Inserted(this.raw, name);
     if (!Object.isExtensible(this.raw) || !define(this.raw, name, next)) return false;
-    this.tracker.record(new Inserted(this.raw, name));
+    this.tracker.changes.push(change);
     this.noteEntry(name, next);
     return true;
   }
@@ -251,8 +252,9 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     const { raw, tracker } = this;
     const previous = raw[name];
     if (!Object.is(previous, next)) {
+      const change = new Overwritten(raw, name, previous);
       if (!Reflect.set(raw, name, next)) return false;
-      tracker.record(new Overwritten(raw, name, previous));
+      tracker.changes.push(change);
     } else if (Object.isFrozen(raw)) {
       return false;
     } else if (typeof next === "object" && next !== null) {

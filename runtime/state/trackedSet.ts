@@ -37,8 +37,10 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     }
     const stored = typeof member === "object" ? tracker.adopt(given, this.raw, undefined) : member;
     if (this.overlay === undefined) {
-      this.raw.add(stored);
-      tracker.record(new Added(this.raw, stored));
+      const { raw } = this;
+      const change = new Added(raw, stored);
+      raw.add(stored);
+      tracker.changes.push(change);
     } else {
       this.writableTail(this.overlay).add(stored);
     }

@@ -102,6 +102,7 @@ describe("a protocol with every kind of write", () => {
       difference: undefined,
       instances: 2 * seeds.length,
       faults: expect.any(Number) as number,
+      left: 0,
     });
   });
 
@@ -146,10 +147,14 @@ describe("a protocol with every kind of write", () => {
         "to.removal(this.collection, this.key);",
         "",
       ],
-      ["takes an entry with the value undefined for absent", "loggedCollections", " && !map.has(key)", ""],
+      [
+        "takes an entry with the value undefined for absent",
+        "loggedCollections",
+        " && !map.has(key)) return",
+        ") return",
+      ],
       ["reports too few elements of an array", "loggedCollections", ": longest;", ": start + 1;"],
-      ["misplaces a splice from the end", "loggedCollections", "Math.max(0, length + offset)", "0"],
-      ["allows a named property on an array in the state", "loggedProperties", " || isInState(holder, tracker)", ""],
+      ["misplaces a splice from the end", "loggedCollections", "Math.max(0, array.length + relative)", "0"],
       [
         "puts added properties before the spread",
         "spreadSite",

@@ -39,6 +39,8 @@ export interface Comparison {
   /** The number of instances that ran compiled code, and of the exceptions that were injected into them. */
   readonly instances: number;
   readonly faults: number;
+  /** How often one of them changed to the membrane. */
+  readonly left: number;
 }
 
 /** A protocol with a `run.ts`, as written and rewritten. A refused plan is forced, so that the ownership check has work. */
@@ -96,7 +98,7 @@ function textsOf({ modules, classes }: HotPath, root: string): Pick<Subject, "co
 
 /** @param runtime Replaces the module that compiled code imports. */
 export function compare(subject: Subject, seeds: readonly number[], runtime: object = compiledCode): Comparison {
-  const total = { difference: undefined, instances: 0, faults: 0 };
+  const total = { difference: undefined, instances: 0, faults: 0, left: 0 };
   if (Object.keys(subject.compiled).length === 0) return total;
   for (const seed of seeds) {
     // Each run gets its own modules, because their constants may be objects.
@@ -113,6 +115,7 @@ export function compare(subject: Subject, seeds: readonly number[], runtime: obj
       if (membrane.compiled.size > 0) throw new Error("The source has run as compiled code.");
       total.instances += compiled.compiled.size;
       total.faults += compiled.faults;
+      total.left += compiled.left;
       const difference = findDifference(compiled.trace, membrane.trace);
       if (difference !== undefined) return { ...total, difference: `seed ${String(seed)}, ${difference}` };
     }

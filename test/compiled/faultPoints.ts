@@ -14,21 +14,28 @@ const MAX_ITERATIONS = 20;
 export class FaultPoints {
   /** True if the latest attempt reached its fault. */
   hasFired = false;
-  #remaining = Infinity;
+  #fault = Infinity;
+  #passed = 0;
   #iterations = 0;
 
   /** Runs `work`, in which the n-th point throws. */
   attempt<T>(n: number, work: () => T): T {
-    [this.#remaining, this.hasFired, this.#iterations] = [n, false, 0];
+    [this.#fault, this.hasFired] = [n, false];
+    this.restart();
     try {
       return work();
     } finally {
-      this.#remaining = Infinity;
+      this.#fault = Infinity;
     }
   }
 
+  /** Counts from the start again, because the host repeats an activation that compiled code gives up. */
+  restart(): void {
+    this.#passed = this.#iterations = 0;
+  }
+
   readonly point = (): void => {
-    if (--this.#remaining !== 0) return;
+    if (++this.#passed !== this.#fault) return;
     this.hasFired = true;
     throw new InjectedFault();
   };

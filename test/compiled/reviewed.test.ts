@@ -22,6 +22,7 @@ function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: C
       private list: number[] = [];
       private members = new Set<number>();
       private record = { n: 0 };
+      private bytes = new Uint8Array(1);
       private counter: Counting | undefined;
       private jobs = new Set<Job>();
       private ages = new Map<Job, number>();
@@ -57,10 +58,9 @@ it.each(
     },
     "static members that are reached through a value or through `this`": {
       declarations: `class Append { static run(list: number[]) { list.push(1); } }
-        const KINDS: readonly { run(list: number[]): void }[] = [Append];
         class Base { n = 0; static create<T>(this: new () => T) { return new this(); } }
         class Count extends Base { add() { return ++this.n; } }`,
-      body: "for (const kind of KINDS) kind.run(this.list); (this.counter ??= Count.create()).add();",
+      body: "for (const kind of [Append] as { run(list: number[]): void }[]) kind.run(this.list); (this.counter ??= Count.create()).add();",
     },
     "a payload that is an array": {
       body: "m.forEach(({ part }) => { this.n += part.n; });",
@@ -89,16 +89,14 @@ it.each(
     "a test for a method that a collection lacks": {
       body: "const it: { set?(n: number): void; add(n: number): unknown } = this.members; it.set?.(1); it.add(m.n);",
     },
-    "a function that a module installs without a statement": {
-      declarations: `const OPS: ((list: number[]) => void)[] = []; class Base {}
-        function install() { OPS.push((list) => { list.push(1); }); return Base; } export class Other extends install() {}`,
-      body: "for (const op of OPS) op(this.list);",
+    "a pure function that is not compiled, and reads state": {
+      declarations: "const print = pure((...all: unknown[]) => btoa(JSON.stringify(all)));",
+      body: "this.list.push(m.n); from.told({ what: print(this.list, { record: this.record }, new Uint8Array(m.n)) });",
     },
-    "a function that the name of a method installs": {
-      declarations: `const OPS: ((record: { n: number }) => void)[] = [];
-        function install(op: (record: { n: number }) => void): "run" { OPS.push(op); return "run"; }
-        class Named { [install((record) => { record.n++; })]() {} }`,
-      body: "new Named(); for (const op of OPS) op(this.record);",
+    "a pure function that compares its argument with a constant": {
+      declarations: `const LEVELS: readonly { readonly n: number }[] = [{ n: 0 }, { n: 1 }];
+        const rank = pure((level: { readonly n: number }) => btoa(String(LEVELS.indexOf(level))));`,
+      body: "from.told({ what: rank(LEVELS[m.n] ?? m.part) });",
     },
     "objects as members and as keys": {
       body: `this.jobs.add({ done: [] });
@@ -108,5 +106,55 @@ it.each(
     },
   }),
 )("agrees on %s", (_, one) => {
-  expect(compare(subjectOf(one), [1])).toMatchObject({ difference: undefined, instances: 1 });
+  expect(compare(subjectOf(one), [1])).toMatchObject({ difference: undefined, instances: 1, left: 0 });
+});
+
+it.each(
+  Object.entries<Case>({
+    "a pure function that sorts its argument": {
+      declarations: "const least = pure((list: number[]) => btoa(String(list.sort()[0])));",
+      body: "this.list.push(m.n); from.told({ what: least(this.list) });",
+    },
+    "a pure function that removes from its argument": {
+      declarations: "const take = pure(({ members }: { members: Set<number> }) => btoa(String(members.delete(1))));",
+      body: "this.members.add(m.n); take({ members: this.members }); from.told({ what: this.members.has(1) });",
+    },
+    "a pure function that writes bytes": {
+      declarations: "const stamp = pure((bytes: Uint8Array, n: number) => bytes.fill(n).length);",
+      body: "stamp(this.bytes, m.n);",
+    },
+    "a pure function that changes a Map and a record": {
+      declarations: `const mix = pure((entries: Map<string, number>, record: { n: number }) => {
+        entries.set("n", entries.size); return btoa(String(record.n++)); });`,
+      body: "const entries = new Map<string, number>(); mix(entries, this.record); from.told({ what: entries });",
+    },
+    "a pure function that receives a function": {
+      declarations: "const grow = pure((find: () => number[]) => btoa(String(find().push(1))));",
+      body: "grow(() => this.list);",
+    },
+    "a write to bytes behind another type": {
+      declarations: "function put(it: { [index: number]: number }, n: number) { it[0] = n; }",
+      body: "put(this.bytes, m.n);",
+    },
+    "a named property on a new array": {
+      body: "const row = [0]; this.list = row; row[m.n - 1] = 1; from.told({ what: row });",
+    },
+    "a named property on a removed array": {
+      body: "const row = this.list; this.list = []; row[m.n - 1] = 1; this.list = row;",
+    },
+    "a write inside a `try`": {
+      body: `from.told({ what: this.n++ });
+        for (;;) try { const row = [0]; row[-1] = 1; break; } catch (error) { if ((error as Error).name !== "Error") throw error; }`,
+    },
+    "a write whose failure a `finally` discards": {
+      body: "try { const row = [0]; row[-1] = 1; this.n++; } finally { return; }",
+    },
+    "very many arguments": {
+      body: "const all: number[] = []; this.n += all.push(...new Array<number>(20_000).fill(1));",
+    },
+  }),
+)("leaves %s to the membrane", (_, one) => {
+  const { difference, left } = compare(subjectOf(one), [1]);
+  expect(difference).toBeUndefined();
+  expect(left).toBeGreaterThan(0);
 });

@@ -35,6 +35,8 @@ export class World {
   /** The instances that began with compiled code. */
   readonly compiled = new Set<number>();
   faults = 0;
+  /** How often an instance has changed from compiled code to the membrane. */
+  left = 0;
   readonly #random: Random;
   readonly #logs = new Map<number, Log>();
   #hosts: readonly ComponentHost[] = [];
@@ -140,11 +142,20 @@ export class World {
     this.#logs.set(instance.number, log);
     const timerOf = (handler: string, key: string | undefined): string =>
       JSON.stringify([instance.number, handler, key]);
+    let isCompiled = false;
     const host: ComponentHost = new ComponentHost({
       deployment: this.deployment,
       instance,
       incarnation: this.#incarnation,
       inputs: seededInputs(instance.number, () => this.trace.length),
+      guard: (run) => {
+        if (isCompiled && !host.isCompiled) {
+          isCompiled = false;
+          this.left++;
+          this.points.restart();
+        }
+        return run();
+      },
       emit: (messages) => {
         this.#inFlight.push(...messages);
         for (const { handler, destination, payload } of messages)
@@ -177,6 +188,7 @@ export class World {
         },
       },
     });
+    isCompiled = host.isCompiled;
     return host;
   }
 }
@@ -184,6 +196,7 @@ export class World {
 /** Prints all that code can observe: order, holes, undefined properties, classes, and the identity of mutable objects. */
 function print(value: unknown, seen = new Map<object, number>()): string {
   if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "function") return "function"; // its text is compiled
   if (typeof value !== "object" || value === null)
     return Object.is(value, -0) ? "-0" : `${String(value)}:${typeof value}`;
   const raw = rawOf(value) ?? value;

@@ -15,7 +15,7 @@ export interface ModuleToStore {
 type StoredModule = Omit<ModuleToStore, "source"> & { readonly digest: string };
 
 /** Changes with the interface between compiled code and the runtime. */
-const FORMAT = 1;
+const FORMAT = 2;
 const here = fileURLToPath(import.meta.url);
 
 /** The module that `riven:compiled` stands for. It belongs to the same copy of the runtime as the hosts. */

@@ -170,6 +170,8 @@ function instrumentAll(
     return editor;
   };
   for (const node of all(({ code }) => code)) editorOf(node).instrument(node, (one) => isRivenCall(one, program));
+  for (const node of all(({ unchecked }) => unchecked)) editorOf(node).guard(node);
+  for (const node of all(({ classes }) => classes)) editorOf(node).mark(node, "watchClass");
   for (const node of all(({ helpers }) => helpers)) if (!errors.has(node)) editorOf(node).mark(node, "markHelper");
   for (const [node, { assigned }] of reached)
     editorOf(node).mark(node, "markComponent", payloadReads(node, { ...program, assigned }));

@@ -44,13 +44,24 @@ export class Instrumenter {
       this.visited.add(node);
       if (ts.isObjectLiteralExpression(node)) this.expandSpread(node);
       else if (ts.isCallExpression(node)) this.logCall(node);
+      else if (ts.isCatchClause(node)) this.text.appendLeft(node.block.getStart() + 1, ` ${this.runtime}.rethrow();`);
       else if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) this.logWrite(node);
       return true;
     });
   }
 
+  /** Wraps a call of `pure` whose function is not compiled. Call it after {@link instrument}. */
+  guard(call: ts.CallExpression): void {
+    this.text.appendRight(call.getStart(), ` ${this.runtime}.unchecked(`);
+    this.text.prependLeft(call.end, ")");
+  }
+
   /** Calls a function of the runtime with a class, directly after its declaration. */
-  mark(node: ts.ClassDeclaration, marker: "markComponent" | "markHelper", ...rest: readonly unknown[]): void {
+  mark(
+    node: ts.ClassDeclaration,
+    marker: "markComponent" | "markHelper" | "watchClass",
+    ...rest: readonly unknown[]
+  ): void {
     const values = [node.name?.text, ...rest.map((value) => JSON.stringify(value))];
     this.text.appendLeft(node.end, ` ${this.runtime}.${marker}(${values.join(", ")});`);
   }

@@ -7,7 +7,9 @@ import type { Sources } from "../source/sources.ts";
 import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES, writesBytes } from "./library.ts";
 import { isWritten, lastOptional, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
 import {
+  isData,
   isLanguageLibrary,
+  isListedKey,
   isPrimitive,
   isPrimitiveOrBytes,
   isReferenceType,
@@ -33,6 +35,10 @@ export interface ReachedCode {
   readonly helpers: ReadonlySet<ts.ClassDeclaration>;
   /** Those of them that extend an error. */
   readonly errors: ReadonlySet<ts.ClassDeclaration>;
+  /** All classes with a member in the code. */
+  readonly classes: ReadonlySet<ts.ClassDeclaration>;
+  /** The calls of `pure` and `injective` whose functions are not part of the code. */
+  readonly unchecked: ReadonlySet<ts.CallExpression>;
   /** The names of the properties that the code assigns, on any object. */
   readonly assigned: ReadonlySet<string>;
 }
@@ -126,6 +132,8 @@ class Reach implements ReachedCode {
   readonly code = new Set<ts.Node>();
   readonly helpers = new Set<ts.ClassDeclaration>();
   readonly errors = new Set<ts.ClassDeclaration>();
+  readonly classes = new Set<ts.ClassDeclaration>();
+  readonly unchecked = new Set<ts.CallExpression>();
   readonly assigned = new Set<string>();
   /** The names of the methods of the hosted class and of its base classes. */
   private readonly roleMethods = new Set<string>();
@@ -147,7 +155,8 @@ class Reach implements ReachedCode {
   addClass(node: ts.ClassDeclaration, isHosted: boolean, isValue = false): void {
     if (!isHosted && this.program.hosted.has(node)) refuse("a role that is used as a value", node.name ?? node);
     if (node.name === undefined) refuse("a class without a name", node);
-    if (!isHosted) this.helpers.add(node);
+    this.classes.add(node);
+    if (!isHosted) this.addHelper(node);
     else
       for (const { name } of node.members.filter(ts.isMethodDeclaration))
         for (const one of this.namesOf(name)) this.roleMethods.add(one);
@@ -165,6 +174,21 @@ class Reach implements ReachedCode {
       refuse(`the base class \`${base.getText()}\``, base);
     this.addClass(declaration, isHosted, isValue);
     if (this.errors.has(declaration)) this.errors.add(node);
+  }
+
+  /** The membrane anchors an instance with a function of its own when it is stored, and could not do so later. */
+  private addHelper(node: ts.ClassDeclaration): void {
+    this.helpers.add(node);
+    const parameters = node.members.filter(ts.isConstructorDeclaration).flatMap((one) => one.parameters);
+    const fields = [
+      ...node.members.filter(ts.isPropertyDeclaration).filter((member) => !isStatic(member)),
+      ...parameters.filter((one) => ts.isParameterPropertyDeclaration(one, one.parent)),
+    ];
+    for (const { name, initializer } of fields) {
+      const type = this.checker.getNonNullableType(this.checker.getTypeAtLocation(name));
+      if (type.getCallSignatures().length > 0 || (initializer && ts.isFunctionLike(skipWrappers(initializer))))
+        refuse("a function in a field of a helper", name);
+    }
   }
 
   /**
@@ -252,6 +276,18 @@ class Reach implements ReachedCode {
       return this.addClass(declaration, false, !isConstructedOrTested(use));
     const isFunction = ts.isFunctionDeclaration(declaration) && declaration.parent === file;
     if (!isFunction && !isTopLevelConstant(declaration)) refuse(`the module's variable \`${excerpt(use)}\``, use);
+    this.addConstant(declaration, use);
+  }
+
+  /** A constant must be one function or plain data. A module that imports the protocol could put code into any other. */
+  private addConstant(declaration: ts.Declaration, use: ts.Node): void {
+    if (this.code.has(declaration)) return;
+    const type = this.checker.getTypeAtLocation(ts.getNameOfDeclaration(declaration) ?? declaration);
+    const initializer = (declaration as Partial<ts.HasExpressionInitializer>).initializer;
+    const value = initializer === undefined ? declaration : skipWrappers(initializer);
+    const isFunction = ts.isFunctionLike(value) && type.getProperties().length === 0;
+    if (!isFunction && !isRivenCall(value, this.program) && !isData(type, this.checker))
+      refuse(`the constant \`${excerpt(use)}\`, which may hold code`, use);
     this.code.add(declaration);
   }
 
@@ -270,7 +306,7 @@ class Reach implements ReachedCode {
   }
 
   /**
-   * Adds a `pure` function if it passes the check. Any other is trusted to change nothing, but must not hand out code. The type of
+   * Adds a `pure` function if it passes the check. Any other is watched at run time, and must not hand out code. The type of
    * an object cannot exclude that, because a setter or a subclass fits it too.
    */
   private checkPure(call: ts.CallExpression): void {
@@ -284,6 +320,7 @@ class Reach implements ReachedCode {
       const signatures = this.checker.getTypeAtLocation(call).getCallSignatures();
       if (signatures.length === 0 || !signatures.every((one) => isPrimitiveOrBytes(one.getReturnType())))
         refuse("a `pure` function whose result may hold code", call);
+      this.unchecked.add(call);
     }
   }
 
@@ -309,8 +346,15 @@ class Reach implements ReachedCode {
   private checkElement(node: ts.ElementAccessExpression): void {
     this.checkTarget(node);
     if (isWritten(node)) return;
+    this.checkKey(node.argumentExpression, node);
     const names = literalsOf(this.checker.getTypeAtLocation(node.argumentExpression));
     this.checkTaken(names, this.checker.getTypeAtLocation(node.expression), node);
+  }
+
+  /** A key that the types do not list could name a mutating method, or a method of the role. */
+  private checkKey(key: ts.Expression, taken: ts.Node): void {
+    if (!isListedKey(this.checker.getTypeAtLocation(key)) && mayBeFunction(this.checker.getTypeAtLocation(taken)))
+      refuse("a computed member that may be a method", key);
   }
 
   private checkAccess(node: ts.PropertyAccessExpression): boolean {
@@ -349,7 +393,10 @@ class Reach implements ReachedCode {
       return this.addDeclaration(declaration, use);
     const isFixed = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
     if (!ts.isMethodDeclaration(declaration) && !isFixed) refuse(`the static member \`${excerpt(use)}\``, use);
-    this.code.add(declaration);
+    const owner = declaration.parent;
+    if (!ts.isClassDeclaration(owner) || owner.name === undefined) refuse("a class without a name", use);
+    this.classes.add(owner);
+    this.addConstant(declaration, use);
   }
 
   /**
@@ -415,6 +462,7 @@ class Reach implements ReachedCode {
   private checkBinding(node: ts.BindingElement): void {
     if (!ts.isObjectBindingPattern(node.parent) || node.dotDotDotToken !== undefined) return;
     const name = node.propertyName ?? node.name;
+    if (ts.isComputedPropertyName(name)) this.checkKey(name.expression, node.name);
     this.checkTaken(this.namesOf(name), this.checker.getTypeAtLocation(node.parent), node.name);
   }
 
@@ -423,6 +471,7 @@ class Reach implements ReachedCode {
       if (node.name.text === "__proto__") refuse("`__proto__`", node.name);
     }
     if (!isWritten(node.parent)) return;
+    if (ts.isComputedPropertyName(node.name)) refuse("a computed name in an assigned pattern", node.name);
     const taken = ts.isIdentifier(node.name)
       ? this.checker.getPropertySymbolOfDestructuringAssignment(node.name)
       : undefined;
@@ -434,7 +483,7 @@ class Reach implements ReachedCode {
     for (const name of names) this.checkMember(name, type.getProperty(name)?.declarations ?? [], use, false);
   }
 
-  /** Lists the names that a key in a pattern is known to have. Any other key is assumed to find no inherited member. */
+  /** Lists the names that a key in a pattern is known to have. */
   private namesOf(key: ts.Node): readonly string[] {
     if (ts.isComputedPropertyName(key)) return literalsOf(this.checker.getTypeAtLocation(key.expression));
     return ts.isIdentifier(key) || ts.isStringLiteral(key) ? [key.text] : [];

@@ -43,3 +43,39 @@ export function mayBeFunction(type: ts.Type): boolean {
   const isObject = (type.flags & ts.TypeFlags.Object) !== 0;
   return !isObject || type.getCallSignatures().length > 0 || type.getProperties().every(({ name }) => name in Function);
 }
+
+/** Tests for a number, or for string literals. */
+export function isListedKey(type: ts.Type): boolean {
+  if (type.isUnion()) return type.types.every(isListedKey);
+  return type.isStringLiteral() || (type.flags & ts.TypeFlags.NumberLike) !== 0;
+}
+
+/** The types of the library whose type arguments describe all that their objects hold. */
+const CONTAINERS = /^(?:(?:Readonly)?(?:Array|Map|Set)|RegExp)$/;
+/** Ends the search in a generic type that grows without bounds. */
+const MAX_TYPES = 200;
+
+/** Tests for a type whose values hold no function and no instance with methods, at any depth. */
+export function isData(root: ts.Type, checker: ts.TypeChecker): boolean {
+  // The set grows during the iteration.
+  const types = new Set([root]);
+  for (const type of types) {
+    const parts = isPrimitiveOrBytes(type) ? [] : partsOf(type, checker);
+    if (parts === undefined || types.size > MAX_TYPES) return false;
+    for (const part of parts) types.add(part);
+  }
+  return true;
+}
+
+/** Returns undefined for a type that is not a container. */
+function partsOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] | undefined {
+  if (type.isUnionOrIntersection()) return type.types;
+  const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+  if ((type.flags & ts.TypeFlags.Object) === 0 || isCallable) return undefined;
+  const symbol = type.getSymbol();
+  const isOfLibrary = symbol?.declarations?.some((one) => isLanguageLibrary(one.getSourceFile())) === true;
+  if (checker.isTupleType(type) || (isOfLibrary && CONTAINERS.test(symbol.name)))
+    return symbol?.name === "RegExp" ? [] : checker.getTypeArguments(type as ts.TypeReference);
+  const indexed = checker.getIndexInfosOfType(type).map((info) => info.type);
+  return [...type.getProperties().map((one) => checker.getTypeOfSymbol(one)), ...indexed];
+}

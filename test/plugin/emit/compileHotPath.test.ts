@@ -52,9 +52,46 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
     "function fill(list: number[]) { inner(list); } const inner = (list: object) => Object.assign(list, [1]);",
   ],
   [
-    "`Object.assign`",
+    "the constant `TABLE`, which may hold code",
     "TABLE.get(m.key)?.(this.list);",
     'const TABLE = new Map<string, (list: object) => void>(); TABLE.set("a", (list) => Object.assign(list, [1]));',
+  ],
+  [
+    "the constant `policy`, which may hold code",
+    "policy.evict(this.list);",
+    "export const policy = { evict(list: number[]) { list.shift(); } };",
+  ],
+  [
+    "the constant `Machines.all`, which may hold code",
+    "for (const one of Machines.all) one.run(this.list);",
+    "export class Machines { static readonly all: { run(list: number[]): void }[] = []; }",
+  ],
+  [
+    "the constant `SETUP`, which may hold code",
+    "SETUP.steps[0]?.[1].run(this.list);",
+    "class Step { run(_: number[]) {} } export const SETUP = { steps: [[1, new Step()] as const] };",
+  ],
+  [
+    "the constant `run`, which may hold code",
+    "run.hook(this.list);",
+    "export function run() {} run.hook = (list: number[]) => list.pop();",
+  ],
+  [
+    "a computed member that may be a method",
+    '[1].forEach(get(this.list, "push"), this.list);',
+    "function get<T, K extends keyof T>(it: T, key: K) { return it[key]; }",
+  ],
+  [
+    "a computed member that may be a method",
+    '[1].forEach(get(this.list, "push"), this.list);',
+    "function get<T, K extends keyof T>(it: T, key: K) { const { [key]: found } = it; return found; }",
+  ],
+  ["a computed name in an assigned pattern", "let n: unknown; ({ [m.key]: n } = m as Record<string, unknown>);"],
+  ["a function in a field of a helper", "new Count();", "class Count { n = 0; add = () => this.n++; size() {} }"],
+  [
+    "a function in a field of a helper",
+    "new Later(() => this.list.pop());",
+    "class Later { constructor(readonly run?: () => void) {} size() {} }",
   ],
   ["the base class `Map`", "new Mine();", "class Mine extends Map {}"],
   ["a role that is used as a value", "new Server();"],
@@ -103,18 +140,25 @@ it.each([
   "const log = sink(install());",
   "const lazy = { get ready() { return install(); } }; const READY = lazy.ready;",
   "const name = { toString: () => install().name }; const KEY = `${name}`;",
-  "const alias = { all: OPS }; alias.all.push((list) => Object.assign(list, [1]));",
+  "const alias = { all: OPS }; alias.all.push(Object.assign({}, { n: 1 }));",
 ])("checks the code that a module installs in: %s", (statement) => {
-  const declarations = `const OPS: ((list: object) => void)[] = []; class Base {}
-    function install() { OPS.push((list) => Object.assign(list, [1])); return Base; } ${statement}`;
-  const { classes } = compileAlone(sourceOf("for (const op of OPS) op(this.list);", declarations));
-  expect(classes[0]?.blocker?.what).toMatch(/`Object.assign`|the syntax `get`/);
+  const declarations = `const OPS: { n: number }[] = []; class Base {}
+    function install() { OPS.push(Object.assign({}, { n: 1 })); return Base; } ${statement}`;
+  const { classes } = compileAlone(sourceOf("for (const op of OPS) this.list.push(op.n);", declarations));
+  expect(classes[0]?.blocker?.what).toMatch(/`Object.assign`|the constant `(lazy|name)`/);
 });
 
 it("compiles a class whose module sets up a sink with other code", () => {
   const declarations = `const OPTIONS = { name: btoa("a") }; const open = (options: object) => ({ write: () => Reflect.ownKeys(options) });
     const log = sink(open(OPTIONS));`;
   expect(compileAlone(sourceOf("log.write();", declarations)).classes).toEqual([{ role: "Server" }]);
+});
+
+it("compiles constants that are plain data, and lookups in them", () => {
+  const declarations = `enum Kind { A } const WORD = /a/;
+    const LIMITS: Readonly<Record<string, { sizes: readonly [number, Kind]; tags: ReadonlySet<string> }>> = {};`;
+  const body = "if (WORD.test(m.key)) this.list.push(LIMITS[m.key]?.sizes[m.part.n] ?? 0);";
+  expect(compileAlone(sourceOf(body, declarations)).classes).toEqual([{ role: "Server" }]);
 });
 
 it("compiles a read of data that has the name of a method", () => {

@@ -1,6 +1,15 @@
 /** The classes here are instrumented by hand. test/compiled compares the compiler's output with the membrane. */
-import { Durable, On, Role, sink, type Ref } from "riven";
-import { collection, markComponent, markHelper, removeProperty } from "../../../runtime/compiled/compiledCode.ts";
+import v8 from "node:v8";
+import { Durable, journal, On, Role, sink, type Ref } from "riven";
+import {
+  collection,
+  markComponent,
+  markHelper,
+  property,
+  removeProperty,
+  watchClass,
+} from "../../../runtime/compiled/compiledCode.ts";
+import { decodeRecord } from "../../../runtime/durability/durableRecord.ts";
 import { ComponentHost, type ComponentHostOptions } from "../../../runtime/host/componentHost.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { passiveDriver, type NodeClass } from "../../../runtime/system/system.ts";
@@ -84,6 +93,143 @@ it("keeps the membrane for an observer, a subclass, and an argument with code th
   expect(hostOf(Store, [new Helper()]).host.isCompiled).toBe(false);
   markHelper(Helper);
   expect(hostOf(Store, [new Helper()]).host.isCompiled).toBe(true);
+});
+
+it("keeps the membrane while a compiled class has a method that is not its own", () => {
+  class Helper {
+    touch(): void {}
+  }
+  watchClass(Helper);
+  const spy = jest.spyOn(Helper.prototype, "touch");
+  try {
+    expect(hostOf(Store, []).host.isCompiled).toBe(false);
+  } finally {
+    spy.mockRestore();
+  }
+  expect(hostOf(Store, []).host.isCompiled).toBe(true);
+});
+
+function writeLocally(times: number): void {
+  const row = { n: 0 };
+  for (let n = 1; n <= times; n++) property(row, "n").value = n;
+}
+
+/** Hosts a role that changes its state, sends, appends to a journal and then calls `work`. */
+function hostAround(work: () => void) {
+  @Role()
+  class Worker {
+    @Durable() private readonly kept: number[] = [];
+    private readonly done = journal<number>();
+
+    @On() run(_: undefined, from: Ref<Client>): void {
+      from.told({ n: (collection(this.kept) as number[]).push(1) });
+      this.done.append(1);
+      work();
+    }
+  }
+  markComponent(Worker, {});
+  const records: Uint8Array[] = [];
+  const append = (record: Uint8Array): void => void records.push(record);
+  const storage = { recover: () => [], append, snapshot: () => undefined, sync: (done: () => void) => done() };
+  return { ...hostOf(Worker, [], { storage: () => storage }), records };
+}
+
+it.each(
+  Object.entries({
+    "many writes": () => writeLocally(300_000),
+    "copies of a large array": () => {
+      const queue = new Array<number>(100_000).fill(0);
+      for (let n = 0; n < 50; n++) (collection(queue) as number[]).reverse();
+    },
+    "deletions from a large record": () => {
+      const record = Object.fromEntries(Array.from({ length: 2_500 }, (_, n) => [n, n]));
+      for (const name of Object.keys(record)) removeProperty(record, name);
+    },
+    "a property of a Map": () => void (property(new Map() as never, "hits").value = 1),
+  }),
+)("gives an activation with %s to the membrane, and applies it once", (_, work) => {
+  const { host, sent, records, deliver } = hostAround(work);
+  deliver("run");
+  expect(host.isCompiled).toBe(false);
+  expect(host.inspect()).toMatchObject({ kept: [1] });
+  expect(host.counters).toMatchObject({ activations: 1, failures: 0 });
+  expect(sent).toMatchObject([{ payload: encodePayload({ n: 1 }) }]);
+  expect(records.map(decodeRecord)).toMatchObject([{ journals: { length: 1 } }]);
+});
+
+it("gives an activation with many writes to the membrane only if the heap is filling", () => {
+  const { host, deliver } = hostAround(() => writeLocally(1_000));
+  const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10 };
+  const spy = jest.spyOn(v8, "getHeapStatistics");
+  try {
+    const compiled = [4, 6].map((used) => {
+      spy.mockReturnValue({ ...heap, used_heap_size: used });
+      deliver("run");
+      return host.isCompiled;
+    });
+    expect(compiled).toEqual([true, false]);
+  } finally {
+    spy.mockRestore();
+  }
+});
+
+it.each([true, false])("undoes every write before a stack overflow (compiled: %s)", (isCompiled) => {
+  const pad = (frames: number, work: () => void, ..._: number[]): void => (frames > 0 ? pad(frames - 1, work) : work());
+  @Role()
+  class Diver {
+    readonly list: number[] = [];
+    readonly entries = new Map<number, number>();
+    readonly members = new Set<number>();
+    readonly record = { n: 0, list: [0] };
+
+    @On() dive(): void {
+      const writes: readonly ((n: number) => unknown)[] = [
+        (n) => (collection(this.list) as number[]).push(n),
+        (n) => (collection(this.entries) as Map<number, number>).set(n, n),
+        (n) => (collection(this.members) as Set<number>).add(n),
+        (n) => (property(this.record, "n").value = n),
+      ];
+      let count = 0;
+      // Each frame that returns from the overflow has a little more room, so the limit falls on every call of a write.
+      const descend = (write: (n: number) => unknown): void => {
+        try {
+          descend(write);
+        } catch {
+          write(++count);
+        }
+      };
+      for (const write of writes)
+        for (let words = 0; words < 12; words++) pad(0, () => descend(write), ...Array<number>(words));
+      throw new Error("failed");
+    }
+  }
+  if (isCompiled) markComponent(Diver, {});
+  const { host, deliver } = hostOf(Diver, [], { onFailure: () => undefined });
+  const before = new Diver();
+  deliver("dive");
+  expect(Object.fromEntries(host.describe().fields.map(({ name, value }) => [name, value]))).toEqual({ ...before });
+});
+
+it("reports a thrown record as it was thrown, and refuses a property on a Map of the state", () => {
+  @Role()
+  class Thrower {
+    readonly entries = new Map<number, number>();
+
+    @On() fail(): void {
+      const reason = { code: 0 };
+      property(reason, "code").value = 1;
+      // oxlint-disable-next-line typescript/only-throw-error
+      throw reason;
+    }
+
+    @On() mark(): void {
+      property(this.entries as never, "hits").value = 1;
+    }
+  }
+  markComponent(Thrower, {});
+  const errors: unknown[] = [];
+  hostOf(Thrower, [], { onFailure: ({ error }) => void errors.push(error) }).deliver("fail", "mark");
+  expect(errors).toMatchObject([{ code: 1 }, { name: "TypeError" }]);
 });
 
 it("releases a message that depends on no unsynced write", () => {

@@ -7,7 +7,7 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 
 /** The undo log holds the writes to local objects too, so it is limited to about this many words. */
 const MAX_WORDS = 2 ** 22;
-const WORDS_PER_CHANGE = 16;
+export const WORDS_PER_CHANGE = 16;
 /** The log also keeps those objects alive, whatever their size, so the heap is checked after this many writes. */
 const WRITES_PER_CHECK = 256;
 
@@ -26,7 +26,10 @@ export function rethrow(): void {
 /** Leaves if the log is too large. Call it before a write. */
 export function reserve(tracker: StateTracker, copiedWords = 0): void {
   if ((tracker.copiedWords += copiedWords) + WORDS_PER_CHANGE * tracker.changes.length > MAX_WORDS) leave(tracker);
-  if (++tracker.writes % WRITES_PER_CHECK !== 0) return;
+  if (++tracker.writes % WRITES_PER_CHECK === 0) checkHeap(tracker);
+}
+
+function checkHeap(tracker: StateTracker): void {
   const heap = v8.getHeapStatistics();
   if (2 * heap.used_heap_size > heap.heap_size_limit) leave(tracker);
 }

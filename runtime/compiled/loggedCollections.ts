@@ -2,10 +2,8 @@
 import { compiledActivation, type Change, type ChangeListener, type StateTracker } from "../state/membraneTracker.ts";
 import { isView } from "../state/membraneViews.ts";
 import { RangeChange } from "../state/trackedArray.ts";
-import type { RawCollection } from "../state/trackedCollection.ts";
 import { Inserted, Overwritten } from "../state/trackedMap.ts";
 import { Added } from "../state/trackedSet.ts";
-import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { noteInsertion, removeKey } from "./insertionOrder.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 
@@ -15,17 +13,14 @@ import { leave, reserve } from "./leaveCompiled.ts";
  */
 export function collection(receiver: unknown): unknown {
   const { tracker } = compiledActivation;
-  if (tracker === undefined) return receiver;
+  if (tracker === undefined || typeof receiver !== "object" || receiver === null) return receiver;
   reserve(tracker);
-  if (receiver instanceof Map) return isRaw(receiver) ? new LoggedMap(receiver, tracker) : receiver;
-  if (receiver instanceof Set) return isRaw(receiver) ? new LoggedSet(receiver, tracker) : receiver;
   if (Array.isArray(receiver)) return isView(receiver) ? receiver : new LoggedArray(receiver, tracker);
+  // The collections with other prototypes are views, and received ones, which refuse every change.
+  const prototype: unknown = Object.getPrototypeOf(receiver);
+  if (prototype === Map.prototype) return new LoggedMap(receiver as Map<unknown, unknown>, tracker);
+  if (prototype === Set.prototype) return new LoggedSet(receiver as Set<unknown>, tracker);
   return ArrayBuffer.isView(receiver) ? leave(tracker) : receiver;
-}
-
-/** The other collections are views, and received ones, which refuse every change. */
-function isRaw(receiver: RawCollection): boolean {
-  return !isView(receiver) && !isFrozenCollection(receiver);
 }
 
 class LoggedMap {

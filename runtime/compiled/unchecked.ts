@@ -4,14 +4,14 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 import { isView } from "../state/membraneViews.ts";
 import { restoreRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
-import { leave } from "./leaveCompiled.ts";
+import { leave, reserve } from "./leaveCompiled.ts";
 
 type Pure = (...values: unknown[]) => unknown;
 /** Restores an object, and returns whether it had changed. */
 type Restore = () => boolean;
 
-/** The arguments are copied for each call, which costs more than the membrane if they hold more keys and values. */
-const MAX_PARTS = 4_096;
+/** Copying the arguments soon costs more than the membrane, so each of their keys and values counts as much of the log. */
+const WORDS_PER_PART = 1_024;
 
 /** Wraps such a function. If it changes an argument, the change is undone and compiled code leaves. */
 export function unchecked(pure: Pure): Pure {
@@ -32,7 +32,6 @@ export function unchecked(pure: Pure): Pure {
 
 function saveAll(values: readonly unknown[], tracker: StateTracker): readonly Restore[] {
   const saved: Restore[] = [];
-  let parts = 0;
   // The set grows during the iteration.
   const reached = new Set(values);
   for (const value of reached) {
@@ -45,7 +44,7 @@ function saveAll(values: readonly unknown[], tracker: StateTracker): readonly Re
     const isContainer = value instanceof Map || value instanceof Set || Array.isArray(value) || isRecord(value);
     if (!isContainer || isView(value) || isBound(value)) leave(tracker);
     const content = contentOf(value);
-    if ((parts += content.length) > MAX_PARTS) leave(tracker);
+    reserve(tracker, WORDS_PER_PART * content.length);
     for (const part of content) if (Object(part) === part) reached.add(part);
     saved.push(() => restoreContent(value, content));
   }

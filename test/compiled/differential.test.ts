@@ -24,12 +24,14 @@ function readFolder(folder: string): { readonly [path: string]: string } {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
 }
 
-/** Compares each subject, and requires that a fair share of them has run compiled code. */
+/** Compares each subject, and requires that a fair share of them has run compiled code throughout. */
 function expectAgreement<T>(cases: readonly T[], subjectOf: (one: T) => Subject, share: number): void {
   const results = cases.map((one) => ({ one, ...compare(subjectOf(one), [1]) }));
   const differences = results.flatMap(({ one, difference }) => (difference ? [`${String(one)}: ${difference}`] : []));
   expect(differences).toEqual([]);
-  expect(results.filter(({ faults }) => faults > 0).length).toBeGreaterThanOrEqual(share * cases.length);
+  expect(results.filter(({ faults, left }) => faults > 0 && left === 0).length).toBeGreaterThanOrEqual(
+    share * cases.length,
+  );
 }
 
 /** Divides many cases into tests that each end well within the time limit. */

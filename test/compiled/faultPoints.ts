@@ -50,6 +50,7 @@ export function withFaultPoints(text: string): string {
   const file = ts.createSourceFile("module.ts", text, ts.ScriptTarget.Latest, true);
   const insertions: (readonly [position: number, text: string])[] = [];
   const visit = (node: ts.Node): void => {
+    if (ts.isExpressionStatement(node) && node.getText() === "$compiled.rethrow();") return; // The source lacks it.
     const isListed = ts.isBlock(node.parent) || ts.isCaseOrDefaultClause(node.parent);
     const isPoint = ts.isStatement(node) && !ts.isBlock(node) && !ts.isLabeledStatement(node.parent);
     if (isPoint) insertions.push([node.getStart(), isListed ? ";$point();" : "{$point();"]);

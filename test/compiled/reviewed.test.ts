@@ -98,6 +98,9 @@ it.each(
         const rank = pure((level: { readonly n: number }) => btoa(String(LEVELS.indexOf(level))));`,
       body: "from.told({ what: rank(LEVELS[m.n] ?? m.part) });",
     },
+    "an error that the handler catches": {
+      body: "try { this.list.push(m.n); if (m.n > 1) throw new Error(); } catch { this.list.pop(); this.n++; }",
+    },
     "objects as members and as keys": {
       body: `this.jobs.add({ done: [] });
         for (const job of this.jobs) this.ages.set(job, (this.ages.get(job) ?? 0) + 1);
@@ -131,6 +134,10 @@ it.each(
     "a pure function that receives a function": {
       declarations: "const grow = pure((find: () => number[]) => btoa(String(find().push(1))));",
       body: "grow(() => this.list);",
+    },
+    "a pure function that receives much data": {
+      declarations: "const print = pure((n: number) => btoa(String(n)));",
+      body: "this.n += new Array<number>(50).fill(m.n).map(print).length;",
     },
     "a write to bytes behind another type": {
       declarations: "function put(it: { [index: number]: number }, n: number) { it[0] = n; }",

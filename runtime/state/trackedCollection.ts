@@ -58,7 +58,6 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#raw = raw;
     this.#tracker = tracker;
     this.#isReceived = isFrozenCollection(raw);
-    Object.preventExtensions(this); // No rollback would remove a property.
   }
 
   get raw(): C {

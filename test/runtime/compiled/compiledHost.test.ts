@@ -210,26 +210,20 @@ it.each([true, false])("undoes every write before a stack overflow (compiled: %s
   expect(Object.fromEntries(host.describe().fields.map(({ name, value }) => [name, value]))).toEqual({ ...before });
 });
 
-it("reports a thrown record as it was thrown, and refuses a property on a Map of the state", () => {
+it("reports a thrown record as it was thrown", () => {
   @Role()
   class Thrower {
-    readonly entries = new Map<number, number>();
-
     @On() fail(): void {
       const reason = { code: 0 };
       property(reason, "code").value = 1;
       // oxlint-disable-next-line typescript/only-throw-error
       throw reason;
     }
-
-    @On() mark(): void {
-      property(this.entries as never, "hits").value = 1;
-    }
   }
   markComponent(Thrower, {});
   const errors: unknown[] = [];
-  hostOf(Thrower, [], { onFailure: ({ error }) => void errors.push(error) }).deliver("fail", "mark");
-  expect(errors).toMatchObject([{ code: 1 }, { name: "TypeError" }]);
+  hostOf(Thrower, [], { onFailure: ({ error }) => void errors.push(error) }).deliver("fail");
+  expect(errors).toMatchObject([{ code: 1 }]);
 });
 
 it("releases a message that depends on no unsynced write", () => {

@@ -11,7 +11,7 @@ export type PayloadReads = { readonly [handler: string]: readonly string[] };
 const components = new WeakMap<object, PayloadReads>();
 const helpers = new WeakSet<object>();
 const CONTAINERS: ReadonlySet<unknown> = new Set(
-  [Array, Map, Set, Uint8Array, Buffer].map(({ prototype }) => prototype),
+  [Array, Map, Set, Uint8Array, Buffer].map(({ prototype }) => prototype as object),
 );
 /** The classes whose members compiled code runs, and their prototypes, each with the code that it had when it was declared. */
 const watched = new Set<WeakRef<object>>();

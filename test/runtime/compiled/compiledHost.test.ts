@@ -135,8 +135,8 @@ function hostAround(work: () => void) {
 }
 
 it.each(
-  Object.entries({
-    "many writes": () => writeLocally(300_000),
+  Object.entries<() => void>({
+    "many writes": (): void => writeLocally(300_000),
     "copies of a large array": () => {
       const queue = new Array<number>(100_000).fill(0);
       for (let n = 0; n < 50; n++) (collection(queue) as number[]).reverse();
@@ -145,7 +145,7 @@ it.each(
       const record = Object.fromEntries(Array.from({ length: 2_500 }, (_, n) => [n, n]));
       for (const name of Object.keys(record)) removeProperty(record, name);
     },
-    "a property of a Map": () => void (property(new Map() as never, "hits").value = 1),
+    "a property of a Map": (): void => void (property(new Map() as never, "hits").value = 1),
   }),
 )("gives an activation with %s to the membrane, and applies it once", (_, work) => {
   const { host, sent, records, deliver } = hostAround(work);
@@ -205,9 +205,8 @@ it.each([true, false])("undoes every write before a stack overflow (compiled: %s
   }
   if (isCompiled) markComponent(Diver, {});
   const { host, deliver } = hostOf(Diver, [], { onFailure: () => undefined });
-  const before = new Diver();
   deliver("dive");
-  expect(Object.fromEntries(host.describe().fields.map(({ name, value }) => [name, value]))).toEqual({ ...before });
+  expect(host.describe().fields.map(({ value }) => value)).toEqual(Object.values(new Diver()));
 });
 
 it("reports a thrown record as it was thrown", () => {

@@ -1,5 +1,6 @@
 /** Runs a protocol with compiled code and with the membrane, and compares the two executions. */
 import { buildSync } from "esbuild";
+import * as linearizability from "riven/linearizability";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { compileHotPath, type HotPath } from "../../plugin/emit/compiled/compileHotPath.ts";
 import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
@@ -105,7 +106,8 @@ export function compare(subject: Subject, seeds: readonly number[], runtime: obj
     const points = new FaultPoints();
     const load = (texts: Texts): readonly Deployment[] => {
       const files = Object.entries(texts).map(([path, text]) => [path, prepare(path, text)] as const);
-      return subject.deployments(new ModulesInMemory(files, { [FAULT_MODULE]: points, "riven:compiled": runtime }));
+      const packages = { [FAULT_MODULE]: points, "riven:compiled": runtime, "riven/linearizability": linearizability };
+      return subject.deployments(new ModulesInMemory(files, packages));
     };
     const plain = load(subject.sources);
     for (const [index, deployment] of load({ ...subject.sources, ...subject.compiled }).entries()) {

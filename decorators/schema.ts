@@ -75,6 +75,8 @@ export interface RoleSchema {
   /** The constructor's parameters, without its rest parameter. */
   readonly parameters: readonly NamedSchema[];
   readonly rest?: NamedSchema;
+  /** The optional arguments that the compiler has assumed to be omitted. A rewritten system refuses them. */
+  readonly omitted?: Omitted;
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /** The message handlers. */
@@ -117,4 +119,21 @@ export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema)
     properties.length > 0 &&
     properties.every(({ schema }) => isOpaque(schema))
   );
+}
+
+/** `code` is whatever has an opaque type, such as a function. `instances` adds the instances of the protocol's classes. */
+export type Omitted = "code" | "instances";
+
+/** Requires the absence of each optional parameter or property that would hold such a value, so that its default applies. */
+export function omitting(omitted: Omitted | undefined, all: readonly NamedSchema[]): readonly NamedSchema[] {
+  if (omitted === undefined) return all;
+  const pattern = omitted === "code" ? /"kind":"opaque"/ : /"kind":"opaque"|"class":/;
+  return all.map((one) => {
+    const schema =
+      one.schema.kind === "object" && one.schema.class === undefined
+        ? { ...one.schema, properties: omitting(omitted, one.schema.properties) }
+        : one.schema;
+    const isOmitted = one.optional === true && pattern.test(JSON.stringify(schema));
+    return { ...one, schema: isOmitted ? { kind: "undefined" } : schema };
+  });
 }

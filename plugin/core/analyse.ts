@@ -2,7 +2,7 @@
  * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and then
  * repeats the handlers until the heap stops changing.
  */
-import type { Definitions, Schema } from "../../decorators/schema.ts";
+import { omitting, type Definitions, type Omitted, type Schema } from "../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -68,6 +68,7 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
   readonly forgets: readonly Forget[];
+  readonly omitted?: Omitted | undefined;
   /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }
@@ -125,6 +126,8 @@ export interface AnalysedRole {
   readonly decorators: World["decorators"];
   /** The reasons why the role as a whole cannot be rewritten. */
   readonly opaque: readonly OpaqueConstruct[];
+  /** The result holds only if these arguments are omitted. */
+  readonly omitted?: Omitted;
 }
 
 /** A routing key that a plan gives as a function of the message and its sender. */
@@ -153,12 +156,11 @@ export interface Analysis {
  */
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
   const create = (): World => createWorld(program, declarations, span);
-  const separate: NonNullable<RoleDeclaration["known"]>[] = [];
-  for (const role of declarations.roles) {
-    const result = role.known ?? analyseAlone(create(), role, declarations);
-    if (result === undefined) return analyseTogether(create(), declarations);
-    separate.push(result);
-  }
+  const chosen = declarations.roles.map((role) => chooseArguments(create, role, declarations));
+  const together = (): Analysis =>
+    analyseTogether(create(), { ...declarations, roles: chosen.map(({ role }) => role) });
+  const separate = chosen.flatMap(({ result }) => result ?? []);
+  if (separate.length < chosen.length) return together();
   const alone = separate.map((result) => result.alone);
   const world = create();
   const known = moduleChanges(world);
@@ -167,7 +169,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     declarations,
     alone.flatMap(({ called }) => called),
   );
-  if (moduleChanges(world) !== known) return analyseTogether(create(), declarations);
+  if (moduleChanges(world) !== known) return together();
   const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
   return {
     roles: separate.map(({ role }) => role),
@@ -175,6 +177,32 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     frozenWrites: [...frozenWrites.values()],
     ...queriesOf(world, declarations),
   };
+}
+
+/**
+ * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults. The
+ * compiler cannot see the code that an application passes, but it can follow a default.
+ */
+function chooseArguments(
+  create: () => World,
+  declared: RoleDeclaration,
+  declarations: Declarations,
+): { readonly role: RoleDeclaration; readonly result: RoleDeclaration["known"] } {
+  const { known, parameters } = declared;
+  if (known !== undefined) return { role: { ...declared, omitted: known.role.omitted }, result: known };
+  const attempt = (role: RoleDeclaration): ReturnType<typeof chooseArguments> => ({
+    role,
+    result: analyseAlone(create(), role, declarations),
+  });
+  const isFollowed = ({ result }: ReturnType<typeof attempt>): boolean =>
+    result !== undefined && [result.role, ...result.role.handlers.values()].every(({ opaque }) => opaque.length === 0);
+  const differ = (a: Omitted | undefined, b: Omitted): boolean =>
+    JSON.stringify(omitting(a, parameters)) !== JSON.stringify(omitting(b, parameters));
+  let best = attempt(declared);
+  if (!isFollowed(best) && differ(undefined, "code")) best = attempt({ ...declared, omitted: "code" });
+  if (isFollowed(best) || !differ("code", "instances")) return best;
+  const last = attempt({ ...declared, omitted: "instances" });
+  return isFollowed(last) ? last : best;
 }
 
 /** Returns undefined if the role changes the modules. */
@@ -310,7 +338,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const { initial, run: construction } = constructRole(
     world,
     instance,
-    { ...role, fields: role.fields.map(({ name }) => name) },
+    { ...role, parameters: omitting(role.omitted, role.parameters), fields: role.fields.map(({ name }) => name) },
     definitions,
   );
   const written = [...heap.all()].flatMap((object) =>
@@ -404,6 +432,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     return {
       fields,
       handlers,
+      ...(role.omitted && { omitted: role.omitted }),
       decorators: world.decorators,
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),

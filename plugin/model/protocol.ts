@@ -1,4 +1,5 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
+import type { Omitted } from "../../decorators/schema.ts";
 import { regionsIn, type HandlerBody } from "./effect.ts";
 import type { Span } from "./span.ts";
 import type { Primitive, Term } from "./term.ts";
@@ -166,6 +167,8 @@ export interface Role {
    * Such a role runs, but cannot be rewritten.
    */
   readonly opaque: readonly { readonly why: string; readonly span: Span }[];
+  /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
+  readonly omitted?: Omitted;
 }
 
 /** A declaration at the top of a module. */

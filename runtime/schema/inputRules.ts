@@ -6,7 +6,13 @@
  * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
  * The payload of a server is validated only if the compiler could not prove its type.
  */
-import type { HandlerSchema, ProtocolSchema, RoleSchema, Schema } from "../../decorators/schema.ts";
+import {
+  omitting,
+  type HandlerSchema,
+  type ProtocolSchema,
+  type RoleSchema,
+  type Schema,
+} from "../../decorators/schema.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
@@ -117,7 +123,8 @@ export function findArgumentProblem(
   values: readonly unknown[],
   strictness: "argument" | "analysed" = "argument",
 ): string | undefined {
-  const { parameters = [], rest } = roleSchemaOf(schema, role) ?? {};
+  const { parameters: declared = [], rest, omitted } = roleSchemaOf(schema, role) ?? {};
+  const parameters = strictness === "analysed" ? omitting(omitted, declared) : declared;
   for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
     const value = parameter === rest ? values.slice(index) : values[index];
     if (value === undefined && parameter.optional === true) continue;

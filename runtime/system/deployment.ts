@@ -279,8 +279,11 @@ function checkMembers(
     // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
     const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
     const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
+    // The rewrite of one role relies on the messages that the others send.
+    const reliesOnDefaults =
+      roleSchemaOf(schema, name)?.omitted !== undefined && Object.keys(rewritten?.components ?? {}).length > 0;
     if (id === undefined || problem === undefined)
-      return rewritten?.components[name] === undefined
+      return rewritten?.components[name] === undefined && !reliesOnDefaults
         ? undefined
         : checkAnalysedArguments(name, configurations, schema);
     if (problems.some(([, other]) => other !== problem))
@@ -299,10 +302,12 @@ function checkAnalysedArguments(
 ): void {
   for (const [id, own] of configurations) {
     const problem = findArgumentProblem(schema, role, own, "analysed");
-    if (problem !== undefined)
-      fail(
-        `${role} ${id} cannot be constructed: ${problem}. The rewrite relies on the parameter's type, so declare this part in the type, or omit it.`,
-      );
+    if (problem === undefined) continue;
+    const help =
+      roleSchemaOf(schema, role)?.omitted === undefined
+        ? "The rewrite relies on the parameter's type, so declare this part in the type, or omit it."
+        : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default.";
+    fail(`${role} ${id} cannot be constructed: ${problem}. ${help}`);
   }
 }
 

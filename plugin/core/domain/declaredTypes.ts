@@ -82,7 +82,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
           const fix =
-            "create a function such as a clock in a field (`now = () => Date.now()`), wrap a logger in `sink`, store data in `@Durable()` fields, reach a service through an external role";
+            "give an injected function a default (`now = Date.now`), wrap a logger in `sink`, store data in `@Durable()` fields, reach a service through an external role";
           const why = `a value of type \`${schema.type}\`, which is not plain data; instead, ${fix}`;
           object.escape = { why, span, reported: false };
         }),

@@ -107,9 +107,10 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
 }
 
 /** The analysis is a second allow-list. It also refuses state that is not data, and changes to a module's state. */
-function findBlocker({ opaque, handlers, foreignDecorators }: Role): Blocker | undefined {
+function findBlocker({ opaque, handlers, foreignDecorators, omitted, nameSpan }: Role): Blocker | undefined {
   const [unknown] = [...opaque, ...handlers.flatMap(({ body }) => body?.opaque ?? [])];
   if (unknown !== undefined) return { what: unknown.why, span: unknown.span };
+  if (omitted !== undefined) return { what: "code that the application may pass to its constructor", span: nameSpan };
   const [continues] = handlers.flatMap(({ body }) => body?.continues ?? []);
   if (continues !== undefined) return { what: "a continuation", span: continues };
   const [decorator] = foreignDecorators;

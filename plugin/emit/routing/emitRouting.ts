@@ -150,7 +150,8 @@ function printComponent(
     ({ name: field, is, durable }) => durable && is.kind === "state" && members.has(field),
   );
   const bodies = role.handlers.filter((handler) => component.handlers.includes(handler.name)).map(({ body }) => body);
-  const mayContinue = role.opaque.length > 0 || bodies.some((body) => body?.opaque.length !== 0);
+  const mayContinue =
+    role.opaque.length > 0 || role.omitted !== undefined || bodies.some((body) => body?.opaque.length !== 0);
   const continues = bodies.some((body) => body?.continues !== undefined) ? "true" : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,

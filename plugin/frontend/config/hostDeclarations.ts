@@ -8,7 +8,12 @@ declare class TextDecoder { decode(bytes: Uint8Array): string }
 declare class URL {
   constructor(text: string, base?: string); toString(): string; toJSON(): string;
   href: string; origin: string; protocol: string; username: string; password: string; host: string; hostname: string;
-  port: string; pathname: string; search: string; hash: string;
+  port: string; pathname: string; search: string; hash: string; readonly searchParams: URLSearchParams;
+}
+declare class URLSearchParams {
+  constructor(query?: string | Record<string, string>); toString(): string;
+  get(name: string): string | null; getAll(name: string): string[]; has(name: string): boolean;
+  set(name: string, value: string): void; append(name: string, value: string): void; delete(name: string): void;
 }
 interface Buffer extends Uint8Array {
   toString(encoding?: string): string; equals(other: Uint8Array): boolean; compare(other: Uint8Array): number;
@@ -31,6 +36,7 @@ declare var process: {
 declare var crypto: { randomUUID(): string; getRandomValues<T extends Uint8Array>(array: T): T };
 declare namespace NodeJS { interface Timeout { ref(): this; unref(): this; refresh(): this; close(): this } }
 declare function setTimeout<A extends unknown[]>(f: (...args: A) => void, milliseconds?: number, ...args: A): NodeJS.Timeout;
+declare function setTimeout(f: (_: void) => void, milliseconds?: number): NodeJS.Timeout;
 declare function setInterval(f: () => void, milliseconds?: number): NodeJS.Timeout;
 declare function setImmediate(f: () => void): NodeJS.Timeout;
 declare function clearTimeout(timer: unknown): void;
@@ -50,7 +56,7 @@ declare module "node:crypto" {
   export function randomUUID(): string;
   export function randomInt(max: number): number;
   export function randomBytes(size: number): Buffer;
-  export function randomInt(limit: number): number;
+  export function randomInt(min: number, max: number): number;
   interface Hash { update(data: string | Uint8Array): Hash; copy(): Hash; digest(): Buffer; digest(encoding: string): string }
   export function createHash(name: string): Hash;
   export function createHmac(name: string, key: string | Uint8Array): Hash;

@@ -119,6 +119,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     members,
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
+    ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),

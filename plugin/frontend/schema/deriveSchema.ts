@@ -64,6 +64,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       external: role.external,
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
       ...(rest && { rest }),
+      ...(role.omitted && { omitted: role.omitted }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
     };
@@ -87,6 +88,7 @@ function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): 
     effect.roles.includes(receiver.role);
   return (
     role.opaque.length > 0 ||
+    role.omitted !== undefined ||
     role.handlers.some(({ body }) => body === undefined || body.opaque.length > 0 || body.effects.some(isUnproven))
   );
 }

@@ -259,9 +259,9 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
 /** Tests whether an opaque-code refusal merely repeats a language error, which gives the better reason. */
 function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
   const isOpaque = code === "RVN212" || code === "RVN315";
-  // A socket or a file is reported where it is opened, but is opaque where it is used.
+  // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
   const repeats = (one: Diagnostic): boolean =>
-    one.code === "RVN103" || contains(span, one.span) || contains(one.span, span);
+    one.code === "RVN103" || one.code === "RVN122" || contains(span, one.span) || contains(one.span, span);
   return isOpaque && language.some((one) => one.severity === "error" && repeats(one));
 }
 

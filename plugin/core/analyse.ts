@@ -20,6 +20,7 @@ import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
 import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/results.ts";
+import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
 import { observe } from "./memory/observe.ts";
@@ -535,6 +536,7 @@ function activate(
   const method = load(run, self, run.constant(handler.variant?.message ?? handler.name));
   run.variant = handler.variant;
   run.instruction = handler;
+  run.storesFunctions = true;
   [run.traces, run.discards, run.awaits] = [traces, handler.replies !== true, true];
   try {
     const result = call(
@@ -546,11 +548,12 @@ function activate(
     );
     run.awaits = false;
     if (handler.replies === true) reply(run, result);
+    [run.traces, run.discards] = [false, false];
+    runStoredFunctions(run);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
   }
-  [run.traces, run.discards] = [false, false];
   accountForUntracked(run);
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);

@@ -330,6 +330,8 @@ export interface HandlerBody {
   readonly sinks?: readonly string[];
   /** The first timer or request whose continuation may outlive the activation. It is volatile state of the component. */
   readonly continues?: Span;
+  /** Each such continuation is a stored function, which needs no loader. */
+  readonly onlyStoresFunctions?: true;
   /** The writes in the callbacks of `setTimeout` and its relatives, with the call that starts the timer. */
   readonly timedWrites?: readonly { readonly timer: Span; readonly write: Span }[];
   readonly opaque: readonly OpaqueConstruct[];

@@ -1,5 +1,5 @@
 /** The replacements for the globals and the members of Node's modules that Riven's loaders bind. */
-import { randomBytes } from "node:crypto";
+import { randomBytes, randomInt } from "node:crypto";
 import { isProxy } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { isView, rawOf } from "../state/membraneViews.ts";
@@ -128,6 +128,17 @@ const HostedDate: DateConstructor = new Proxy(Date, {
 
 const crypto = {
   randomUUID: (): string => running().inputs.draw("uuid", 0, running().drawTest),
+  randomInt(...bounds: [number] | [number, number]): number {
+    if (bounds.some((bound) => typeof bound === "function"))
+      throw new TypeError("randomInt cannot take a callback in a handler.");
+    const [first, second] = bounds;
+    const [min, max] = second === undefined ? [0, first] : [first, second];
+    // Node's function throws the error for invalid bounds.
+    if (![min, max].every(Number.isSafeInteger) || max <= min || max - min >= 2 ** 48) return randomInt(min, max);
+    // The range is less than 2 ** 48, so the remainder of 128 bits has no noticeable bias.
+    const drawn = BigInt(`0x${Buffer.from(running().inputs.draw("bytes", 16)).toString("hex")}`);
+    return min + Number(drawn % BigInt(max - min));
+  },
   randomBytes(size: number, callback?: unknown): Buffer {
     if (callback !== undefined) throw new TypeError("randomBytes cannot take a callback in a handler.");
     // Node's function throws the error for an invalid size.

@@ -96,9 +96,12 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
         .filter((one) => nodeOfProcess(one) === nodeOfProcess(described))
         .map((one) => [one.name, one.instances]),
     );
-  // Siblings that disagreed about the node's processes would misread each other's reports.
+  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their time zone.
   const base = contractOfCluster(deployment, file, node.role, options.build);
-  const contract = { ...base, build: digest([base.build, siblingsIn(file)]) };
+  const contract = {
+    ...base,
+    build: digest([base.build, siblingsIn(file), Intl.DateTimeFormat().resolvedOptions().timeZone]),
+  };
   const address = parseAddress(described.address);
   const directory = new ProcessDirectory(options.data, deployment, file, described, instances);
   let monitor: Monitor | undefined;

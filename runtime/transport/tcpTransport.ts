@@ -424,7 +424,7 @@ export class TcpTransport implements Transport {
     if (link.peer.kind === "sibling" && contract.build !== this.#options.contract.build)
       refuse(
         connection,
-        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations`,
+        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations, or different time zones`,
       );
     const problem = testimony && this.#options.witness?.hear(name, testimony);
     if (problem !== undefined) {

@@ -61,7 +61,7 @@ const PRELUDE = [
   'if (typeof member === "function" && (path[0] === "util/types" || /deep|^(inspect|format\\w*|serialize)$/i.test(String(name)))) return $riven.viewing(member);',
   'if (name === "default" && member) return $rivenModule(member, ...path);',
   'if (name === "performance") return $rivenModule(member, ...path, name);',
-  'if (typeof member !== "function" || !/^(random(UUID|Bytes)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
+  'if (typeof member !== "function" || !/^(random(UUID|Bytes|Int)|now|(set|clear)(Timeout|Interval|Immediate))$/.test(String(name)))',
   'return typeof member === "function" && (path.length > 1 || module === globalThis.crypto) ? member.bind(module) : member;',
   "return new Proxy(member, { apply: (_, self, args) =>",
   "([...path, name].reduce((scope, step) => scope?.[step], $riven.scope.rivenModules) ?? member).apply(module, args) }); } });",
@@ -157,7 +157,7 @@ export function withCheapNames(code: string): string {
 function bindImports(code: string): string {
   let count = 0;
   return code
-    .replaceAll(/^export \* from ("(?:node:)?crypto");$/gm, "$& export { randomUUID, randomBytes } from $1;")
+    .replaceAll(/^export \* from ("(?:node:)?crypto");$/gm, "$& export { randomUUID, randomBytes, randomInt } from $1;")
     .replaceAll(EXPORT, (text, clause: string, specifier: string, module: string) => {
       const local = `$rivenImport${String(count++)}`;
       const names = [...clause.matchAll(/([\w$*]+)(?: as ([\w$]+))?/g)].map(([, own, exported = own], i) => ({

@@ -48,16 +48,18 @@ const CONVERSIONS: ReadonlySet<string> = new Set(["toString", "valueOf", "toJSON
 export function hasConversion(object: Local | HeapObject): boolean {
   const converts = ({ properties }: HeapObject): boolean =>
     [...properties.keys()].some((name) => CONVERSIONS.has(name));
-  // The text of an error consists of its `name` and `message`, which a prototype may compute.
-  const computesText = ({ properties }: HeapObject): boolean =>
-    [...properties].some(([name, { objects }]) =>
-      objects.some(({ kind }) => kind === "accessor" || name === "name" || name === "message"),
-    );
   if (typeof object.prototype !== "object") return false;
   const ordinary = prototypesOf(object);
   if (ordinary !== undefined) return ordinary.some(converts);
   const ofError = prototypesOf(object, (base) => base?.endsWith("Error") === true);
   return ofError?.some((one) => converts(one) || computesText(one)) !== false;
+}
+
+/** The text of an error consists of its `name` and `message`, which a prototype may compute. */
+export function computesText({ properties }: HeapObject): boolean {
+  return [...properties].some(([name, { objects }]) =>
+    objects.some(({ kind }) => kind === "accessor" || name === "name" || name === "message"),
+  );
 }
 
 export function hasAccessor(object: Local | HeapObject): boolean {

@@ -42,6 +42,8 @@ export type Callee =
   /** The result of `pure(f)` or `injective(f)`. */
   | { readonly kind: "trusted"; readonly inner: Value; readonly injective: boolean; readonly result: Type }
   | { readonly kind: "resolver"; readonly target: HeapObject; readonly rejects: boolean }
+  /** A closure that a handler has stored; see `storedFunctions.ts`. */
+  | { readonly kind: "stored"; readonly cell: HeapObject }
   | { readonly kind: "send"; readonly message: string };
 
 /** Facts that hold once they have been observed. */
@@ -62,6 +64,12 @@ export type Flag =
   | "tested"
   /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */
   | "mayBeBuffer"
+  /** It is one of the kinds of any plain data, and may hold any plain data. */
+  | "untyped"
+  /** It is an array of that sort, and its elements include properties with other names than indices. */
+  | "named"
+  /** It is the cell of a stored function, and some caller uses the result. */
+  | "used"
   /** It stands for at most one object of each node. */
   | "single";
 
@@ -177,13 +185,14 @@ export class Heap {
   }
 
   /** Returns the type of all plain data. Objects of one `key` are distinct from all others. */
-  anyData(key: string, origin: Origin): Type {
+  anyData(key: string, origin: Origin, isJson = false): Type {
     const created: HeapObject[] = [];
-    const objects = (["record", "array", "map", "set", "bytes"] as const).map((kind) =>
+    const objects = (["record", "array", ...(isJson ? [] : (["map", "set", "bytes"] as const))] as const).map((kind) =>
       this.object(`${key} any ${kind}`, kind, origin, (object) => created.push(object)),
     );
     const date = this.object(`${key} any date`, "instance", origin, (object) => (object.prototype = "Date"));
-    const type = { bits: PRIMITIVE, objects: [...objects, date] };
+    for (const { flags } of [...objects, date]) flags.add("untyped");
+    const type = { bits: PRIMITIVE, objects: isJson ? objects : [...objects, date] };
     for (const object of created) {
       if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
       if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);
@@ -232,7 +241,8 @@ export class Heap {
     const extra = object.flags.has("open") ? this.anyData("undeclared", "message") : NOTHING;
     if (name === undefined)
       return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
-    const isIndex = object.kind === "record" || object.kind === "function" || INDEX.test(name);
+    const isIndex =
+      object.kind === "record" || object.kind === "function" || object.flags.has("named") || INDEX.test(name);
     const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
     // Removing an element of an array sets ABSENT in its properties, so the elements need not supply that bit.
     return isIndex ? union(declared, present(object.elements)) : declared;

@@ -34,7 +34,7 @@ export function callAsync(
 }
 
 export function startedBy(phase: "module" | "constructor"): string {
-  return `a timer or an async function that the ${phase} starts; instead, start it in an \`@OnStart()\` method`;
+  return `a timer or an async function that the ${phase} starts; instead, make a periodic task an \`@Every()\` method, and start any other in an \`@OnStart()\` method`;
 }
 
 /** Calls a function that `new Promise` has passed to its executor. */

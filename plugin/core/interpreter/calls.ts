@@ -17,6 +17,7 @@ import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
 import { callNamed, callTrusted, isImmutable } from "./namedCalls.ts";
+import { callStored } from "./storedFunctions.ts";
 
 function calleeOf(one: Case): Callee | undefined {
   if (one.kind === "data") return one.objects[0]?.callee;
@@ -50,6 +51,20 @@ function eachCallee(
 }
 
 export function call(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given): Value {
+  const objects = objectsOf(run, receiver);
+  if (objects.length < 2 || !objects.some(({ flags, kind }) => kind === "array" && flags.has("untyped")))
+    return callOn(run, inline, value, receiver, args);
+  // The kind of any data decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
+  const { discards, awaits } = run;
+  return dispatch(run, receiver, (one) => {
+    [run.discards, run.awaits] = [discards, awaits];
+    return (bitsOf(run.refine(value)) & ~NULLISH) === 0
+      ? run.fail("the value may not be a function, and then this throws")
+      : callOn(run, inline, value, one, args);
+  });
+}
+
+function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given): Value {
   return eachCallee(run, value, [receiver, ...allArguments(args)], (callee, one) => {
     const self = run.refine(receiver);
     const name = one.kind === "data" ? one.objects[0]?.name : undefined;
@@ -58,6 +73,8 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
         return send(run, callee.message, self, args);
       case "resolver":
         return one.kind === "data" ? callResolver(run, callee, one, argumentAt(run, args, 0)) : run.never;
+      case "stored":
+        return callStored(run, callee.cell, args);
       case "library":
         return callRow(run, inline, callee.name, callee.row, self, args);
       case "trusted":

@@ -26,7 +26,7 @@ export function isQuiet(events: readonly Event[], { born }: Mark): boolean {
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
     // A term gives the content of an argument, and not its identity.
-    return !["effect", "read", "opaque", "input", "continues", "comparison"].includes(event.kind);
+    return !["effect", "read", "opaque", "input", "continues", "comparison", "zone"].includes(event.kind);
   });
 }
 

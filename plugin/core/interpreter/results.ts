@@ -88,6 +88,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   return {
     ...(continues && { continues, timedWrites: timedWrites(run) }),
+    ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(staleCheck && { staleCheck }),
     ...(undoneWrite && { undoneWrite }),
     ...(untracked.length > 0 && { untracked }),
@@ -233,7 +234,7 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
 function timedWrites({ events }: Activation): NonNullable<HandlerBody["timedWrites"]> {
   const timers: Span[] = [];
   return events.flatMap((event) => {
-    if (event.kind === "continues") timers.push(event.span);
+    if (event.kind === "continues" && event.stored === undefined) timers.push(event.span);
     const writes = event.kind === "touch" ? event.writes : event.kind === "effect" && event.action.kind === "write";
     const timer = writes && timers.find((one) => [...event.stack, event.span].some((span) => contains(one, span)));
     return timer ? [{ timer, write: event.span }] : [];

@@ -14,7 +14,7 @@ export interface StaleCheck {
 
 /**
  * A handler that writes the field before it waits has claimed it, and one that tests it again has noticed. Neither counts, nor
- * does one that tests the cell that it has just written.
+ * does one that tests the cell that it has just written, or that has first waited for its turn at a lock.
  */
 export function findStaleCheck({ events, terms }: Activation): StaleCheck | undefined {
   if (!events.some(({ kind }) => kind === "continues")) return undefined;
@@ -36,6 +36,7 @@ export function findStaleCheck({ events, terms }: Activation): StaleCheck | unde
     );
     const [read] = between;
     if (read === undefined || wait === undefined || between.some((event) => writes(event, field))) continue;
+    if (events.slice(0, start).some((event) => event.kind === "wait" && event.isQueued)) continue;
     const earlier = events.slice(events.slice(0, start).findLastIndex(({ kind }) => kind === "wait") + 1, start);
     if (read.kind === "read" && earlier.some((event) => writesCell(event, read.access.cell))) continue;
     return { field, read: read.span, wait: wait.span, write: write.span };

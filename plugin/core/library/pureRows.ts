@@ -36,7 +36,13 @@ const regexp = is("regexp");
 const pattern = is(...PRIMITIVE_TYPES, "regexp");
 /** A length that comes from a message could exceed every limit, so only small constants count as safe. */
 const smallLength = between(0, 2 ** 20);
+/** Every build of Node has these locales. It may replace another one by that of the machine. */
+export const ENGLISH: readonly string[] = ["en", "en-US"];
+const english = oneOf(...ENGLISH);
 const getter = (result: Result): PureRow => pure(result, always, { getter: true });
+
+const FLAGS = ["", "g", "i", "m", "s", "u", "gi", "ig", "gm", "gu", "iu"];
+const EXPRESSIONS = FLAGS.map((flags) => ({ instance: "regexp", flags }));
 
 const STRING = "String.prototype.";
 const STRINGS: Entries = [
@@ -58,7 +64,7 @@ const STRINGS: Entries = [
     STRING,
     "localeCompare",
     pure("number", takes(string, primitive, oneOf("en"), absent), {
-      applies: takes(anything, anything, oneOf("en", "en-US")),
+      applies: takes(anything, anything, english),
     }),
   ),
   ...rows(STRING, "search", pure("number", takes(string, regexp))),
@@ -94,6 +100,15 @@ const STRINGS: Entries = [
     pure("string", takes(string, either(primitive, globalRegExp), primitive), {
       rewinds: true,
       withCallback: "$replaceAll",
+    }),
+  ),
+  ...rows(
+    "new ",
+    "RegExp",
+    pure(EXPRESSIONS, undefined, {
+      applies: (receiver, args) =>
+        args !== undefined && takes(anything, primitive, either(absent, oneOf(...FLAGS)))(receiver, args),
+      narrow: (_, args) => EXPRESSIONS.filter(({ flags }) => flags === (args?.[1]?.constant?.value ?? "")),
     }),
   ),
   ...rows("RegExp.prototype.", "test", pure("boolean", takes(regexp, primitive), { stateful: true })),
@@ -136,6 +151,11 @@ const NUMBERS: Entries = [
   ...rows("BigInt.", "asIntN asUintN", pure("bigint", takes(anything, smallLength, bigint))),
   ...rows("BigInt.prototype.", "valueOf", pure("bigint", takes(bigint))),
   ...rows("BigInt.prototype.", "toString", pure("string", takes(bigint, radix))),
+  ...rows(
+    "",
+    "Number.prototype.toLocaleString BigInt.prototype.toLocaleString",
+    pure("string", undefined, { applies: takes(anything, english) }),
+  ),
   ...rows("", "Boolean", pure("boolean", always, { compares: true })),
   ...rows("Boolean.prototype.", "valueOf", pure("boolean", takes(is("boolean")))),
   ...rows("Boolean.prototype.", "toString", pure("string", takes(is("boolean")))),
@@ -148,7 +168,7 @@ const DESCRIBED_TYPES: ReadonlySet<string> = new Set([...CLONED_TYPES, "cycle", 
 const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
 const DATA: Entries = [
-  ...rows("JSON.", "parse", pure(["data", "string", "number", "boolean", "null"])),
+  ...rows("JSON.", "parse", pure(["json", "string", "number", "boolean", "null"])),
   ...rows(
     "JSON.",
     "stringify",
@@ -215,6 +235,8 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
   ];
 }
 
+const QUERY = { instance: "URLSearchParams" };
+const FORMAT = "Intl.NumberFormat";
 const INSTANCES: Entries = [
   ...typedArray("Uint8Array", "bytes", "bytes", "number"),
   ...[
@@ -233,7 +255,7 @@ const INSTANCES: Entries = [
     const indexed = kind.startsWith("Big") ? "bigint" : "number";
     return typedArray(instance, instance, { instance, indexed }, indexed);
   }),
-  ...rows("", "TextEncoder TextDecoder URL", { class: "namespace" }),
+  ...rows("", `TextEncoder TextDecoder URL URLSearchParams Intl ${FORMAT}`, { class: "namespace" }),
   ...rows("new ", "TextEncoder", pure({ instance: "TextEncoder" }, always)),
   ...rows("TextEncoder.prototype.", "encode", pure("bytes", takes(is("TextEncoder"), primitive))),
   // Options would make a decoder throw for malformed bytes, or keep state between calls.
@@ -256,14 +278,42 @@ const INSTANCES: Entries = [
     getter("string"),
   ),
   ...rows("URL.prototype.", "toString toJSON", pure("string", takes(is("URL")))),
+  ...rows("URL.prototype.", "searchParams", pure(QUERY, undefined, { getter: true, changes: true })),
+  ...rows("new ", "URLSearchParams", pure(QUERY)),
+  ...rows("URLSearchParams.prototype.", "get", pure(["string", "null"])),
+  ...rows("URLSearchParams.prototype.", "getAll", pure("strings")),
+  ...rows("URLSearchParams.prototype.", "has", pure("boolean")),
+  ...rows("URLSearchParams.prototype.", "toString", pure("string")),
+  ...rows("URLSearchParams.prototype.", "set append delete", pure("undefined", undefined, { changes: true })),
+  ...rows("new ", FORMAT, pure({ instance: FORMAT }, undefined, { applies: takes(anything, english) })),
+  // The method is bound to its instance, so another receiver would not describe the call.
+  ...rows(FORMAT, ".prototype.format", pure("string", takes(is(FORMAT), primitive), { applies: takes(is(FORMAT)) })),
 ];
 
 const date = is("Date");
-/** A text without an offset, and a list of calendar fields, are read in the local time zone. */
 const takesInstant: Test = (receiver, args) =>
-  args?.length === 1 && takes(anything, is("number", "Date"))(receiver, args);
-export const NEW_DATE: PureRow = pure({ instance: "Date" }, always, { applies: takesInstant });
+  args?.length === 1 && takes(anything, is(...NUMERIC_TYPES, "Date"))(receiver, args);
+/** Any other text is read in the local time zone, or may be. */
+const isUniversal = ({ constant }: Operand): boolean =>
+  typeof constant?.value === "string" &&
+  /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])(?:T[\d:.]+Z)?$/.test(constant.value);
+export const NEW_DATE: PureRow = pure({ instance: "Date" }, always, {
+  applies: takesInstant,
+  zoned: (_, [first] = []) => first?.types.has("string") === true && !isUniversal(first),
+});
 const DATES: Entries = [
+  ...rows(
+    "Date.",
+    "parse",
+    pure("number", takes(anything, primitive), {
+      zoned: (_, [first] = []) => first === undefined || !isUniversal(first),
+    }),
+  ),
+  ...rows(
+    "Date.prototype.set",
+    "Time UTCFullYear UTCMonth UTCDate UTCHours UTCMinutes UTCSeconds UTCMilliseconds",
+    pure("number", undefined, { changes: true }),
+  ),
   ...rows("Date.", "UTC", pure("number", takesAll(anything, numeric))),
   ...rows(
     "Date.prototype.",

@@ -22,7 +22,9 @@ export type Result =
   | "buffer"
   /** Fresh plain data of any shape, which shares no object with the arguments. */
   | "data"
-  /** The same, but a record at the top. */
+  /** The same, but only records and arrays. */
+  | "json"
+  /** Fresh plain data with a record at the top. */
   | "record"
   /** The array that a regular expression yields, with `index`, `input` and `groups`. */
   | "match"
@@ -30,9 +32,9 @@ export type Result =
   | "matches"
   /**
    * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those rows are
-   * all pure, so the object is immutable. A typed array other than `Uint8Array` is also `indexed`.
+   * all pure, so only one that `changes` alters the object. A typed array other than `Uint8Array` is also `indexed`, and a regular expression has `flags`.
    */
-  | { readonly instance: string; readonly indexed?: "number" | "bigint" };
+  | { readonly instance: string; readonly indexed?: "number" | "bigint"; readonly flags?: string };
 
 /** What the analysis knows about the receiver or an argument of a call. */
 export interface Operand {
@@ -90,6 +92,13 @@ export interface PureRow {
    * `stateful` member or a store can reach the same expression.
    */
   readonly rewinds?: true;
+  /**
+   * The member also changes its receiver, which must be an instance that this code has created. An object that it returns is
+   * a part of the receiver.
+   */
+  readonly changes?: true;
+  /** Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never */
+  readonly zoned?: Test;
   /** The model that applies instead if an argument is a function, as for `replace`. */
   readonly withCallback?: string;
   /** The name in terms. @defaultValue `.name` for a method or getter, and otherwise the name of the row */
@@ -114,6 +123,8 @@ export interface InputRow {
   readonly bits?: number | "per byte";
   /** The member applies this row to its arguments, and takes the input only in place of missing ones, as `new Date` does. */
   readonly applied?: PureRow;
+  /** The member takes up to two numbers, which limit the result, and throws if they leave no choice. */
+  readonly bounded?: true;
 }
 
 /** A member whose behaviour is the TypeScript function of the same name in `models.ts`. */

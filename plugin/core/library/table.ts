@@ -80,6 +80,7 @@ const OUTSIDE: Entries = [
   ...rows("new ", "Date", { class: "input", source: "clock", result: "number", applied: NEW_DATE }),
   ...rows("Math.", "random", { class: "input", source: "random", result: "number", bits: 52 }),
   ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
+  ...rows("crypto#", "randomInt", { class: "input", source: "random", result: "number", bounded: true }),
   ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
   ...rows("console.", "log info warn error debug trace dir table group groupEnd assert", { class: "sink" }),
 ];
@@ -111,7 +112,8 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
 ]);
 
 /** The exports of Node's modules that are globals too. */
-const GLOBAL_EXPORTS = /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(?=URL$)|util#(?=Text(?:En|De)coder$))/;
+const GLOBAL_EXPORTS =
+  /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(?=URL(?:SearchParams)?$)|util#(?=Text(?:En|De)coder$))/;
 
 /** Returns the one name under which the table knows a value. The default export of a module of Node is the module. */
 export function canonicalName(name: string): string {

@@ -118,15 +118,17 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
+  /** A result depends on the time zone of the node. */
+  | { readonly kind: "zone" }
   /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
   | { readonly kind: "progress"; readonly born: number }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
-  /** A timer has been started, or a request sent. */
-  | { readonly kind: "continues" }
-  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. */
-  | { readonly kind: "wait"; readonly guard: Guard; until?: number }
+  /** A timer has been started, a request sent, or a function stored. */
+  | { readonly kind: "continues"; readonly stored?: StoredFunction }
+  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
+  | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
   | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
   | {
       readonly kind: "assign";
@@ -169,6 +171,14 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   /** An access to a mutable object whose path is unknown. */
   | { readonly kind: "touch"; readonly objects: readonly HeapObject[]; readonly writes: boolean; readonly guard: Guard }
 );
+
+export interface StoredFunction {
+  readonly object: Local;
+  /** Has the arguments of all calls as properties, their results as `elements`, and their exceptions as `keys`. */
+  readonly cell: HeapObject;
+  /** The function as the heap describes it. */
+  readonly stored: HeapObject;
+}
 
 /** A variable at the beginning of a statement, with the local objects that it reaches. */
 export interface Snapshot extends Omit<TracedVariable, "changed"> {
@@ -230,6 +240,8 @@ export class Activation {
   inFunction = false;
   /** The execution is an attempt that is taken back if it meets an opaque construct, so nothing escapes. */
   speculates = false;
+  /** The execution will run the functions that it stores; see `runStoredFunctions`. */
+  storesFunctions = false;
   /** The execution records a trace. */
   traces = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */

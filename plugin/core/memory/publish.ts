@@ -107,10 +107,11 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   const { run, mode, seen } = walk;
   const { site, stored } = object;
   const type = pointerTo(site);
+  if (run.storesFunctions && mode === "store" && isStorable(object)) return storeFunction(run, object);
   if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
     escape(run, [{ kind: "local", object }], [], { why: "a stored function", span: run.span, reported: true });
     return run.giveUp(
-      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class or the \`resolve\` of a promise`,
+      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class, or an arrow function that no loop has created`,
     );
   }
   run.noteRead(stored);
@@ -156,6 +157,28 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   if (mode === "store" && (isElsewhere || walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true))
     share(run, type);
   return type;
+}
+
+function isStorable({ closure, log, scope }: Local): boolean {
+  const code = closure?.code();
+  return code?.kind === "arrow" && code.rest === undefined && log.length === 0 && scope === undefined;
+}
+
+/** Describes a closure by a cell for its arguments and results. `runStoredFunctions` executes it later. */
+function storeFunction(run: Activation, object: Local): Type {
+  const key = String(object.site.id);
+  const cell = run.heap.object(`${key} calls`, "record", "handler");
+  const stored = run.heap.object(
+    `${key} stored`,
+    "function",
+    "handler",
+    (one) => (one.callee = { kind: "stored", cell }),
+  );
+  object.sealed = true;
+  run.heap.flag(object.site, "copied");
+  run.inexact("a function that is stored, and may run in a later activation");
+  run.record({ kind: "continues", stored: { object, cell, stored } });
+  return pointerTo(stored);
 }
 
 function isDescribed({ run, seen }: Walk, object: Local): boolean {

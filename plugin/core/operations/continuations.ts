@@ -3,7 +3,7 @@
  * for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the variables
  * and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
-import type { Callee, HeapObject } from "../domain/heap.ts";
+import { reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
 import type { ContinuationPrimitive } from "../library/row.ts";
@@ -49,7 +49,8 @@ export function awaitValue(run: Activation, value: Value): Value {
 function outcomeOf(run: Activation, one: Data): Value {
   query(run, one, { aspect: "value", type: one, pure: (term) => term });
   losePlaces(run, one);
-  run.record({ kind: "wait", guard: run.guard });
+  const isQueued = one.place !== undefined || one.objects.some((object) => heldByRole(run, object));
+  run.record({ kind: "wait", guard: run.guard, isQueued });
   run.mayThrow("the promise may be rejected");
   const values = one.objects.map(({ elements }) => elements).reduce(union);
   const reasons = one.objects.map(({ keys }) => keys).reduce(union);
@@ -62,6 +63,10 @@ function outcomeOf(run: Activation, one: Data): Value {
     run.exit(undefined, held(run, reasons), run.span);
     return run.never;
   });
+}
+
+function heldByRole({ instance: { root } }: Activation, object: HeapObject): boolean {
+  return root !== undefined && object.flags.has("shared") && reachable([root]).has(object);
 }
 
 /** Adds a value, which is no promise, or a reason to the outcomes of a promise. */

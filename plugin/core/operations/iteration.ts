@@ -245,7 +245,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   if (view?.mode === "own" && isError(one))
     return unknownSource(run, unanalysed(run, "the properties of an error", [one]));
   if (view?.mode === "own" && kind !== "record" && !hasElements) {
-    return kind === undefined || kind === "map" || kind === "set"
+    return kind === undefined || kind === "map" || kind === "set" || first?.prototype === "Date"
       ? undefined
       : unknownSource(run, unanalysed(run, "the properties of a value that is not plain data", [one]));
   }
@@ -254,7 +254,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   if (view?.mode !== "own" && !isIterable) {
     if (kind !== undefined || view !== undefined) {
       const prototype = one.kind === "local" ? one.object.prototype : first?.prototype;
-      if (view !== undefined || prototype !== "Object")
+      if (view !== undefined || (prototype !== "Object" && prototype !== "Date"))
         return unknownSource(run, unanalysed(run, "a loop over something that is not a collection", [one]));
     }
     run.fail("the value may not be iterable, and then this throws");

@@ -43,6 +43,15 @@ function functionObject(run: Activation, key: string, callee: Callee): Data {
   return run.data(run.terms.pure(key, []), pointerTo(object));
 }
 
+/** What to write in place of the common members that have no row. */
+const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
+  ["Error.stack", "pass the error or its stack to the log as an argument of its own"],
+  ["Symbol", "use a string as a marker, and a method that returns an array as an iterator"],
+  ["WeakMap", "keep the value in a property of the object"],
+  ["WeakSet", "use a `Set` of ids"],
+  ["Object.getPrototypeOf", "copy an instance with `new`"],
+]);
+
 /** Returns the value of a name from outside the program. */
 export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
@@ -50,9 +59,10 @@ export function libraryValue(run: Activation, given: string): Data {
   if (row?.class === "constant") return run.constant(row.value);
   if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
   const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".");
+  const instead = ALTERNATIVES.get(own);
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\`; wrap a logger or a metric in \`sink\``
-    : `\`${own}\`, which is not known to be a function of the message and the state`;
+    : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
   return run.foreign({ why, span: run.span, reported: false, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
 }
 

@@ -19,10 +19,11 @@ import { bitsOf, isPrimitive, type Closure, type Data, type Reference, type Valu
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
-import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
 import type { HeapObject } from "../domain/heap.ts";
+import { runConversions, TO_PRIMITIVE } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
 export function checkKnown(run: Activation, value: Value): void {
@@ -79,13 +80,16 @@ export function operand(run: Activation, given: Value): Data {
   if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
   const contents = contentsOf(run, value);
   // A timer converts to its number, by which any code could clear it.
-  const code = [...contents.objects].some(({ kind }) => kind === "timeout") ? "a timer" : codeWithin(contents);
+  const { code, converts } = [...contents.objects].some(({ kind }) => kind === "timeout")
+    ? { code: "a timer", converts: false }
+    : runConversions(run, contents, TO_PRIMITIVE);
   const term =
     code === undefined ? operandTerm(run, value, true) : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.
   if ([...contents.locals, ...contents.objects].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
     run.mayThrow("converting an object to a primitive may throw");
   }
+  if (converts) return run.data(run.terms.opaque("a conversion", [term]), primitive(PRIMITIVE));
   return run.data(term, primitive((bitsOf(value) & PRIMITIVE) | STRING));
 }
 

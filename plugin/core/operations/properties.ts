@@ -33,7 +33,7 @@ import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
-import { peek } from "../memory/observe.ts";
+import { observe, peek } from "../memory/observe.ts";
 import { escape, publish } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, libraryMember, libraryValue } from "./objects.ts";
@@ -60,13 +60,21 @@ function isIndexed(one: Case): boolean {
 }
 
 /** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
-function propertyKey(run: Activation, container: Case, given: Value): Data {
+function propertyKey(run: Activation, container: Case, given: Value, writes: boolean): Data {
   const key = operand(run, given);
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
   const name = nameOf(key);
   // A computed index may be negative or fractional, so such a constant may name the same property as any computed one.
   if (name !== undefined && isIndexed(container) && String(Number(name)) === name && !INDEX.test(name))
     return run.data(run.terms.opaque("a number that is no index", []), primitive(NUMBER));
+  // The declared type of any data may be a record, but the heap also has the other kinds.
+  const isUntyped =
+    container.kind === "data" &&
+    container.objects.every(
+      ({ flags, kind }) => flags.has("untyped") && (writes ? kind === "array" : kind !== "record"),
+    );
+  const isNamed = writes && kindOf(container) === "array" && name !== "length" && !INDEX.test(name ?? "0");
+  if (isUntyped && (isNamed || (name === undefined && !isNumber))) return anyName(run, container, key, writes);
   if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   if (kindOf(container) !== "record")
@@ -74,6 +82,20 @@ function propertyKey(run: Activation, container: Case, given: Value): Data {
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
+}
+
+/** Describes a name on a primitive, or on any data that is no record. It may be an index, `length` or another name. */
+function anyName(run: Activation, container: Data, key: Data, writes: boolean): Data {
+  const why = "a computed property name on a value that may be no record";
+  run.inexact(why);
+  if (container.objects.length > 0) query(run, container, { aspect: "order", type: container, pure: (term) => term });
+  if (writes) {
+    for (const object of writable(run, container))
+      for (const flag of ["named", "exotic"] as const) run.heap.flag(object, flag);
+    if (container.objects.length > 0) moveElements(run, container, [key.term], holes(run));
+    run.mayThrow("`length` throws for a value that is no length");
+  }
+  return run.data(run.terms.opaque(why, [key.term]), primitive(NUMBER | STRING));
 }
 
 function isSink(one: Case): boolean {
@@ -109,8 +131,12 @@ function access(
     required(run, object),
     (given) => {
       const one = located(run, given);
+      // A key from outside the program, such as a symbol, is the cause of whatever becomes of the object.
+      const outside = writes ? objectsOf(run, key).find(({ kind }) => kind === "foreign")?.escape : undefined;
+      if (outside !== undefined && run.phase === "module" && one.kind === "local")
+        run.heap.markEscaped(one.object.site, outside);
       const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
-      const name = cause === undefined ? propertyKey(run, one, key) : undefined;
+      const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
       if (name?.objects.length === 0) return operation(one, name);
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0) unanalysedQuietly(run, operands, result);
@@ -288,7 +314,7 @@ function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Valu
     if ((bits & STRING) === 0) return run.undefined;
     return run.data(
       name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name),
-      primitive(STRING | UNDEFINED),
+      primitive(STRING | UNDEFINED | (name === undefined && key.bits & STRING ? NUMBER : 0)),
     );
   }
   return (
@@ -411,6 +437,10 @@ function put(
   const [kind, name] = [kindOf(one), nameOf(key)];
   if (kind === undefined) return run.fail("a primitive has no properties to assign");
   if (kind === "array" && name === "length") return setLength(run, one, value);
+  if (prototypeOf(one) === "URL" && URL_PARTS.has(name ?? "")) {
+    run.mayThrow("a URL throws for some values");
+    return changeInstance(run, one, operand(run, value).term);
+  }
   const isElement = (kind === "array" || kind === "bytes") && (name === undefined || INDEX.test(name));
   if (!isElement && kind !== "record" && kind !== "function" && kind !== "accessor") {
     return unanalysed(run, "an assignment to a property of a value that is not a record", [one, value]);
@@ -453,6 +483,21 @@ function put(
       : undefined;
   const operation = amount === undefined ? (hint === "default" ? "putIfAbsent" : "set") : "increment";
   update(run, one, { key: key.term, name, operation, term: amount ?? term, value: stored });
+  return run.undefined;
+}
+
+const URL_PARTS: ReadonlySet<string> = new Set(
+  "href protocol username password host hostname port pathname search hash".split(" "),
+);
+
+/** Changes an instance of the library, such as a date. The runtime cannot undo that, so the state and messages are excluded. */
+export function changeInstance(run: Activation, one: Case, term: Term): Value {
+  const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
+  if (one.kind === "local" || one.place !== undefined || !one.objects.every(isOwn)) {
+    const why = "a change to a date or a URL that may belong to the state, a message or a module";
+    return unanalysed(run, `${why}; instead, change a copy, as in \`new Date(date)\``, [one]);
+  }
+  if (one.objects.length > 0) update(run, one, { operation: "set", term });
   return run.undefined;
 }
 
@@ -555,8 +600,15 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     if (kind === undefined && !own) return run.fail("`in` throws for a primitive");
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
-    if (isError(one)) return unanalysed(run, "a test for a property of an error", [one]);
-    if (!own && typeof prototypeOf(one) === "object") return unanalysed(run, "`in` on an instance of a class", [one]);
+    const isInstance = !own && typeof prototypeOf(one) === "object";
+    if ((isInstance || isError(one)) && (nameOf(name) === undefined || isRoot(run, one)))
+      return unanalysed(run, "this test for a property of an instance of a class", [one]);
+    const chain = (one.kind === "local" ? [one.object] : one.objects).flatMap((object) => prototypesOf(object) ?? []);
+    const mayInherit = isInstance && chain.some(({ properties }) => properties.has(nameOf(name) ?? ""));
+    if (isError(one) || (mayInherit && (bitsOf(inherited(run, one, name) ?? run.undefined) & UNDEFINED) !== 0)) {
+      run.inexact("a test for a property that an object may inherit");
+      return boolean(run, run.terms.opaque("an inherited property", [observe(run, one)]));
+    }
     if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, one, name) !== undefined))
       return run.constant(true);
     if (one.kind === "local")

@@ -3,7 +3,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { hasAccessor, prototypesOf } from "../domain/classes.ts";
-import { defaultPrototype, type HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -22,16 +22,18 @@ import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts
 import { between } from "../library/operands.ts";
 import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
-import { dispatch } from "../memory/dispatch.ts";
+import { dispatch, required } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
 import { liveEntries } from "../memory/locals.ts";
-import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { summarise } from "../memory/publish.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
+import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { noteComparison, unanalysed } from "./operators.ts";
-import { moveElements } from "./properties.ts";
+import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
+import { changeInstance, moveElements } from "./properties.ts";
 
 /** @param finish Builds the result from its possible kinds and its term. */
 export function callPure(
@@ -51,7 +53,12 @@ export function callPure(
   const each = "spread" in args ? { types: describe(run, args.spread).contents ?? new Set<string>() } : undefined;
   const objects = operands.filter((value) => !isPrimitive(value));
   const contents = objects.map((value) => contentsOf(run, value));
-  const code = row.compares === true ? undefined : contents.map(codeWithin).find((found) => found !== undefined);
+  const methods =
+    row.enumerates === true && objects.length === 1 && !isPrimitive(operands[0] ?? run.undefined)
+      ? ["toJSON"]
+      : CONVERSIONS;
+  const conversions = row.compares === true ? [] : contents.map((one) => runConversions(run, one, methods));
+  const code = conversions.find((one) => one.code !== undefined)?.code;
   const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
   if (code !== undefined) return unanalysed(run, `\`${short}\` applied to ${code}`, operands);
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
@@ -76,6 +83,10 @@ export function callPure(
   }
   // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
   for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
+  const isZoned = row.zoned?.(self, listed, each) === true;
+  // The constants of a module, and a `pure` function, must be the same for the senders.
+  if (isZoned && (run.phase !== "handler" || run.speculates))
+    return unanalysed(run, `${ZONED}; instead, write it with the suffix \`Z\`, or as a number`, operands);
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   const comparesObjects = row.compares === true && objects.length > 1;
   if (comparesObjects)
@@ -96,8 +107,53 @@ export function callPure(
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
     : terms.pure(row.term ?? (isMethod ? method : name.replace("#", ".")), observed);
-  return finish(run, row.narrow?.(self, listed) ?? row.result, term);
+  if (isZoned) {
+    run.inexact(ZONED);
+    run.record({ kind: "zone" });
+  }
+  const converts = conversions.some((one) => one.converts);
+  const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
+  const own = isZoned || converts ? terms.opaque(isZoned ? ZONED : "a conversion", [term]) : term;
+  const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
+  const result =
+    original === undefined ? finish(run, results, own) : run.data(own, cloneOf(run, summarise(run, original)));
+  if (row.changes === true) {
+    for (const part of objectsOf(run, result)) run.heap.markWritten(part, undefined);
+    dispatch(run, required(run, receiver), (one) => changeInstance(run, one, term), true);
+  }
+  return result;
 }
+
+/** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */
+const originals = new WeakMap<HeapObject, HeapObject>();
+
+/** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
+function cloneOf(run: Activation, type: Type): Type {
+  const { heap } = run;
+  const copyOf = (object: HeapObject): HeapObject => {
+    const original = originals.get(object) ?? object;
+    return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
+      originals.set(copy, original);
+      if (object.kind === "instance") copy.prototype = object.prototype;
+      for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
+      // A clone keeps the aliases and the cycles of its original.
+      copy.flags.add("shared");
+    });
+  };
+  const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
+  for (const object of reachable(type.objects)) {
+    const copy = copyOf(object);
+    for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()]))
+      heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
+    heap.add(copy, undefined, copied(object.elements));
+    heap.addKeys(copy, copied(object.keys));
+    for (const flag of ["open", "exotic", "untyped", "named"] as const)
+      if (object.flags.has(flag)) heap.flag(copy, flag);
+  }
+  return copied(type);
+}
+
+const ZONED = "a date that is parsed from a text, which may depend on the time zone";
 
 /** Takes a reading of the clock, or a draw. No replay supplies the inputs of a module, so those are not analysed. */
 export function callInput(run: Activation, member: string, row: InputRow, args: Given): Value {
@@ -109,11 +165,18 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
   if (applied !== undefined) return applied;
   if (run.phase === "module") return run.giveUp(`the result of \`${name}()\` from the top level of a module`);
   const isSized = row.bits === "per byte";
-  if ("spread" in args || (isSized ? second : first) !== undefined)
+  const hasOptions =
+    row.bounded === true ? !allArguments(args).every(isPrimitive) : (isSized ? second : first) !== undefined;
+  if ("spread" in args || hasOptions)
     return unanalysed(run, `\`${name}\` with options or a callback`, allArguments(args));
   const length = describe(run, first ?? run.undefined);
   const isConstant = between(0, 2 ** 16)(length);
   if (isSized && !isConstant) run.mayThrow(`\`${name}\` throws for some lengths`);
+  if (row.bounded === true) {
+    // The term of an input does not list the bounds, on which the result depends.
+    run.inexact(`\`${name}\`, whose result depends on its bounds`);
+    run.mayThrow(`\`${name}\` throws for some bounds`);
+  }
   const bits = row.bits === "per byte" ? (isConstant ? 8 * Number(length.constant?.value) : 0) : (row.bits ?? 0);
   const gives = row.result === "string" || row.result === "number" ? { gives: row.result } : {};
   const input = { source: row.source, name, bits, ...gives };
@@ -145,6 +208,11 @@ function typeOf(run: Activation, result: Result): Type {
         initialize?.(object);
       }),
     );
+  if (typeof result === "object" && result.flags !== undefined) {
+    // The pattern is not known, so it may have groups.
+    const regexp = { pattern: "(", flags: result.flags };
+    return pointerTo(run.site("regexp", result.flags, (object) => (object.regexp = regexp)));
+  }
   if (typeof result === "object") {
     return pointerTo(
       run.site("instance", result.instance, (object) => {
@@ -165,6 +233,8 @@ function typeOf(run: Activation, result: Result): Type {
       return pointerTo(run.site("bytes", "buffer", (object) => (object.prototype = "Buffer")));
     case "data":
       return run.heap.anyData(String(run.site("record", "data").id), run.phase);
+    case "json":
+      return run.heap.anyData(String(run.site("record", "json").id), run.phase, true);
     case "record": {
       const objects = typeOf(run, "data").objects.filter(({ kind }) => kind === "record");
       // A clone keeps the cycles of its original, so a write to the record may also change a part of it.
@@ -222,7 +292,7 @@ function describe(run: Activation, given: Value): Operand {
     value.kind === "local" &&
     value.object.kind === "instance" &&
     liveEntries(run, value.object).every(({ kind }) => kind === "put");
-  const isNow = value.kind === "data" && only?.prototype === "Date" && holdsNow(value.term);
+  const isNow = value.kind === "data" && only?.prototype === "Date" && !isWritten(only) && holdsNow(value.term);
   return {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,

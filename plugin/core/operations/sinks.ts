@@ -1,15 +1,17 @@
 /** The console, and the objects behind `sink`. Nothing that they receive is part of the history. */
+import { mapLeaves } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
-import { codeWithin, contentsOf, observe, peek } from "../memory/observe.ts";
+import { contentsOf, observe, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { allArguments, type Given } from "./arguments.ts";
+import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { libraryValue } from "./objects.ts";
-import { unanalysed } from "./operators.ts";
+import { objectsOf, unanalysed } from "./operators.ts";
 
 /** Wraps an object. Its code runs unobserved, so whatever it can reach must not be used in any other way. */
 export function createSink(run: Activation, name: string, args: Given): Value {
@@ -25,12 +27,18 @@ export function createSink(run: Activation, name: string, args: Given): Value {
 export function callSink(run: Activation, name: string, args: Given): Value {
   run.record({ kind: "sink" });
   // A value from outside the program, such as the stack of an error, holds no state.
-  const isOutside = (value: Value): boolean =>
-    value.kind === "data" && value.objects.every(({ kind }) => kind === "foreign");
-  for (const value of allArguments(args).filter((one) => !isPrimitive(one) && !isOutside(one))) {
+  const inside = (value: Value): Value =>
+    objectsOf(run, value).some(({ kind }) => kind === "foreign")
+      ? mapLeaves(run.terms, value, (leaf) =>
+          leaf.kind === "local" ? leaf : { ...leaf, objects: leaf.objects.filter(({ kind }) => kind !== "foreign") },
+        )
+      : value;
+  for (const value of allArguments(args)
+    .map(inside)
+    .filter((one) => !isPrimitive(one))) {
     const contents = contentsOf(run, value);
     // The wrapper copies data properties, and runs no code of the objects that it copies.
-    const code = name === SINK ? undefined : codeWithin(contents);
+    const code = name === SINK ? undefined : runConversions(run, contents, CONVERSIONS, true).code;
     if (code === undefined) observe(run, value);
     else unanalysed(run, `a log of ${code}`, [value]);
   }

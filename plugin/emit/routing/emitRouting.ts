@@ -151,8 +151,12 @@ function printComponent(
   );
   const bodies = role.handlers.filter((handler) => component.handlers.includes(handler.name)).map(({ body }) => body);
   const mayContinue =
-    role.opaque.length > 0 || role.omitted !== undefined || bodies.some((body) => body?.opaque.length !== 0);
-  const continues = bodies.some((body) => body?.continues !== undefined) ? "true" : mayContinue && '"unknown"';
+    role.opaque.length > 0 ||
+    role.omitted !== undefined ||
+    bodies.some((body) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
+  const continues = bodies.some((body) => body?.continues && !body.onlyStoresFunctions)
+    ? "true"
+    : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,

@@ -55,6 +55,7 @@ declare module "net" { export * from "node:net" }
 declare module "node:crypto" {
   export function randomUUID(): string;
   export function randomInt(max: number): number;
+  export function randomFillSync(bytes: Uint8Array): Uint8Array;
   export function randomBytes(size: number): Buffer;
   export function randomInt(min: number, max: number): number;
   interface Hash { update(data: string | Uint8Array): Hash; copy(): Hash; digest(): Buffer; digest(encoding: string): string }

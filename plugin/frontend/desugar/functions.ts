@@ -59,7 +59,7 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
 }
 
 function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): string | undefined {
-  if (node.asteriskToken !== undefined) return "a generator function";
+  if (node.asteriskToken !== undefined) return "a generator function; instead, collect the values in an array";
   if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
     return "a function that uses `arguments` or `eval`";
   }

@@ -8,6 +8,8 @@ import { roleDeclaration } from "./riven/roleDeclarations.ts";
 export interface NotPlain {
   /** A noun phrase, such as "a Date" or "a function". */
   readonly what: string;
+  /** Replaces the help of the diagnostic. */
+  readonly help?: string;
   readonly kind: "ref" | "identity" | "lattice" | "other";
   /** The property path, such as `["owner", "since"]`. `[]` denotes an element or value of a collection. */
   readonly path: readonly string[];
@@ -18,7 +20,7 @@ export interface NotPlain {
 const CONTAINERS = new Set(["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set", "ReadonlySet"]);
 const PLAIN_CLASSES = new Set(["Uint8Array", "Buffer", "Date"]);
 /** A volatile field may also hold these, which no log or message can. */
-const VOLATILE_CLASSES = /^(?:Promise|Timeout|Timer|Immediate|Function|\w*Error)$/;
+const VOLATILE_CLASSES = /^(?:Promise|Timeout|Timer|Immediate|Function|Console|\w*Error)$/;
 const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject"]);
 const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;
@@ -85,6 +87,8 @@ function search(
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+    if (/^(?:Big)?(?:Int|Uint|Float)\d+Array$/.test(name) && walk.use !== "message")
+      return { ...found(article(name)), help: "use an ordinary array, or a `Uint8Array`." };
     return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
   }
   const ownClass = symbol
@@ -96,7 +100,12 @@ function search(
     const { classes, foreignBase } = lineageOf(ownClass);
     const base = foreignBase?.getType().getSymbol()?.getName() ?? "";
     if (foreignBase !== undefined && !(walk.use === "volatile" && base.endsWith("Error")))
-      return found(`an instance of ${name}, a subclass of ${base}`);
+      return {
+        ...found(`an instance of ${name}, a subclass of ${base}`),
+        ...(CONTAINERS.has(base) && {
+          help: `keep the \`${base}\` in a property of \`${name}\`, instead of extending it.`,
+        }),
+      };
     if (walk.use === "message" && type.getProperties().some(isBehaviour))
       return found(`an instance of ${name}, which has methods`);
     if (walk.use === "message" && classes.some((node) => walk.tested.includes(node.getName() ?? "")))

@@ -30,6 +30,7 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   "crypto.getRandomValues": DRAWS,
   "crypto.subtle": { code: "RVN102", because: later },
   process: { code: "RVN102", because: machine },
+  "process.hrtime": { code: "RVN102", because: machine, help: "use `performance.now()`." },
   "process.stdout": { code: "RVN103", because: outside },
   "process.stderr": { code: "RVN103", because: outside },
   "process.stdin": { code: "RVN103", because: outside },

@@ -37,7 +37,7 @@ const clear = (timer?: Timeout): void => void timer?.close();
 
 const context = createContext(
   {
-    ...{ structuredClone, TextEncoder, TextDecoder, URL, crypto, performance, Buffer, atob, btoa },
+    ...{ structuredClone, TextEncoder, TextDecoder, URL, URLSearchParams, crypto, performance, Buffer, atob, btoa },
     ...{ setTimeout: start(false), setInterval: start(true), setImmediate: start(false) },
     ...{ clearTimeout: clear, clearInterval: clear, clearImmediate: clear },
   },

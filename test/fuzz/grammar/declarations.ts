@@ -9,6 +9,7 @@ export const MODULE: Declarations = {
   createHash: 'import { createHash } from "node:crypto";',
   createHmac: 'import { createHmac } from "node:crypto";',
   randomBytes: 'import { randomBytes } from "node:crypto";',
+  randomInt: 'import { randomInt } from "node:crypto";',
   timingSafeEqual: 'import { timingSafeEqual } from "node:crypto";',
   logger: "export const logger = sink(console);",
   Entry: "interface Entry { name: string; count: number; tags: string[]; note?: string }",
@@ -74,6 +75,11 @@ export const MODULE: Declarations = {
     set total(total: number) { this.#total = total; }
     add(x: number): number { return (this.#total += x); }
   }`,
+  Label: [
+    "class Label { constructor(readonly of: Entry) {} toString(): string { return this.of.name; } toJSON(): unknown { return this.of.tags; } }",
+    "class Label { constructor(readonly of: Entry) {} valueOf(): number { return this.of.count; } toJSON(): undefined {} }",
+    "class Label { constructor(readonly of: Entry) {} toString(): string { return String(this.of.count++); } }",
+  ],
   Refusal: `class Refusal extends Error {
     constructor(readonly code: number) { super("refused"); Object.setPrototypeOf(this, new.target.prototype); Error.captureStackTrace(this); }
   }`,
@@ -98,6 +104,7 @@ export const MEMBERS: Declarations = {
   limit: [
     "private limit = 2;",
     "constructor(private limit: number = 3) {}",
+    "private limit: number; constructor(make: () => number = () => LIMIT) { this.limit = make(); }",
     "private limit: number; constructor() { this.limit = LIMIT + 1; }",
   ],
   ...field("weights", "Map<string, number>", 'new Map([["a", 1], ["b", 2]])'),
@@ -157,6 +164,7 @@ export const MEMBERS: Declarations = {
   once: "private readonly once = new Once();",
   highest: "private readonly highest = new GrowMap<string, MaxReg<number>>(() => new MaxReg<number>(0));",
   shares: "private readonly shares = new GrowMap<string, Counter>(() => new Counter());",
+  ...field("callbacks", "Map<string, (x: number) => number>", "new Map()"),
   ...field("total", "number", "0"),
   ...field("last", "string", '"a"'),
   ...field("open", "boolean", "false"),

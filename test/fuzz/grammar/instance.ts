@@ -1,6 +1,6 @@
 /** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
 import { transformSync } from "@swc/core";
-import { createHash, createHmac, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
+import { createHash, createHmac, randomBytes, randomInt, randomUUID, timingSafeEqual } from "node:crypto";
 import { types } from "node:util";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
 import type { Program } from "../../../plugin/core/ir/ir.ts";
@@ -52,7 +52,7 @@ export function compileFunction(parameters: readonly string[], body: string): (.
   return new Function(...parameters, `"use strict"; ${body}`) as (...args: unknown[]) => unknown;
 }
 
-const CRYPTO = { createHash, createHmac, randomBytes, randomUUID, timingSafeEqual };
+const CRYPTO = { createHash, createHmac, randomBytes, randomInt, randomUUID, timingSafeEqual };
 
 export function inV8({ source }: FuzzedProgram): Engine {
   const script = source

@@ -27,6 +27,19 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
       "toISOString() toJSON() toUTCString() getUTCDay() getUTCFullYear()",
       (member) => `String(new Date(@n).${member})`,
     ),
+    ...each(
+      "Time UTCFullYear UTCMonth UTCDate UTCHours UTCMinutes UTCSeconds UTCMilliseconds",
+      (name) => `(($x) => [$x.getTime(), $x.set${name}(@n), $x.getTime()].join())(new Date(@n))`,
+    ),
+    ...["String(Date.parse(@s))", 'String(new Date(@b ? @s : "2001-02-03").getTime())', "typeof randomInt(@i)"],
+    ...['@n.toLocaleString("en-US")', '@g.toLocaleString("en")', 'new Intl.NumberFormat("en-US").format(@n)'],
+    ...each("get(@s) getAll(@s) has(@s) toString()", (member) => `String(new URLSearchParams(@s).${member})`),
+    ...each(
+      "searchParams.set(@s,@s) searchParams.append(@s,@s) searchParams.delete(@s) search=@s",
+      (change) =>
+        `(($x) => [$x.href, $x.searchParams.get("a"), $x.${change}, $x.href].join())(new URL("http://h/?a=1"))`,
+    ),
+    ...["String(new RegExp(@s).test(@s))", '@s.replace(new RegExp(@s, "g"), @s)'],
     ...["String(Date.UTC(@n, @i))", "typeof randomBytes(@i)", "btoa(@s)", "atob(@s)"],
     ...['String(@s.localeCompare(@s, "en"))', "@y.subarray(@i).join()"],
     ...each(
@@ -204,6 +217,10 @@ const strings: Alternatives = {
       "@L.reduce(($a, $x) => @s<a:s,x:s>)",
       "@T.values().next().value ?? @s",
     ],
+    ...["`${new Label(@e)}`", "@s + new Label(@e)", "[new Label(@e), @s].join()", "JSON.stringify([new Label(@e)])"],
+    ...["String(JSON.parse(JSON.stringify(@u) ?? '0')?.[@s] === @n)", "structuredClone(@e).name"],
+    "(($x) => ($x[@s] = @n, $x.count = @n, `${$x.count} ${$x.a} ${$x.length}`))(JSON.parse(@b ? '[1]' : '{}'))",
+    "(($x) => ($x[0]!.tags.push(@s), $x[1]!.tags.join()))(structuredClone((($y) => [$y, $y])(@e)))",
     ...["Colour.Red", "Level[@i] ?? @s", "@sE.get(@k)?.name ?? @s", "`${@u}`", "this.node.id", "typeof @sM.get(@k)"],
   ],
   whole: ["this.last", "this.stats.owner"],
@@ -392,6 +409,9 @@ const booleans: Alternatives = {
       "@=b &&= @b",
       "(@u as unknown) instanceof Map",
       "@c instanceof Gauge",
+      '"add" in @c',
+      '"history" in @c',
+      '"code" in (@b ? new Refusal(@n) : new Error(@s))',
     ],
     ...[
       "@N.some(($x) => @b<x:n>)",

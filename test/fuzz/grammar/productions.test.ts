@@ -82,6 +82,7 @@ describe("the grammar", () => {
     const owners: Record<string, string> = {
       ReadonlyArray: "Array",
       CallableFunction: "Function",
+      NumberFormat: "Intl.NumberFormat",
       SetIterator: "Iterator",
     };
     const ownersOf = (access: ts.PropertyAccessExpression): readonly string[] => {

@@ -56,6 +56,7 @@ const CONTINUATIONS = [
   "let $i = 0; const $t = setInterval(() => { if ($i++ > 0) clearInterval($t); @S<void> }, 1); @S",
   "const $t = setImmediate(() => { @S<void> }); @S if (@b) clearImmediate($t);",
   "queueMicrotask(() => { @S<void> }); @S",
+  "const $k = @k; this.callbacks.set($k, ($x) => { @S<number,x:n,k:k> return @n<x:n>; }); @S const $y = this.callbacks.get($k)!(@n); this.callbacks.delete($k); @S<y:n>",
   "Promise.resolve(@e).then(($x) => { @S<void,x:e> }).finally(() => { @S<void> }).catch(() => {}); @S",
   "Promise.reject(@e).then(() => {}, ($x: Entry) => { @S<void,x:e> }).catch(() => {}); @S",
   "let $r = (_: Entry): void => {}; new Promise<Entry>((done) => { $r = done; }).then(($x) => { @S<void,x:e> }).catch(() => {}); @S $r(@e);",

@@ -1,8 +1,9 @@
 /** Each idiom of a keyed service that the compiler partitions has a twin that it must report. */
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
-import { verifyGenerated } from "../../support/generatedClients.ts";
+import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 
 afterAll(removeScratchFolder);
 
@@ -16,7 +17,7 @@ function filesOf({ top = "", fields = "", body }: Service): Record<string, strin
   return {
     "protocol.ts": `
 import { Ask, Durable, Role, sink } from "riven";
-import { randomUUID } from "node:crypto";
+import { randomInt, randomUUID } from "node:crypto";
 ${top}
 @Role({ external: true }) export abstract class Web {}
 @Role() export class Service {
@@ -94,6 +95,66 @@ const keyed = (key: string): Service => ({
   body: `this.counts.set(${key}, m.n); return this.counts.has(JSON.stringify([m.k, "a"]));`,
 });
 
+const clocked = (parameters: string, reading: string): Service => ({
+  fields: `constructor(${parameters}) {}`,
+  body: `this.counts.set(m.k, ${reading}); return this.counts.get(m.k);`,
+});
+const NOW = clocked("private readonly now: () => number = Date.now", "this.now()");
+const withOptions = (clock: string): Service =>
+  clocked(
+    `private readonly o: { ttl?: number; ${clock}: () => number } = { clock: Math.random }`,
+    "(this.o.clock ?? Date.now)()",
+  );
+
+const dated = (date: string): Service => ({
+  fields: "private readonly dates = new Map<string, Date>();",
+  body: `const date = ${date}; date.setUTCDate(date.getUTCDate() + m.n); this.dates.set(m.k, date); return date.getTime();`,
+});
+const COPIED_DATE = dated("new Date(this.dates.get(m.k) ?? 0)");
+
+/** Uses a value before and after a change as keys, which are equal only if the change is harmless. */
+const changed = (create: string, change: string, read: string): Service => ({
+  body: `const x = ${create}; const key = m.k + ${read}; ${change}; this.counts.set(key, 1); return this.counts.has(m.k + ${read});`,
+});
+
+const labelled = (text: string, use: string): Service => ({
+  top: `class Label { n = 0; constructor(readonly own: Map<string, number>) {} toString(): string { return ${text}; } toJSON(): string { return ${text}; } }`,
+  body: `${COUNT} const label = new Label(${text.includes("own") ? "this.counts" : "new Map()"}); ${use}`,
+});
+
+const stored = (callback: string, call = "m.n", before = ""): Service => ({
+  fields: `private readonly callbacks = new Map<string, (x: never) => unknown>();
+    private readonly rows = new Map<string, { n: number }>();`,
+  body: `const row = this.rows.get(m.k) ?? { n: 0 }; row.n++; this.rows.set(m.k, row);
+    const result = this.callbacks.get(m.k)?.(${call} as never); ${before} this.callbacks.set(m.k, ${callback}); return result;`,
+});
+const CALLBACK = stored("(x: number) => this.counts.set(m.k, (this.counts.get(m.k) ?? m.n) + x).get(m.k)");
+
+const copied = (copy: string, key: string): Service => ({
+  top: "interface Order { owner: string; lines: { n: number }[] }",
+  fields: "private readonly orders = new Map<string, Order>();",
+  body: `const order: Order = ${copy}(this.orders.get(m.k) ?? { owner: m.k, lines: [] })${copy.includes("(") ? ")" : ""};
+    for (const line of order.lines) line.n++;
+    order.lines.push({ n: m.n }); order.owner = "all"; this.orders.set(${key}, order); return order.lines;`,
+});
+
+const tested = (key: string): Service => ({
+  top: "class Card { charge(): void {} } class Cash { n = 0; }",
+  body: `const paid = m.n > 1 ? new Card() : new Cash(); ${COUNT} if ("charge" in paid) this.counts.delete(${key}); return 0;`,
+});
+
+const locked = (wait: string): Service => ({
+  fields: "private readonly tails = new Map<string, Promise<unknown>>();",
+  body: `const run = ${wait}.then(async () => {
+      if (this.counts.has(m.k)) return;
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      this.counts.set(m.k, m.n);
+    });
+    this.tails.set(m.k, run); return await run;`,
+});
+
+const returning = (value: string): Service => ({ body: `${COUNT} return ${value};` });
+
 it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
   ["a static instance", money(), money("clear(): void { this.cents = 0; }"), "RVN106"],
   ["a durable store that may be injected", injected("m.k"), injected('"all"'), "RVN301"],
@@ -132,6 +193,97 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     { body: `try { ${COUNT} if (m.n < 0) throw new Error("no"); } catch (e) { ${COUNT} throw e; } return 0;` },
     "RVN173",
   ],
+  ["an injected clock", NOW, clocked("private readonly now: () => number", "this.now()"), "RVN315"],
+  [
+    "a default that counts",
+    NOW,
+    clocked("private n = 0, private readonly now = () => this.n++", "this.now()"),
+    "RVN301",
+  ],
+  [
+    "a clock among options",
+    withOptions("clock?"),
+    clocked("private readonly o: { clock: () => number }", "this.o.clock()"),
+    "RVN315",
+  ],
+  [
+    "options with a default",
+    withOptions("clock"),
+    clocked("private readonly o: { ttl: number; clock: () => number }", "this.o.clock()"),
+    "RVN315",
+  ],
+  ["a change to a copy of a date", COPIED_DATE, dated("this.dates.get(m.k) ?? new Date(0)"), "RVN315"],
+  [
+    "a date that changes between two keys",
+    COPIED_DATE,
+    changed("new Date(0)", "x.setTime(m.n)", "x.getTime()"),
+    "RVN3",
+  ],
+  [
+    "a change to a query",
+    returning('((url) => (url.searchParams.set("k", m.k), url.href))(new URL("http://a"))'),
+    changed('new URL("http://a")', 'x.searchParams.set("n", String(m.n))', "x.href"),
+    "RVN3",
+  ],
+  [
+    "a parsed date",
+    returning("new Date(m.k).getTime() + Date.parse(m.k) > 0"),
+    { top: 'const START = Date.parse("2024-01-01T00:00");', body: `${COUNT} return START;` },
+    "RVN315",
+  ],
+  ["a number in English", returning('m.n.toLocaleString("en-US")'), returning("m.n.toLocaleString()"), "RVN105"],
+  [
+    "a format",
+    returning('new Intl.NumberFormat("en").format(m.n)'),
+    returning("new Intl.NumberFormat().format(m.n)"),
+    "RVN105",
+  ],
+  [
+    "a random integer",
+    returning("randomInt(1, 7)"),
+    { body: `${COUNT} return this.counts.has(String(randomInt(7)));` },
+    "RVN3",
+  ],
+  [
+    "a computed expression",
+    returning('new RegExp(m.k, "i").test("a")'),
+    returning('new RegExp("a", m.k).test("a")'),
+    "RVN315",
+  ],
+  [
+    "a template",
+    labelled("String(this.n)", "return `${label}`;"),
+    labelled("String(this.n++)", "return `${label}`;"),
+    "RVN315",
+  ],
+  [
+    "a nested `toJSON`",
+    labelled("String(this.n)", "return JSON.stringify({ label });"),
+    labelled("String(this.own.size)", "return JSON.stringify({ label });"),
+    "RVN3",
+  ],
+  [
+    "a log of an instance",
+    labelled("String(this.n)", "console.log(m.k, label, () => 0); return 0;"),
+    labelled("String(this.n)", "console.log(m.k, { toString: () => String(this.counts.clear()) }); return 0;"),
+    "RVN315",
+  ],
+  ["a stored function", CALLBACK, stored('(x: number) => void this.counts.set("all", x)'), "RVN301"],
+  ["its argument", CALLBACK, stored("(x: string) => this.counts.delete(x)", "m.k"), "RVN3"],
+  ["its variables", CALLBACK, stored("() => calls++", "0", "let calls = 0;"), "RVN315"],
+  ["its objects", CALLBACK, stored("() => row.n++"), "RVN315"],
+  ["a mutable argument", CALLBACK, stored("(x: { n: number }) => x.n++", "row"), "RVN315"],
+  ["a mutable result", CALLBACK, stored("() => this.rows.get(m.k)"), "RVN315"],
+  ["its draws", CALLBACK, stored("() => randomUUID()"), "RVN315"],
+  ["a clone", copied("structuredClone", "m.k"), copied("structuredClone", "order.owner"), "RVN3"],
+  [
+    "a copy through JSON",
+    copied("JSON.parse(JSON.stringify", "m.k"),
+    copied("JSON.parse(JSON.stringify", "order.owner"),
+    "RVN3",
+  ],
+  ["a test for a method", tested("m.k"), tested('"all"'), "RVN3"],
+  ["a test under a lock", locked("(this.tails.get(m.k) ?? Promise.resolve())"), locked("Promise.resolve()"), "RVN172"],
 ])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
   expect([codesOf(accepted), codesOf(twin)]).toEqual([[], expect.arrayContaining([expect.stringContaining(code)])]);
 });
@@ -139,8 +291,22 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
 it.each([
   ["shared-constant", money()],
   ["injected-durable-store", injected("m.k")],
+  ["injected-clock", NOW],
+  ["copied-date", COPIED_DATE],
+  ["random-integer", returning("randomInt(1, 7)")],
+  ["stored-function", CALLBACK],
 ])("verifies the rewrite of %s", async (name, service) => {
   const fixture = { name, files: filesOf(service) };
   const report = await verifyGenerated(fixture, checkFixture(fixture), 2500);
   expect(report.counterexample).toBeUndefined();
+});
+
+it("refuses to pass a function to a role whose rewrite relies on the default", async () => {
+  const fixture = { name: "passed-clock", files: filesOf(NOW) };
+  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
+  const system = workloads[0]?.system;
+  if (system === undefined) throw new Error("The fixture has no workload.");
+  const servers = system.servers.map((one) => ({ ...one, configuration: [() => 0] }));
+  expect(() => deploy({ ...system, servers })).not.toThrow();
+  expect(() => deploy({ ...system, servers }, rewritten)).toThrow("now is a function, but must be absent");
 });

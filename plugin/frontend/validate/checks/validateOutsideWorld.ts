@@ -1,4 +1,5 @@
 import { Node, SyntaxKind, type CallExpression, type NewExpression } from "ts-morph";
+import { ENGLISH } from "../../../core/library/pureRows.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
@@ -35,9 +36,16 @@ function checkName(node: Node, { report }: Check): void {
   const name = externalName(node);
   if (name === undefined) return;
   const restriction = restrictionOn(name);
-  if (restriction === undefined) return;
+  const parent = node.getParent();
+  const formatsNumbers = name.path.join(".") === "Intl.NumberFormat" && Node.isNewExpression(parent);
+  if (restriction === undefined || (formatsNumbers && namesEnglish(parent))) return;
   const { code, because, help } = restriction;
   report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
+}
+
+function namesEnglish(node: NewExpression | CallExpression): boolean {
+  const locale = node.getArguments()[0]?.getType().getLiteralValue();
+  return typeof locale === "string" && ENGLISH.includes(locale);
 }
 
 /** `new Date()` is an input, and `new Date(m.at)` is a function of the message. */
@@ -84,9 +92,22 @@ function checkCall(node: CallExpression, check: Check): void {
       help: `use \`${plain}\`, which ignores the locale.`,
       fixes: [{ title: `Use \`${plain}\``, edits: [{ span, newText: `${plain}()` }] }],
     });
+  } else if (name === "toLocaleString" && isNumeric(callee.getExpression())) {
+    if (!namesEnglish(node)) check.report("RVN105", message, method, { help: 'pass the locale "en-US".' });
   } else if (name.startsWith("toLocale")) {
     check.report("RVN105", message, method);
   } else if (LOCAL_DATE_METHOD.test(name) && callee.getExpression().getType().getSymbol()?.getName() === "Date") {
-    check.report("RVN105", message, method);
+    const universal = name.replace(/^(get|set)(?!Time)/, "$1UTC");
+    const span = spanBetween(node.getSourceFile(), method.getStart(), method.getEnd(), check.open.root);
+    const details = {
+      help: `use \`${universal}\`, which gives the same result on a machine whose time zone is UTC.`,
+      fixes: [{ title: `Use \`${universal}\``, edits: [{ span, newText: universal }] }],
+    };
+    check.report("RVN105", message, method, universal === name ? {} : details);
   }
+}
+
+function isNumeric(node: Node): boolean {
+  const type = node.getType().getNonNullableType().getBaseTypeOfLiteralType();
+  return type.isNumber() || type.isBigInt();
 }

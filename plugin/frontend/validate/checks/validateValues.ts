@@ -194,5 +194,6 @@ function reportNotPlain(
   report(code, `${root} ${verb} ${what}${where}${reason === undefined ? "" : `, ${reason}`}`, place, {
     related,
     fixes,
+    ...(problem.help !== undefined && { help: problem.help }),
   });
 }

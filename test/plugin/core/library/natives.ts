@@ -29,9 +29,9 @@ export function valueAt(name: string, receiver?: unknown): unknown {
 }
 
 /** Returns the member of V8 as a function, whether it is a method, a static function or a constructor. */
-export function nativeOf(name: string): Member {
+export function nativeOf(name: string, receiver?: unknown): Member {
   if (name.startsWith("new ")) return (...args) => Reflect.construct(valueAt(name.slice(4)) as Member, args) as unknown;
-  const member = valueAt(name) as Member;
+  const member = valueAt(name, name.startsWith("Intl.") ? receiver : undefined) as Member;
   if (name.includes("#")) return member;
   return name.includes(".prototype.") ? member : member.bind(valueAt(name.split(".").slice(0, -1).join(".")));
 }

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { execFileSync } from "node:child_process";
 import type { Operand, PureRow } from "../../../../plugin/core/library/row.ts";
 import { findRow } from "../../../../plugin/core/library/table.ts";
 import { printGraph } from "../../../support/printGraph.ts";
@@ -28,6 +29,8 @@ const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
   Object: VALUES,
   Error: ['new Error("a")'],
   URL: ['new URL("http://a:1/b?c#d")'],
+  URLSearchParams: ['new URLSearchParams("a=1&a=2")'],
+  "Intl.NumberFormat": ['new Intl.NumberFormat("en")'],
   Date: ["new Date(NaN)", "new Date(0)"],
   Buffer: ["Buffer.alloc(0)", "Buffer.alloc(9, 200)", 'Buffer.from("0123456789abcdef")'],
   TextEncoder: ["new TextEncoder()"],
@@ -49,6 +52,9 @@ const FITTING: Readonly<Record<string, readonly string[]>> = {
   "crypto#pbkdf2Sync": ['"a"', '"b"', "2", "8", '"sha256"'],
   "crypto#scryptSync": ['"a"', '"b"', "8", "{ cost: 2 }"],
   "KeyObject.prototype.equals": [PRIVATE_KEY],
+  "Number.prototype.toLocaleString": ['"en"'],
+  "BigInt.prototype.toLocaleString": ['"en"'],
+  "new Intl.NumberFormat": ['"en-US"'],
   "String.prototype.localeCompare": ['"a"', '"en"'],
 };
 
@@ -68,7 +74,7 @@ function objectsIn(value: unknown): ReadonlySet<unknown> {
 /** Calls the member, and throws if it contradicts its row. */
 function check(name: string, row: PureRow, self: string, texts: readonly string[]): "total" | "returned" | "other" {
   const call = (receiver: unknown, args: unknown[]): unknown =>
-    row.getter === true ? valueAt(name, receiver) : nativeOf(name).apply(receiver, args);
+    row.getter === true ? valueAt(name, receiver) : nativeOf(name, receiver).apply(receiver, args);
   const receiver = evaluate(self);
   const args = texts.map(evaluate);
   const operands = [operandOf(receiver), args.map(operandOf)] as const;
@@ -83,7 +89,8 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
     if (isTotal) throw new Error("A total call threw.", { cause: error });
     return "other";
   }
-  if (row.stateful !== true && printGraph([receiver, args]) !== before) throw new Error("The call changed an operand.");
+  if (row.stateful !== true && row.changes !== true && printGraph([receiver, args]) !== before)
+    throw new Error("The call changed an operand.");
   if (printGraph(call(evaluate(self), texts.map(evaluate))) !== printGraph(result))
     throw new Error("Two calls differ.");
   const given = objectsIn([receiver, args]);
@@ -115,6 +122,16 @@ describe("the pure rows", () => {
     );
     expect(outcomes).toContain(row.total === undefined ? "returned" : "total");
   });
+
+  it.each(["2024-02-31", "2024-01-01T10:00Z", "2024-01-01T10:00", "2024-13-01", "2024-01-00", "Jan 1 2024"])(
+    "know whether the date %s depends on the time zone",
+    (text) => {
+      const parse = (TZ: string): string =>
+        execFileSync(process.execPath, ["-p", `Date.parse("${text}")`], { env: { TZ }, encoding: "utf8" });
+      const isZoned = (findRow("Date.parse") as PureRow).zoned?.(operandOf(undefined), [operandOf(text)]);
+      expect(isZoned === true || parse("UTC") === parse("Asia/Tokyo")).toBe(true);
+    },
+  );
 
   it.each(rowsOf("pure").filter(([, row]) => row.compares))(
     "are right that %s does not convert what it compares",

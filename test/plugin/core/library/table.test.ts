@@ -29,9 +29,9 @@ describe("the library table", () => {
     for (const [name, { value }] of rowsOf("constant")) expect([name, value]).toEqual([name, valueAt(name)]);
   });
 
-  it.each(rowsOf("input"))("knows the type of %s", (name, { result, applied, bits }) => {
+  it.each(rowsOf("input"))("knows the type of %s", (name, { result, applied, bits, bounded }) => {
     const native = name.includes("#") ? (valueAt(name) as Member) : nativeOf(name);
-    const value = bits === "per byte" ? native(4) : native();
+    const value = bits === "per byte" || bounded === true ? native(4) : native();
     expect(isOfKind(value, applied?.result[0] ?? result)).toBe(true);
   });
 

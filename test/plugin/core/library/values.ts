@@ -120,13 +120,16 @@ export function operandOf(value: unknown): Operand {
 }
 
 export function isOfKind(value: unknown, kind: Result): boolean {
-  if (typeof kind === "object") return typeOf(value) === kind.instance;
+  if (typeof kind === "object") {
+    const flags = kind.flags === undefined ? undefined : new RegExp("", kind.flags).flags;
+    return typeOf(value) === kind.instance && (flags === undefined || (value as RegExp).flags === flags);
+  }
   const isMatch = (one: unknown): boolean => Array.isArray(one) && "index" in one;
   if (kind === "strings")
     return Array.isArray(value) && !isMatch(value) && value.every((one) => typeof one === "string");
   if (kind === "buffer") return typeOf(value) === "Buffer";
   if (kind === "match") return isMatch(value);
   if (kind === "matches") return [...(value as Iterable<unknown>)].every(isMatch);
-  if (kind === "data") return typeof value === "object" && value !== null;
+  if (kind === "data" || kind === "json") return typeof value === "object" && value !== null;
   return typeOf(value) === kind;
 }

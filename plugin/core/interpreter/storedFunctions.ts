@@ -1,0 +1,140 @@
+/**
+ * Closures that a handler stores. Like any continuation, one is executed as part of its creator, with the arguments of all its calls.
+ * A caller has found it in a cell that the creator has written, so the two run on the same instance.
+ *
+ * The caller's summary lists none of the closure's accesses, and the runtime sees none of its variables. Everything that passes
+ * between the two, and everything that the closure captures, must therefore be immutable, or regain its place as `this` does.
+ */
+import type { Span } from "../../model/span.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { isWritten, type HeapObject } from "../domain/heap.ts";
+import { ABSENT, isEmpty, loaded, NOTHING, primitive, UNDEFINED, type Type } from "../domain/types.ts";
+import type { Local, Value } from "../domain/values.ts";
+import type { Activation, StoredFunction } from "../memory/activation.ts";
+import { branch, isReachable } from "../memory/branches.ts";
+import { ownedBy } from "../memory/helpers.ts";
+import { publish } from "../memory/publish.ts";
+import { held, visitLocals } from "../memory/sharing.ts";
+import { allArguments, type Given } from "../operations/arguments.ts";
+import { unanalysed } from "../operations/operators.ts";
+import { attempt } from "./attempt.ts";
+
+const HELP = "instead, let it use only constants and `this`, and look the object up by its key";
+
+/** A cell holds this many arguments. */
+const MAX_ARGUMENTS = 8;
+const POSITIONS = Array.from({ length: MAX_ARGUMENTS }, (_, i) => String(i));
+
+export function callStored(run: Activation, cell: HeapObject, args: Given): Value {
+  if ("spread" in args || args.length > MAX_ARGUMENTS)
+    return unanalysed(run, "a stored function with so many arguments", allArguments(args));
+  const { discards } = run;
+  run.inexact("a call of a stored function");
+  if (!discards) run.heap.flag(cell, "used");
+  for (const [i, name] of POSITIONS.entries()) {
+    const arg = args[i];
+    run.heap.add(cell, name, arg === undefined ? primitive(ABSENT) : passed(run, arg));
+  }
+  run.mayThrowAnyway("a stored function may throw");
+  const returns = (): Value => {
+    run.reachable = !isEmpty(cell.elements);
+    return held(run, cell.elements);
+  };
+  if (isEmpty(cell.keys)) return returns();
+  return branch(run, run.terms.unknown("the outcome of a stored function"), returns, () => {
+    run.exit(undefined, held(run, cell.keys), run.span);
+    return run.never;
+  });
+}
+
+/** Executes the functions that an activation has stored, including those that they store in turn. */
+export function runStoredFunctions(run: Activation): void {
+  const { guard, reachable, exits, context } = run;
+  const done = new Map<Local, Span>();
+  for (const event of run.events) {
+    if (event.kind !== "continues" || event.stored === undefined || done.has(event.stored.object)) continue;
+    const { object } = event.stored;
+    run.terms.span = event.span;
+    // Such a function would create others without end.
+    if ([...done.keys()].filter(({ closure }) => closure?.code === object.closure?.code).length > MAX_COPIES) {
+      run.giveUp("a stored function that stores itself anew");
+      break;
+    }
+    done.set(object, event.span);
+    [run.stack, run.context, run.instruction, run.exits] = [
+      event.stack,
+      `stored ${String(object.site.id)}`,
+      object.site,
+      [],
+    ];
+    execute(run, event.stored);
+  }
+  for (const [object, span] of done) {
+    [run.guard, run.terms.span] = [object.guard, span];
+    if (capturesState(run, object))
+      run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
+  }
+  run.storesFunctions = false;
+  [run.guard, run.reachable, run.exits, run.context] = [guard, reachable, exits, context];
+}
+
+const MAX_COPIES = 16;
+
+function execute(run: Activation, { object, cell, stored }: StoredFunction): void {
+  if (isWritten(stored)) run.giveUp("a stored function whose properties change");
+  const mark = run.mark();
+  // The function may have been stored on several paths, and all of them follow its creation.
+  [run.guard, run.reachable] = [object.guard, true];
+  const args = POSITIONS.map((name) => held(run, loaded(cell.properties.get(name) ?? primitive(ABSENT))));
+  attempt(
+    run,
+    () => {
+      const result = run.world.call(run, { kind: "local", object }, run.undefined, args);
+      if (isReachable(run))
+        run.heap.add(cell, undefined, cell.flags.has("used") ? passed(run, result) : primitive(UNDEFINED));
+    },
+    (caught) => run.heap.addKeys(cell, passed(run, caught)),
+  );
+  for (const event of run.since(mark)) {
+    // The runtime repeats a draw until it fits the key of the running handler, which is the caller.
+    if (event.kind === "input" && event.input.source === "random")
+      run.giveUp("a draw in a stored function", event.span);
+  }
+}
+
+/** Returns the type of an argument, a result or an exception. */
+function passed(run: Activation, value: Value): Type {
+  const type = publish(run, value, undefined);
+  return isSteady(run, type, false)
+    ? type
+    : run.giveUp("a stored function that receives or returns an object that may change; instead, pass a copy or a key");
+}
+
+/** @param hasCells Promises and timers are permitted, because the runtime undoes their changes. */
+function isSteady({ instance }: Activation, { objects }: Type, hasCells: boolean): boolean {
+  const isCell = ({ kind }: HeapObject): boolean => hasCells && (kind === "promise" || kind === "timeout");
+  return ownedBy(instance, objects).every((object) => !isWritten(object) || isCell(object));
+}
+
+function capturesState(run: Activation, start: Local): boolean {
+  let isFound = false;
+  const check = (value: Value | undefined): void => {
+    for (const leaf of value === undefined ? [] : leavesOf(run.terms, value))
+      isFound ||= leaf.kind === "data" && !isSteady(run, leaf, true);
+  };
+  visitLocals(
+    run,
+    [{ kind: "local", object: start }],
+    (object) => {
+      isFound ||= object.closure === undefined || object.log.length > 0;
+      return true;
+    },
+    (slot, { value, isReassigned }) => {
+      const shared = run.world.sharedVariables.get(slot);
+      isFound ||= isReassigned === true || (shared !== undefined && slot.mutable);
+      check(value);
+      check(held(run, shared?.elements ?? NOTHING));
+    },
+  );
+  return isFound;
+}

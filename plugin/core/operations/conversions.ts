@@ -1,0 +1,111 @@
+/** The methods of the author's classes that the library calls while it converts, serialises or prints an object. */
+import { computesText, prototypesOf } from "../domain/classes.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { pointerTo, primitive, STRING, type Type } from "../domain/types.ts";
+import { isPrimitive, valuesOf, type Local, type Value } from "../domain/values.ts";
+import type { Activation, Event } from "../memory/activation.ts";
+import { branch, isReachable } from "../memory/branches.ts";
+import { nameOf } from "../memory/locals.ts";
+import { codeWithin, contentsOf, observe, type Contents } from "../memory/observe.ts";
+
+export const TO_PRIMITIVE: readonly string[] = ["toString", "valueOf"];
+export const CONVERSIONS: readonly string[] = [...TO_PRIMITIVE, "toJSON"];
+
+/** `converts` is set if a method may have run. `code` names an object whose code the analysis could not follow. */
+export interface Conversion {
+  readonly converts: boolean;
+  readonly code?: string;
+}
+
+/** The methods that are running. One that converts an instance of its own class is not followed. */
+const running = new Set<HeapObject>();
+
+/**
+ * Runs each of these methods of each instance within a value, under an unknown condition. The library calls them in any order
+ * and any number of times, so they must change nothing. The caller reads the whole value, which covers the places of the instances.
+ *
+ * @param skipsFunctions The library calls no function unless it is one of these methods, and its text reaches only a log.
+ */
+export function runConversions(
+  run: Activation,
+  contents: Contents,
+  names: readonly string[],
+  skipsFunctions = false,
+): Conversion {
+  const code = codeWithin(contents);
+  if (code === undefined) return { converts: false };
+  const all = [...contents.locals, ...contents.objects];
+  const isHarmless = (object: Local | HeapObject): boolean =>
+    object.kind === "function"
+      ? skipsFunctions && typeof object.prototype !== "object" && !all.some((one) => mayOwnMethod(one, names))
+      : object.kind !== "accessor" && object.kind !== "iterator";
+  if (run.phase !== "handler" || !all.every(isHarmless)) return { converts: false, code };
+  let converts = false;
+  for (const object of all.filter(({ kind, prototype }) => kind !== "function" && typeof prototype === "object")) {
+    const chain = prototypesOf(object) ?? errorPrototypesOf(object);
+    const methods = chain?.flatMap(({ properties }) => names.flatMap((name) => properties.get(name)?.objects ?? []));
+    const receiver: Value =
+      "log" in object ? { kind: "local", object } : run.data(run.terms.opaque("some instance", []), pointerTo(object));
+    if (methods?.every((method) => onlyReads(run, method, receiver, contents)) !== true) return { converts, code };
+    converts ||= methods.length > 0;
+  }
+  return { converts };
+}
+
+function errorPrototypesOf(object: Local | HeapObject): readonly HeapObject[] | undefined {
+  const chain = prototypesOf(object, (base) => base?.endsWith("Error") === true);
+  return chain?.some(computesText) === true ? undefined : chain;
+}
+
+function mayOwnMethod(object: Local | HeapObject, names: readonly string[]): boolean {
+  if (object.kind !== "record" && object.kind !== "function" && object.kind !== "array") return false;
+  const hasFunction = (type: Type | undefined): boolean =>
+    type?.objects.some(({ kind }) => kind === "function") === true;
+  if (!("log" in object)) {
+    const hasNames = object.kind !== "array" || object.flags.has("named");
+    return (hasNames && hasFunction(object.elements)) || names.some((name) => hasFunction(object.properties.get(name)));
+  }
+  return object.log.some((entry) => {
+    if (entry.kind === "spread") return entry.source.objects.some((source) => mayOwnMethod(source, names));
+    const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
+    return (
+      object.kind !== "array" && (name === undefined || names.includes(name)) && !valuesOf(entry).every(isPrimitive)
+    );
+  });
+}
+
+function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: Contents): boolean {
+  if (method.kind !== "function" || running.has(method)) return false;
+  const [mark, { terms, discards, awaits }] = [run.mark(), run];
+  const why = "a conversion that calls a method of a class";
+  let isPlain = true;
+  run.inexact(why);
+  run.mayThrowAnyway("a conversion may throw");
+  running.add(method);
+  const convert = (): Value => {
+    const key = run.data(terms.unknown("the key of an instance"), primitive(STRING));
+    const callee = run.data(terms.pure(`method ${String(method.id)}`, []), pointerTo(method));
+    const result = run.world.call(run, callee, receiver, [run.anyOf([key, run.undefined], [])]);
+    if (!isReachable(run) || isPrimitive(result)) return run.undefined;
+    // The library converts the parts of the result too. Those of the original value are covered.
+    const inner = contentsOf(run, result);
+    const locals = new Set([...inner.locals].filter((one) => !outer.locals.has(one)));
+    const objects = new Set([...inner.objects].filter((one) => !outer.objects.has(one)));
+    isPlain = codeWithin({ ...inner, locals, objects }) === undefined;
+    observe(run, result);
+    return run.undefined;
+  };
+  try {
+    branch(run, terms.unknown(why), convert, () => run.undefined);
+  } finally {
+    running.delete(method);
+  }
+  [run.discards, run.awaits] = [discards, awaits];
+  return isPlain && !run.since(mark).some((event) => changes(event, mark.born));
+}
+
+function changes(event: Event, born: number): boolean {
+  if (event.kind === "assign") return event.binding.born <= born;
+  if (event.kind === "mutate" || event.kind === "change") return event.object.born <= born;
+  return event.kind === "touch" ? event.writes : ["effect", "input", "continues"].includes(event.kind);
+}

@@ -242,7 +242,7 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "a random integer",
     returning("randomInt(1, 7)"),
     { body: `${COUNT} return this.counts.has(String(randomInt(7)));` },
-    "RVN3",
+    "RVN190",
   ],
   [
     "a computed expression",
@@ -306,7 +306,7 @@ it("refuses to pass a function to a role whose rewrite relies on the default", a
   const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
   const system = workloads[0]?.system;
   if (system === undefined) throw new Error("The fixture has no workload.");
-  const servers = system.servers.map((one) => ({ ...one, configuration: [() => 0] }));
-  expect(() => deploy({ ...system, servers })).not.toThrow();
-  expect(() => deploy({ ...system, servers }, rewritten)).toThrow("now is a function, but must be absent");
+  const roles = system.roles.map((one) => ({ ...one, configuration: [() => 0] }));
+  expect(() => deploy({ ...system, roles })).not.toThrow();
+  expect(() => deploy({ ...system, roles }, { rewritten })).toThrow("now is a function, but must be absent");
 });

@@ -78,7 +78,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
   if (method.kind !== "function" || running.has(method)) return false;
   const [mark, { terms, discards, awaits }] = [run.mark(), run];
   const why = "a conversion that calls a method of a class";
-  let isPlain = true;
+  const hidden: string[] = [];
   run.inexact(why);
   run.mayThrowAnyway("a conversion may throw");
   running.add(method);
@@ -91,7 +91,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
     const inner = contentsOf(run, result);
     const locals = new Set([...inner.locals].filter((one) => !outer.locals.has(one)));
     const objects = new Set([...inner.objects].filter((one) => !outer.objects.has(one)));
-    isPlain = codeWithin({ ...inner, locals, objects }) === undefined;
+    hidden.push(...[codeWithin({ ...inner, locals, objects })].filter((code) => code !== undefined));
     observe(run, result);
     return run.undefined;
   };
@@ -101,7 +101,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
     running.delete(method);
   }
   [run.discards, run.awaits] = [discards, awaits];
-  return isPlain && !run.since(mark).some((event) => changes(event, mark.born));
+  return hidden.length === 0 && !run.since(mark).some((event) => changes(event, mark.born));
 }
 
 function changes(event: Event, born: number): boolean {

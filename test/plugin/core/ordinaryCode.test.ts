@@ -12,7 +12,7 @@ class AppError extends Error {
 }
 class Overdrawn extends AppError { constructor(readonly missing: number) { super(\`missing \${missing}\`, "E_FUNDS"); } }
 class Named extends Error { override get name(): string { return "Named"; } }
-class Printed extends Error { override toString(): string { return "printed"; } }
+class Printed extends Error { override toString(): string { return (this.message += "!"); } }
 class Status { static readonly OPEN = new Status("open"); static readonly PAID = new Status("paid"); constructor(readonly name: string) {} }
 class Account {
   cents = 0;

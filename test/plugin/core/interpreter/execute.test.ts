@@ -349,9 +349,9 @@ describe("opaque code", () => {
       "let counter = 0; export function bump(): void { counter++; }",
     ],
     [
-      "a date from a text",
-      "private n = 0; @On() h(m: { at: string }): void { this.n = new Date(m.at).getTime(); }",
-      "",
+      "a date that a module parses in its time zone",
+      "private n = 0; @On() h(): void { this.n = START.getTime(); }",
+      'const START = new Date("2024-01-01T00:00");',
     ],
     ["a changed payload", 'private n = 0; @On() h(m: { list: string[] }): void { m.list.push("x"); }', ""],
     ["eval", 'private n = 0; @On() h(): void { eval("this.n = 1"); }', ""],

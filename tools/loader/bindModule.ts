@@ -41,16 +41,18 @@ const DEFINE = Object.fromEntries(
 const MAY_NEED_BINDING =
   /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
-const IS_BOUND = /\$riven(?:\.scope\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
+const IS_BOUND = /\$riven(?:\.scope\.|\.later\.|\.crypto|\.structuredClone|Module\()|\bAsk\b|\basks:/;
 
 /**
  * `$rivenModule` wraps one of Node's modules, so that its replaceable members look up the host when they are called. It also gives
  * `assert.ok` a default message, because Node's own quotes the source file, and so would differ after a rewrite. `$riven.viewing`
- * wraps a function that would misread the views of the state.
+ * wraps a function that would misread the views of the state. `$riven.later` has the inputs that a module keeps as values.
  */
 const PRELUDE = [
   'var $riven = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis }); $riven.isLoaded = true;',
   "$riven.viewing ??= (f) => new Proxy(f, { apply: (_, self, args) => f.apply(self, args.map((arg) => $riven.plainView ? $riven.plainView(arg) : arg)) });",
+  '$riven.later ??= Object.fromEntries([["Date", "now"], ["Math", "random"]].map(([owner, name]) => [owner, { get [name]() {',
+  "return new Proxy($riven.scope[owner][name], { apply: (own) => ($riven.scope === globalThis ? own : $riven.scope[owner][name])() }); } }]));",
   "$riven.structuredClone ??= (value, options) => $riven.viewing((one) => globalThis.structuredClone(one, options))(value);",
   // A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
   'var $rivenModule = (module, ...path) => new Proxy(Object.getOwnPropertyDescriptor(module, "default")?.writable === false ? { ...module } : module, {',
@@ -76,6 +78,8 @@ const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
 const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
 /** The hosted `Date` is a proxy, which no date has as its `constructor`. */
 const COMPARED_DATE = /(?<=[!=]= |case )\$riven\.scope\.Date(?![\w.(])|\$riven\.scope\.Date(?= [!=]=)/g;
+/** A constant such as `{ now: Date.now }` is evaluated outside any host, but called inside one. */
+const KEPT_INPUT = /\$riven\.scope(?=\.(?:Date\.now|Math\.random)(?:[,;)\]]| ?\}|$))(?<![!=]= \$riven\.scope)/gm;
 const NAME_HELPER = /^(var __name\d* = \(target, value\) => )(__defProp.*);$/m;
 
 /** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
@@ -137,6 +141,7 @@ function bindHelpers(code: string): string {
   return withCheapNames(
     code
       .replace(ASYNC_HELPER, (_, head: string) => `${head}, Promise = $riven.scope.Promise)`)
+      .replaceAll(KEPT_INPUT, () => "$riven.later")
       .replaceAll(COMPARED_DATE, (bound) => "Date".padEnd(bound.length)),
   );
 }

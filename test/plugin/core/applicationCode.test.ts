@@ -292,6 +292,7 @@ it.each([
   ["shared-constant", money()],
   ["injected-durable-store", injected("m.k")],
   ["injected-clock", NOW],
+  ["clock-in-a-constant", { top: "const DEFAULTS = { now: Date.now };", body: `${COUNT} return DEFAULTS.now();` }],
   ["copied-date", COPIED_DATE],
   ["random-integer", returning("randomInt(1, 7)")],
   ["stored-function", CALLBACK],

@@ -32,8 +32,13 @@ export function isOfClass(value: object): boolean {
   return isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined);
 }
 
+/** A role may hold the console as its logger. The whole process shares that object, so it is no state. */
+export function isConsole(value: object): boolean {
+  return value === console;
+}
+
 function canAnchor(value: object): boolean {
-  return Object.isExtensible(value) && rawOf(value) === undefined && !anchors.has(value);
+  return !isConsole(value) && Object.isExtensible(value) && rawOf(value) === undefined && !anchors.has(value);
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */
@@ -78,6 +83,7 @@ export function anchorInitial(
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
+    if (isConsole(value)) return value;
     if (isNestLogger(value)) return sink(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {

@@ -27,7 +27,7 @@ import type { TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
-import { anchor, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
+import { anchor, isConsole, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
 
@@ -325,6 +325,7 @@ export class StateTracker implements WatchedState {
     if (value instanceof Uint8Array) return this.lendBytes(value);
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
+    if (isConsole(value)) return value;
     if (isDate(value)) return freezeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
     switch (kind) {

@@ -292,6 +292,13 @@ it.each([
   ["shared-constant", money()],
   ["injected-durable-store", injected("m.k")],
   ["injected-clock", NOW],
+  [
+    "injected-console",
+    {
+      fields: "constructor(private readonly log: { info(text: string): void } = console) {}",
+      body: `${COUNT} if (m.k === String(m.n).repeat(99)) this.log.info(m.k); return 0;`,
+    },
+  ],
   ["clock-in-a-constant", { top: "const DEFAULTS = { now: Date.now };", body: `${COUNT} return DEFAULTS.now();` }],
   ["copied-date", COPIED_DATE],
   ["random-integer", returning("randomInt(1, 7)")],
@@ -300,6 +307,7 @@ it.each([
   const fixture = { name, files: filesOf(service) };
   const report = await verifyGenerated(fixture, checkFixture(fixture), 2500);
   expect(report.counterexample).toBeUndefined();
+  expect(report.runs).toBeGreaterThan(0);
 });
 
 it("refuses to pass a function to a role whose rewrite relies on the default", async () => {

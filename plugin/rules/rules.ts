@@ -1,6 +1,7 @@
 /** The rule lists. The planner iterates over them and knows no rule by name. */
 import { partitionedSequence } from "./composition/partitionedSequence.ts";
 import { soleOwner } from "./composition/soleOwner.ts";
+import { forwardedReads } from "./composition/forwardedReads.ts";
 import { forwardedRecords } from "./composition/forwardedRecords.ts";
 import { channelShapes } from "./composition/channelShapes.ts";
 import { startupDurability } from "./composition/startupDurability.ts";
@@ -47,4 +48,5 @@ export const compositionRules: readonly CompositionRule[] = [
   sharedForwards,
   loggedForwards,
   forwardedRecords,
+  forwardedReads,
 ];

@@ -5,6 +5,10 @@
  * A **view** assigns an incarnation to each volatile process, and each process incarnation runs in at most one view.
  * Two processes never run in different views: a process reports a later view only after it has stopped running, and a
  * view is used only after all processes have reported it.
+ *
+ * The processes also agree on whether the node starts or **recovers**. It recovers if a volatile process has a past: its log comes
+ * from an incarnation that has been connected to all siblings, so that the node may have run. Each process incarnation learns that
+ * about itself before it reports anything, so the answer is the same for all that run in one view.
  */
 
 export interface NodeShape {
@@ -21,6 +25,8 @@ export interface Report {
   readonly view: readonly number[];
   /** `connected` means that the process has a report from every sibling. */
   readonly phase: "waiting" | "connected" | "running";
+  /** See {@link Agreement.recovers}. */
+  readonly recovers: boolean;
 }
 
 /** The state of one process incarnation. */
@@ -31,6 +37,8 @@ export interface Agreement {
   /** The latest report of each connected sibling, in the order of {@link NodeShape.processes}. */
   readonly reports: readonly (Report | null)[];
   readonly isRunning: boolean;
+  /** True if the node runs its recovery handlers in this view. Until the process runs, it speaks only of its own past. */
+  readonly recovers: boolean;
 }
 
 export type AgreementEvent =
@@ -40,9 +48,11 @@ export type AgreementEvent =
   | { readonly kind: "silence" };
 
 /** Returns the state of a process that has just recovered from its log. */
-export function beginAgreement(node: NodeShape, self: string, incarnation: number): Agreement {
+export function beginAgreement(node: NodeShape, self: string, incarnation: number, hasPast: boolean): Agreement {
   const view = node.volatile.map((name) => (name === self ? incarnation : 0));
-  return runIfAgreed({ node, self, view, reports: node.processes.map(() => null), isRunning: false });
+  // Any other process may restart within a view, and would then give another answer.
+  const recovers = hasPast && node.volatile.includes(self);
+  return runIfAgreed({ node, self, view, reports: node.processes.map(() => null), isRunning: false, recovers });
 }
 
 /** Returns the next state, or `restart` if the process must discard its hosts and begin its next incarnation. */
@@ -55,12 +65,13 @@ export function advance(state: Agreement, event: AgreementEvent): Agreement | "r
   );
   if (isRunning && !isSameView(view, state.view)) return "restart";
   const reports = state.reports.map((known, index) => (node.processes[index] === from ? report : known));
-  return runIfAgreed({ node, self, view, reports, isRunning });
+  return runIfAgreed({ ...state, view, reports });
 }
 
 export function reportOf(state: Agreement): Report {
   const isConnected = siblingsOf(state).every(({ report }) => report !== null);
-  return { view: state.view, phase: state.isRunning ? "running" : isConnected ? "connected" : "waiting" };
+  const { view, isRunning, recovers } = state;
+  return { view, phase: isRunning ? "running" : isConnected ? "connected" : "waiting", recovers };
 }
 
 /** Tests whether a running process may exchange messages with a sibling. */
@@ -90,7 +101,10 @@ function runIfAgreed(state: Agreement): Agreement {
     ({ name, report }) => node.volatile.includes(name) && report?.phase === "running" && agrees(state, report),
   );
   const mayRunAlone = !node.stopsTogether && (node.volatile.length === 0 || isProven);
-  return mayRunAlone || siblings.every(({ report }) => agrees(state, report)) ? { ...state, isRunning: true } : state;
+  const agreeing = siblings.filter(({ report }) => agrees(state, report));
+  if (!mayRunAlone && agreeing.length < siblings.length) return state;
+  const recovers = state.recovers || agreeing.some(({ report }) => report?.recovers === true);
+  return { ...state, isRunning: true, recovers };
 }
 
 /** Requiring every pair of siblings to be connected keeps a node from running for three seconds at a time. */

@@ -34,6 +34,8 @@ export class Durability {
   #keepsEarlier = false;
   /** The last record that the latest activation depends on, whether it succeeded or failed. */
   #dependsOn = 0;
+  /** The last record that every further activation depends on. */
+  #floor = FIRST;
   /** Pending timers count as state: a timer's activation depends on the activation that set it. */
   readonly #timers = new FieldSlot("timers", undefined);
 
@@ -116,7 +118,7 @@ export class Durability {
   /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();
-    this.#dependsOn = Math.max(FIRST, this.dependencies.position);
+    this.#dependsOn = Math.max(this.#floor, this.dependencies.position);
     const record = this.state.encodeOwn();
     if (record !== undefined) this.#dependsOn = this.#append(record);
   }
@@ -134,7 +136,7 @@ export class Durability {
   /** Appends the prepared record, and releases the activation's messages once their dependencies are stable. */
   commit(messages: readonly Outgoing[], activation: number): void {
     const record = this.#record;
-    let position = Math.max(FIRST, this.dependencies.position);
+    let position = Math.max(this.#floor, this.dependencies.position);
     if (record !== undefined) {
       this.#record = undefined;
       position = this.#append(record);
@@ -155,6 +157,11 @@ export class Durability {
     this.#gate.whenDurable(this.#dependsOn, activation, call, about);
   }
 
+  /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
+  fence(): void {
+    this.#floor = Math.max(this.#floor, this.#dependsOn);
+  }
+
   /** The activations that wait for a sync. */
   get activations(): readonly number[] {
     return this.#gate.activations;
@@ -172,6 +179,7 @@ export class Durability {
     return [
       [...fields].map(({ name, position }) => [name, distanceOf(position)]),
       distanceOf(this.#position),
+      distanceOf(this.#floor),
       distanceOf(this.#timers.position),
       distanceOf(this.dependencies.latest),
       this.dependencies.shared,

@@ -101,8 +101,6 @@ export class ComponentHost {
   readonly coordination: Participant | undefined;
   /** True if the host restored durable state. */
   readonly recovered: boolean;
-  /** The start or recovery handlers, which must be fired in this order before any other activation. */
-  readonly startHandlers: readonly string[];
   /**
    * True if a crash loses state, so that the whole node must restart. Constants and one-shot timers count as volatile
    * state, and so do continuations, and forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
@@ -122,6 +120,7 @@ export class ComponentHost {
   readonly #durability: Durability | undefined;
   readonly #ownership: OwnershipCheck | undefined;
   readonly #continuations: Continuations;
+  readonly #startHandlers: (recovers: boolean) => readonly string[];
   /** Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do so. */
   readonly startTimers: () => void;
 
@@ -239,9 +238,9 @@ export class ComponentHost {
     const compiledLog = this.#membrane.compiledLog();
     if (compiledLog !== undefined) outbox.useCompiledLog(compiledLog);
     const reads = compiledReadsOf(object.constructor) ?? {};
-    this.startHandlers = [
+    this.#startHandlers = (recovers) => [
       ...(this.coordination?.startHandlers ?? []),
-      ...(this.recovered ? handlersFor("recover") : isFirst ? handlersFor("start") : []),
+      ...(recovers ? handlersFor("recover") : isFirst ? handlersFor("start") : []),
     ];
     const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
     const named = [...handlers.map(({ name }) => name), ...here.map(({ handler }) => handler)];
@@ -304,7 +303,10 @@ export class ComponentHost {
     const result = this.#activations.run(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
     coordination?.end(incoming);
-    if (incoming.stamp !== undefined) this.#applied(channels, incoming);
+    if (incoming.stamp !== undefined) {
+      this.#fence();
+      this.#applied(channels, incoming);
+    }
     if (failures === this.counters.failures) channels.wake(incoming);
     return result;
   }
@@ -353,15 +355,33 @@ export class ComponentHost {
     return this.#durability?.held ?? 0;
   }
 
-  /** Runs each start or recovery handler as its own activation. The instance must not be stopped at a barrier. */
-  start(): void {
+  /** The start or recovery handlers, which must be fired in this order before any other activation. */
+  get startHandlers(): readonly string[] {
+    return this.#startHandlers(this.recovered);
+  }
+
+  /**
+   * Runs each start or recovery handler as its own activation. The instance must not be stopped at a barrier.
+   *
+   * @param recovers True if the node has run before, which the log of one instance may not show.
+   */
+  start(recovers = this.recovered): void {
     this.startTimers();
-    for (const handler of this.startHandlers) this.fire(handler);
+    for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }
 
   /** Runs a periodic, start or recovery handler. */
   fire(handler: string): void {
     this.#run(handler);
+    if (!this.timers.some((timer) => timer.handler === handler)) this.#fence();
+  }
+
+  /**
+   * Holds all later output until the records of the latest activation are stable. The sender of a forward may have revealed its
+   * activation, and a later output could show which writes the fragment skipped. Rounds and logged forwards are repeated instead.
+   */
+  #fence(): void {
+    if (this.channels !== undefined && this.coordination === undefined) this.#durability?.fence();
   }
 
   /**

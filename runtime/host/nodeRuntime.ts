@@ -57,6 +57,7 @@ export class NodeRuntime implements Backlog {
   /** Takes the requests and replies for a client that handles them itself. */
   onAsk: ((delivery: Delivery) => void) | undefined;
   #incarnation = 0;
+  #recovers: boolean | undefined;
   #problems = 0;
   #problemsSince = 0;
 
@@ -99,9 +100,11 @@ export class NodeRuntime implements Backlog {
    * Runs the start (or recovery) handlers, sets the timers, and begins to handle messages.
    *
    * @param incarnation The node incarnation.
+   * @param recovers True if the node has run before. By default, each host decides that by its own log.
    */
-  start(incarnation = 0): void {
+  start(incarnation = 0, recovers?: boolean): void {
     this.#incarnation = incarnation;
+    this.#recovers = recovers;
     for (const host of this.hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
       this.#unstarted.add(host);
@@ -277,7 +280,7 @@ export class NodeRuntime implements Backlog {
 
   /** Runs the start handlers and timers that a barrier deferred. */
   #resume(host: ComponentHost): void {
-    if (this.#unstarted.delete(host)) host.start();
+    if (this.#unstarted.delete(host)) host.start(this.#recovers);
     this.#clocks.get(host)?.catchUp();
   }
 

@@ -29,6 +29,10 @@ export interface ProcessStore {
   beginIncarnation(): number | Promise<number>;
   /** Is called after the logs have been opened, and before anything is handled. */
   recordLogs(): void | Promise<void>;
+  /** True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has run. @defaultValue false */
+  readonly isNew?: boolean;
+  /** Is called before the process lets its node run. The record must be durable on return. */
+  recordJoin?(): void;
 }
 
 export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness"> {
@@ -223,12 +227,14 @@ export class NodeProcess {
         onReport: (from, report) => this.#advance(incarnation, { kind: "report", from, report }),
       },
     });
-    const agreement = beginAgreement(this.shape, name, number);
+    const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
+    const agreement = beginAgreement(this.shape, name, number, hasPast);
     const incarnation: Incarnation = { ...created, number, agreement, isStarted: false, unsettledTicks: 0 };
     try {
       await store.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
       await created.runtime.opened();
+      this.#recordJoin(agreement);
     } catch (error) {
       await created.runtime.stop();
       throw error;
@@ -252,9 +258,20 @@ export class NodeProcess {
       this.#restart(incarnation, cause);
       return;
     }
+    try {
+      this.#recordJoin(after);
+    } catch (error) {
+      this.#options.onFailure(error as Error);
+      return;
+    }
     incarnation.agreement = after;
     if (JSON.stringify(reportOf(before)) !== JSON.stringify(reportOf(after))) incarnation.transport.announce();
     if (after.isRunning && !before.isRunning) this.#startHosts(incarnation);
+  }
+
+  /** Ends the time in which a restart counts as a first start, before a sibling can run on the report of this agreement. */
+  #recordJoin(agreement: Agreement): void {
+    if (this.#store?.isNew === true && reportOf(agreement).phase !== "waiting") this.#store.recordJoin?.();
   }
 
   #startHosts(incarnation: Incarnation): void {
@@ -263,7 +280,7 @@ export class NodeProcess {
       if (incarnation !== this.#current || this.#stopping !== undefined) return;
       const node = nodeIncarnation(incarnation.agreement);
       incarnation.isStarted = true;
-      incarnation.runtime.start(node);
+      incarnation.runtime.start(node, incarnation.agreement.recovers);
       incarnation.transport.serve();
       log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");
       onChange?.();

@@ -30,6 +30,8 @@ export interface ProcessRecord extends History {
   readonly refusedBy?: string | undefined;
   /** The values of `Layout.stamp` that belong with this file: two while an incarnation begins. The empty text means none. */
   readonly stamps?: readonly string[] | undefined;
+  /** True from the formatting until the process has first been connected to all of its siblings. */
+  readonly isNew?: boolean | undefined;
   /** False until `riven cluster init` has formatted every process. */
   readonly admitted: boolean;
 }
@@ -43,6 +45,7 @@ const RECORD = objectOf({
   "seen?": { kind: "object", properties: [], index: { key: STRING, value: SIGHTING } },
   "refusedBy?": STRING,
   "stamps?": { kind: "array", element: STRING },
+  "isNew?": { kind: "boolean" },
   admitted: { kind: "boolean" },
 });
 
@@ -121,7 +124,12 @@ export class ProcessDirectory implements ProcessStore {
       rmSync(join(this.path, LAYOUT_FILE), { force: true }); // from an interrupted attempt
       await this.#take();
     }
-    this.#write({ ...this.#blank, generation, incarnation: Math.max(incarnation, this.#record?.incarnation ?? 0) });
+    this.#write({
+      ...this.#blank,
+      isNew: true,
+      generation,
+      incarnation: Math.max(incarnation, this.#record?.incarnation ?? 0),
+    });
   }
 
   admit(): void {
@@ -147,6 +155,14 @@ export class ProcessDirectory implements ProcessStore {
     const stamps = this.#record?.stamps?.slice(-1);
     this.#data?.recordLogs(false, stamps?.[0]);
     this.update({ stamps });
+  }
+
+  get isNew(): boolean {
+    return this.#record?.isNew === true;
+  }
+
+  recordJoin(): void {
+    this.update({ isNew: undefined });
   }
 
   release(): void {

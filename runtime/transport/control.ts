@@ -48,7 +48,7 @@ const CONTROL = {
       serving: { kind: "boolean" },
       credit: NUMBER,
       pressure: NUMBER,
-      "report?": objectOf({ view: { kind: "array", element: NUMBER }, phase: STRING }),
+      "report?": objectOf({ view: { kind: "array", element: NUMBER }, phase: STRING, recovers: { kind: "boolean" } }),
     }),
     objectOf({ kind: kind("name"), slot: NUMBER, role: STRING, id: STRING }),
     objectOf({ kind: kind("trace"), trace: STRING }),

@@ -187,7 +187,8 @@ export async function moveInstance(file: ClusterFile, options: MoveOptions): Pro
         starting,
         logs: [...new Set([...target.layout.logs, ...logs])],
       });
-      writeProcessRecord(to, { ...target.record, instances, incarnation, lineage: [] });
+      const isNew = source.record.isNew && target.record.isNew;
+      writeProcessRecord(to, { ...target.record, instances, incarnation, lineage: [], isNew });
       writeProcessRecord(from, { ...source.record, instances: owner.instances.filter((one) => one !== instance) });
     } else if (!target.record.instances.includes(instance))
       throw new Error(`Neither ${from} nor ${to} holds ${instance}.`);

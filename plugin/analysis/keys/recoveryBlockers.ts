@@ -13,6 +13,7 @@ import { findStateField, type Handler, type Role } from "../../model/protocol.ts
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
+import { isDurable } from "../footprints/unstableReads.ts";
 
 export interface RecoveryBlocker {
   readonly kind: "recovery";
@@ -79,8 +80,7 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
     if (!fits) return found(access.span, { kind: "other-entry", access });
   }
   for (const effect of body.effects) {
-    const reason =
-      checkEffect(effect) ?? (isDurableEffect(role, effect) ? { kind: "writes" as const, effect } : undefined);
+    const reason = checkEffect(effect) ?? (isDurable(role, effect) ? { kind: "writes" as const, effect } : undefined);
     if (reason !== undefined) return found(effect.span, reason);
   }
   const wholes = body.reads.filter(({ cell }) => isWhole(cell)).map(({ span }) => span);
@@ -88,13 +88,6 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
   return carried === undefined
     ? undefined
     : found(carried.span, { kind: "cross-iteration", why: `\`${carried.name}\` is declared outside the loop` });
-}
-
-/** Tests whether an effect survives the next crash. Timers do not, and messages may be lost. */
-function isDurableEffect(role: Role, effect: Effect): boolean {
-  return (
-    effect.kind === "append" || (effect.kind === "write" && findStateField(role, effect.cell.field)?.durable === true)
-  );
 }
 
 /** Tests whether a cell is the read that a loop makes of a whole field. */

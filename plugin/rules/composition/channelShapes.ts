@@ -32,7 +32,7 @@
  *   examined exactly those outputs of the sender that follow a forward.
  * - Channel order. All `@Fifo` messages of a sender enter at one instance, whose order τ preserves, and no fragment sends one.
  *
- * `forwardedRecords.ts` extends the argument to crashes.
+ * `forwardedRecords.ts` and `forwardedReads.ts` extend the argument to crashes.
  */
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads.ts";

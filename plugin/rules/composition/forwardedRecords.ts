@@ -17,6 +17,7 @@
  * trace of a or of its dependants remains, so the original may have lost their messages, and τ orders the other activations.
  */
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
 import type { Forward } from "../../model/component.ts";
@@ -24,7 +25,6 @@ import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { followersOf } from "../decoupling/causes.ts";
-import { isDurable } from "../decoupling/refusals/separatedDurability.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { addHold, cannotMove } from "../wording.ts";
 import { edgesOf, isStateful, type Edge } from "./channelGraph.ts";
@@ -66,10 +66,7 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
   if (durableWritesOf(role, from, components).length > 0) return [];
 
   const code = codeOf(from.name);
-  const upstream = findHandler(code, forward.handler);
-  const changesState =
-    upstream === undefined || inferFootprint(code, upstream).accesses.some((one) => one.write !== undefined);
-  const dependants = changesState ? followersOf(code, new Set([forward.handler])) : [forward.handler];
+  const { dependants, changesState } = dependantsOf(code, forward);
   const reveal = (span: Span, help: string): readonly Diagnostic[] =>
     refuse(
       "a message could reveal an unlogged write",
@@ -87,8 +84,19 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
     : reveal(early.span, `keep the state that \`${forward.handler}\` changes in one component.`);
 }
 
+/** Names the handlers in the sender's code whose activations may depend on that of a forward. */
+export function dependantsOf(
+  code: Role,
+  { handler }: Forward,
+): { readonly dependants: readonly string[]; readonly changesState: boolean } {
+  const upstream = findHandler(code, handler);
+  const changesState =
+    upstream === undefined || inferFootprint(code, upstream).accesses.some((one) => one.write !== undefined);
+  return { dependants: changesState ? followersOf(code, new Set([handler])) : [handler], changesState };
+}
+
 /** Finds a send, a reply or a forward to a third component in the given handlers of the sender's code. */
-function findOutput(
+export function findOutput(
   { components }: Composition,
   { to }: Edge,
   code: Role,

@@ -1,6 +1,7 @@
 import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
+import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -8,7 +9,7 @@ import type { Component, Forward, RoutingKey } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
-import { findUpstreamAccess, isDurable } from "../decoupling/refusals/separatedDurability.ts";
+import { findUpstreamAccess } from "../decoupling/refusals/separatedDurability.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
 

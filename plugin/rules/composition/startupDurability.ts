@@ -1,9 +1,9 @@
+import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
-import { isDurable } from "../decoupling/refusals/separatedDurability.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
 

@@ -62,10 +62,11 @@
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
  * stable. A crash of either component discards the volatile state of both.
  */
+import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
 import { names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
-import { findHandler } from "../../model/protocol.ts";
+import { findHandler, type Handler } from "../../model/protocol.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { wakesOf, resolveParking, uniqueKeysOf } from "./parking.ts";
@@ -88,6 +89,11 @@ export const monotonic: DecouplingRule = {
     const durable = refuseDurableInAnyOrder(step, split);
     if (durable.length > 0) return { kind: "refused", refusals: durable };
     const forwarded = split.slices.map(({ name }) => name);
+    // A forward that reads a startup record may need the wait that `hold` asks for (`composition/forwardedReads.ts`).
+    const code = split.receiver.role;
+    const readsRecord = (one: Handler): boolean =>
+      forwarded.includes(one.name) && findUnstableReads(code, one, runsAtStartup).length > 0;
+    if (step.hold !== undefined && code.handlers.some(readsRecord)) return { kind: "refused", refusals: [] };
     const unique = uniqueKeysOf(step, split);
     // Effects that an earlier step moved out of the direct handlers still depend on this component's state.
     const direct = step.handlers.map(({ handler }) => handler);

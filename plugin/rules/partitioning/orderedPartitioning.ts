@@ -31,7 +31,8 @@
  *
  * Durability: each partition has its own log, so a crash may keep a later record and lose an earlier one. Durable writes are
  * therefore refused if state in S reveals their order (`composition/partitionedSequence.ts`), or if one activation forwards
- * several times (`refuseDividedRecord`).
+ * several times (`refuseDividedRecord`). A partition that has read a lost record is like one with a gap
+ * (`composition/forwardedReads.ts`).
  *
  * The `@Fifo` messages of a single node are no such sequence, because they outlive a restart of their receiver. One partition
  * could handle a message before the restart, and another could handle an earlier one after it (RVN312).

@@ -33,10 +33,13 @@ class Sibling {
   @Durable() incarnation = 0;
   /** The highest node incarnation in which this process has run. Only the invariants read it. */
   @Durable() highest = 0;
+  /** True once a report of this process may have let the node run. */
+  @Durable() hasJoined = false;
   state: Agreement | null = null;
   /** The incarnation at the other end of each link, or 0. */
   links: number[] = [];
   reusedIncarnation = false;
+  startedAgain = false;
 
   @OnStart() boot(): void {
     if (model.isAgreed !== true) {
@@ -46,16 +49,17 @@ class Sibling {
     const { node } = model;
     const view = node.volatile.map(() => 1);
     const reports = node.processes.map((name) =>
-      name === this.self.id ? null : ({ view, phase: "running" } as const),
+      name === this.self.id ? null : ({ view, phase: "running", recovers: false } as const),
     );
     [this.incarnation, this.highest, this.links] = [1, view.length, node.processes.map(() => 1)];
-    this.state = copy({ node, self: this.self.id, view, reports, isRunning: true });
+    this.hasJoined = true;
+    this.state = copy({ node, self: this.self.id, view, reports, isRunning: true, recovers: false });
   }
 
   @OnRecover() begin(): void {
     this.incarnation++;
     this.links = model.node.processes.map(() => 0);
-    this.state = copy(beginAgreement(model.node, this.self.id, this.incarnation));
+    this.state = copy(beginAgreement(model.node, this.self.id, this.incarnation, this.hasJoined));
     for (const sibling of this.siblings.others) this.tell(sibling);
   }
 
@@ -86,7 +90,11 @@ class Sibling {
   private tell(sibling: Ref<Sibling>): void {
     const to = this.links[model.node.processes.indexOf(sibling.id)] ?? 0;
     // Only the report on an established link counts, so a handshake carries a constant.
-    sibling.hear({ from: this.incarnation, to, report: to === 0 ? { view: [], phase: "waiting" } : this.report });
+    sibling.hear({
+      from: this.incarnation,
+      to,
+      report: to === 0 ? { view: [], phase: "waiting", recovers: false } : this.report,
+    });
   }
 
   private apply(event: AgreementEvent): void {
@@ -97,7 +105,9 @@ class Sibling {
       return;
     }
     this.state = copy(after);
+    this.hasJoined ||= reportOf(after).phase !== "waiting";
     if (!after.isRunning || before.isRunning || !model.node.volatile.includes(this.self.id)) return;
+    this.startedAgain ||= this.highest > 0 && !after.recovers;
     this.reusedIncarnation ||= nodeIncarnation(after) <= this.highest;
     this.highest = nodeIncarnation(after);
   }
@@ -111,6 +121,15 @@ const INVARIANTS = [
     name: "no two processes run in different views",
     always: (nodes: Snapshot) =>
       new Set(statesOf(nodes).flatMap(({ isRunning, view }) => (isRunning ? [view.join()] : []))).size <= 1,
+  },
+  {
+    name: "all running processes start, or all recover",
+    always: (nodes: Snapshot) =>
+      new Set(statesOf(nodes).flatMap(({ isRunning, recovers }) => (isRunning ? [recovers] : []))).size <= 1,
+  },
+  {
+    name: "no volatile process starts after it has run",
+    always: (nodes: Snapshot) => nodes.all(Sibling).every(({ startedAgain }) => !startedAgain),
   },
   {
     name: "a volatile process runs in ever higher node incarnations",
@@ -187,12 +206,17 @@ describe("the restart agreement", () => {
       (state, event) =>
         ((after) => (after === "restart" ? after : { ...after, isRunning: true }))(advance(state, event)),
     ],
+    [
+      "decides by its own log whether the node recovers",
+      (state, event) =>
+        ((after) => (after === "restart" ? after : { ...after, recovers: state.recovers }))(advance(state, event)),
+    ],
   ])("is violated by a process that %s", (_, step) => {
     expect(check({ node: shape("ab", "ab", false), step }, { faults: { crashes: 1 } }).verdict).toBe("violated");
   });
 
   it("lets the other partitions of a single node continue during a silence, but not those of a replicated node", () => {
-    const running = (node: NodeShape): Agreement => ({ ...beginAgreement(node, "a", 1), isRunning: true });
+    const running = (node: NodeShape): Agreement => ({ ...beginAgreement(node, "a", 1, false), isRunning: true });
     expect(advance(running(shape("ab", "ab", false)), { kind: "silence" })).toMatchObject({ isRunning: true });
     expect(advance(running(shape("ab", "", true)), { kind: "silence" })).toBe("restart");
   });

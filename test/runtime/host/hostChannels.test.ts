@@ -85,6 +85,17 @@ describe("an unresponsive receiver", () => {
 });
 
 describe("an ordered channel", () => {
+  it("holds the receiver's unrelated output until the records of earlier forwards are stable", () => {
+    const { main, shelf } = createHub("ordered", ["highest"]);
+    main.ask("put", { id: "a", n: 1 });
+    main.ask("raise", { id: "b", n: 1 });
+    for (const forward of main.take().forwards) shelf.receive(forward);
+    shelf.ask("fetch", { id: "a" });
+    expect(shelf.take().answers).toEqual([]);
+    shelf.storage.endSync(shelf.storage.length);
+    expect(shelf.take().answers).toEqual(['found {"id":"a","n":1}']);
+  });
+
   it("applies forwards in order regardless of arrival order, and holds no output", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     for (const id of ["a", "b", "c"]) main.ask("put", { id, n: 1 });

@@ -11,6 +11,9 @@
  * because the coordinator retransmits it after a crash. Each partition is then responsible only for its own reads: if
  * another partition read state and lost it, that state was never observed and is read again. For the same reason,
  * dependencies do not propagate through the reads of a replicated activation.
+ *    What only a forwarded fragment read binds its instance instead of its activation: nothing that runs there from then on may
+ *    release a message before that is stable. A crash then leaves no more than if the forward and the writer's input had been
+ *    lost. A start or recovery handler has no input, so its record binds the whole activation.
  * 2. A crash preserves all durable writes of an activation or none. The original has one write-ahead log, of which a
  *    crash preserves a prefix. Activations whose records were lost must therefore follow those whose records survived.
  *    If this order contradicts the other edges, the run has a cycle.
@@ -25,6 +28,7 @@ import {
   type Cell,
   type Fragment,
   type PendingTimer,
+  type SimulatedRun,
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
@@ -42,6 +46,7 @@ type Fate = "survived" | "lost" | "torn" | "open";
 export class DurableHistory {
   readonly #original: Deployment;
   readonly #rewritten: Deployment;
+  readonly #activations: readonly Activation[];
   readonly #isStrict: boolean;
   readonly #written = new Map<Activation, DurableWrites>();
   /** The last writer of each durable cell, in the node's current incarnation. */
@@ -56,9 +61,10 @@ export class DurableHistory {
    *   activation may log some of them, and only the fragments' own log positions determine what their messages must
    *   wait for.
    */
-  constructor(original: Deployment, rewritten: Deployment, isStrict: boolean) {
+  constructor(original: Deployment, { deployment, activations }: SimulatedRun, isStrict: boolean) {
     this.#original = original;
-    this.#rewritten = rewritten;
+    this.#rewritten = deployment;
+    this.#activations = activations;
     this.#isStrict = isStrict;
   }
 
@@ -75,7 +81,9 @@ export class DurableHistory {
       ? ((hasWritten(activation) ? compareJournals([activation], step.appended) : undefined) ??
         this.#findEarlyRelease(activation, written) ??
         (replicationOf(this.#rewritten, activation) === undefined
-          ? (this.#findUnstableRead(activation, step, durable) ?? this.#findUnstableDependency(activation, step))
+          ? (this.#findUnstableRead(activation, step, durable) ??
+            this.#findUnstableDependency(activation, step) ??
+            this.#findReleaseAfterRead(activation, step))
           : findEarlyFragmentRelease(activation)))
       : (this.#findEarlyRelease(activation, ownWrites(activation, written)) ?? findEarlyFragmentRelease(activation));
     const writers = this.#writersOf(activation.node);
@@ -146,6 +154,7 @@ export class DurableHistory {
       if (!durable.has(cell.field)) continue;
       const writer = lastWriter(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
+      if (bindsInstanceOnly(activation, cell, writer)) continue;
       if (!stableBy(writer, first).some((fragment) => wrote(fragment, cell.field)))
         return `and released a message before ${cell.name}, which it read, was on stable storage`;
     }
@@ -160,11 +169,40 @@ export class DurableHistory {
       for (const earlier of this.#dependenciesAt(activation.node, cell)) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;
+        if (bindsInstanceOnly(activation, cell, earlier)) continue;
         if (!this.#covers(stableBy(earlier, first), written))
           return `and released a message before the log record of an earlier ${earlier.handler}, whose effect it read in ${cell.name}, was on stable storage`;
       }
     }
     return undefined;
+  }
+
+  /** Finds a message that an instance released while a record was unstable that a forwarded fragment had read there. */
+  #findReleaseAfterRead(activation: Activation, step: Step): string | undefined {
+    const forwarded = forwardedFragments(activation);
+    if (forwarded.length === 0) return undefined;
+    for (const { cell } of readsOf(step)) {
+      const writer = lastWriter(cell, this.#writersOf(activation.node));
+      for (const earlier of new Set([...this.#dependenciesAt(activation.node, cell), writer ?? activation])) {
+        const written = earlier === activation ? undefined : this.#written.get(earlier);
+        if (written === undefined || !bindsInstanceOnly(activation, cell, earlier)) continue;
+        const isStable = (at: number): boolean => this.#covers(stableBy(earlier, at), written);
+        const isRevealed = forwarded
+          .filter((reader) => accessed(reader, cell) && !isStable(reader.at))
+          .flatMap((reader) => this.#fragmentsSince(reader))
+          .some(({ sent }) => sent.some(({ sentAt }) => !isStable(sentAt)));
+        if (isRevealed)
+          return `and the instance that read ${cell.name} for it released a message before the log record of an earlier ${earlier.handler} was on stable storage`;
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns a fragment, and those that its instance ran later in the same incarnation. */
+  #fragmentsSince(first: Fragment): readonly Fragment[] {
+    const isLater = ({ instance, incarnation, at }: Fragment): boolean =>
+      instance === first.instance && incarnation === first.incarnation && at > first.at;
+    return [first, ...this.#activations.flatMap(({ fragments }) => fragments.filter(isLater))];
   }
 
   /**
@@ -176,7 +214,13 @@ export class DurableHistory {
     const changed = this.#knownOf(activation.node).changed(accesses);
     const isReplicated = replicationOf(this.#rewritten, activation) !== undefined;
     const read = isReplicated ? [] : readsOf(step);
-    const dependencies = new Set(read.flatMap(({ cell }) => [...this.#dependenciesAt(activation.node, cell)]));
+    const dependencies = new Set(
+      read.flatMap(({ cell }) =>
+        [...this.#dependenciesAt(activation.node, cell)].filter(
+          (earlier) => !bindsInstanceOnly(activation, cell, earlier),
+        ),
+      ),
+    );
     if (wroteRecord) dependencies.add(activation);
     if (dependencies.size === 0) return;
     const cells = this.#dependencies.get(activation.node) ?? new Map<string, ReadonlySet<Activation>>();
@@ -231,6 +275,27 @@ export class DurableHistory {
 }
 
 const NO_DEPENDENCIES: ReadonlySet<Activation> = new Set();
+
+/** Tests whether an activation left a read to a forward, and the original could have lost the input of the cell's writer. */
+function bindsInstanceOnly(activation: Activation, cell: Cell, { cause }: Activation): boolean {
+  if (cause.kind === "start" || cause.kind === "recover") return false;
+  const forwarded = forwardedFragments(activation);
+  if (activation.lostForwards === 0 && !forwarded.some((fragment) => accessed(fragment, cell))) return false;
+  return activation.fragments.every(
+    (fragment) => forwarded.includes(fragment) || fragment.accesses.every((one) => one.cell.field !== cell.field),
+  );
+}
+
+/** Returns the fragments that ran on another instance than the first. */
+function forwardedFragments({ fragments, undone }: Activation): readonly Fragment[] {
+  if (fragments.length + undone.length < 2) return [];
+  const all = [...fragments, ...undone].sort((a, b) => a.at - b.at);
+  return all.filter(({ instance }) => instance !== all[0]?.instance);
+}
+
+function accessed({ accesses }: Fragment, { name }: Cell): boolean {
+  return accesses.some(({ cell }) => cell.name === name);
+}
 
 /** Restricts the original's durable writes to those that the activation's own fragments made. */
 function ownWrites({ fragments }: Activation, { fields, journals }: DurableWrites): DurableWrites {

@@ -107,7 +107,7 @@ class WitnessReplay {
     this.#insensitive = insensitive;
     this.#original = original;
     this.#sealed = new SealedMessages(run.deployment);
-    this.#durable = new DurableHistory(original, run.deployment, false);
+    this.#durable = new DurableHistory(original, run, false);
     this.#watch = new InvariantWatch(run, original, invariants, this.#history);
     this.#withLostSends = run.activations.filter(mayHaveLostSends);
   }

@@ -38,7 +38,7 @@ export function replayStrictly(
   const sealed = new SealedMessages(run.deployment);
   const unspecified = new UnspecifiedOrders(sealed);
   const history = new ReplayedHistory(original, run, sealed);
-  const durable = new DurableHistory(original, run.deployment, true);
+  const durable = new DurableHistory(original, run, true);
   const watch = new InvariantWatch(run, original, invariants, history.events);
   const handled: Activation[] = [];
   let problem: Problem | undefined;

@@ -1,5 +1,6 @@
 /** Keeps a durable write with the messages of its activation, and with the node's other durable state. */
 import { inferFootprint, type StateAccess, stateFields } from "../../../analysis/footprints/inferFootprints.ts";
+import { isDurable } from "../../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Effect } from "../../../model/effect.ts";
@@ -144,12 +145,6 @@ function isRevealed(step: DecouplingStep, split: Split): boolean {
     const own = findHandler(step.role, handler)?.body?.effects ?? [];
     return own.some(({ id, kind }) => kind === "send" && effects?.includes(id) !== false);
   });
-}
-
-export function isDurable(role: Role, effect: Effect): boolean {
-  return (
-    effect.kind === "append" || (effect.kind === "write" && findStateField(role, effect.cell.field)?.durable === true)
-  );
 }
 
 /** Finds a durable field or journal that a component writes. */

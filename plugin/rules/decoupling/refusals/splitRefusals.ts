@@ -5,7 +5,7 @@ import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusi
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { Split, SplitSlice } from "../../split.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
@@ -23,18 +23,29 @@ export function assertOneDirection(step: DecouplingStep): void {
  * the forward of another arrives.
  */
 export function refuseTriggers(step: DecouplingStep, split: Split): readonly Diagnostic[] {
-  const direct = split.receiver.role.handlers.find(
-    // A one-shot timer is armed by one of these triggers, or by a forward, and forwards arrive in order.
+  const { handlers } = split.receiver.role;
+  const direct = handlers.find(
     ({ name, trigger: { kind } }) =>
       (kind === "message" || kind === "every" || kind === "start") &&
       !split.slices.some((slice) => slice.name === name),
   );
+  // Any other one-shot timer is armed by a direct input, or by a forward that follows those of all start handlers.
+  const timerBeside = (start: string): Handler | undefined => {
+    const effects = split.slices
+      .filter(({ handler }) => handler !== start && findHandler(step.role, handler)?.trigger.kind === "start")
+      .flatMap(({ name }) => findHandler(split.receiver.role, name)?.body?.effects ?? []);
+    return handlers.find(
+      ({ trigger }) =>
+        trigger.kind === "after" &&
+        effects.some((one) => one.kind === "timer" && one.operation === "set" && one.timer === trigger.timer),
+    );
+  };
   const slice = split.slices.flatMap((one) => {
     const handler = findHandler(step.role, one.handler);
     if (handler?.trigger.kind === "recover") return [{ handler, fragment: one.fragment, before: "" }];
-    return handler?.trigger.kind === "start" && direct !== undefined
-      ? [{ handler, fragment: one.fragment, before: direct.name }]
-      : [];
+    if (handler?.trigger.kind !== "start") return [];
+    const rival = direct ?? timerBeside(handler.name);
+    return rival === undefined ? [] : [{ handler, fragment: one.fragment, before: rival.name }];
   });
   const { component } = split.receiver;
   return slice.map(({ handler, fragment, before }) => {

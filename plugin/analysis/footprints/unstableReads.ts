@@ -1,0 +1,49 @@
+/** Finds the reads whose result may depend on a log record that is not stable yet. */
+import type { Effect, WriteOperation } from "../../model/effect.ts";
+import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
+
+/** Tests whether an effect survives the next crash. Timers do not, and messages may be lost. */
+export function isDurable(role: Role, effect: Effect): boolean {
+  return (
+    effect.kind === "append" || (effect.kind === "write" && findStateField(role, effect.cell.field)?.durable === true)
+  );
+}
+
+/**
+ * Lists a handler's reads of fields that may depend on a record. A field does if a handler writes it that makes a record, or that
+ * reads such a field.
+ *
+ * @param code A role, projected onto one component.
+ * @param counts Selects the handlers whose records matter.
+ */
+export function findUnstableReads(
+  code: Role,
+  handler: Handler,
+  counts: (writer: Handler) => boolean,
+): readonly StateAccess[] {
+  const fields = new Set<string>();
+  const unstableIn = (one: Handler): readonly StateAccess[] =>
+    inferFootprint(code, one).accesses.filter((access) => fields.has(access.cell.field) && observes(one, access));
+  for (let known = -1; known < fields.size;) {
+    known = fields.size;
+    for (const one of code.handlers) {
+      const stores = counts(one) && one.body?.effects.some((effect) => isDurable(code, effect)) === true;
+      if (!stores && unstableIn(one).length === 0) continue;
+      for (const { cell, write } of inferFootprint(code, one).accesses) if (write !== undefined) fields.add(cell.field);
+    }
+  }
+  return unstableIn(handler);
+}
+
+const BLIND: ReadonlySet<WriteOperation> = new Set(["set", "add", "delete", "clear"]);
+
+/** Tests whether an access depends on its cell's content. A footprint lists the firing of a timer as a deletion. */
+function observes({ trigger }: Handler, { write }: StateAccess): boolean {
+  return write === undefined || !BLIND.has(write) || trigger.kind === "after";
+}
+
+/** Tests whether a handler consumes no input, so that the original cannot skip it. */
+export function runsAtStartup({ trigger: { kind } }: Handler): boolean {
+  return kind === "start" || kind === "recover";
+}

@@ -1,0 +1,82 @@
+/**
+ * Extends the argument for a channel to forwards that read an unstable record. Let the fragment of an activation a of S read, in R,
+ * an effect of an activation d whose record a crash then loses. In the original, the outputs of a would have waited for that record.
+ * Here S may have revealed a, and a later reader in R could infer d from a write that the fragment skipped.
+ *
+ * Mechanism. Once an instance has applied a forward, or has run its start handlers, all of its later outputs and acknowledgements
+ * wait for the records on which that depended. So the crash leaves no trace of d, nor of anything that R has run since the fragment.
+ * That is a run in which the forward was still in flight, and the original lost d's message or never fired its timer.
+ *
+ * Precondition, with the *dependants* of `forwardedRecords.ts`:
+ * - If d may be a start or recovery handler, S waits for R, or no dependant has an output. The original cannot skip such a
+ *   handler, so it must be able to lose a instead.
+ * - No dependant writes durable state in S. That record would survive d's, which precedes it in the original's log.
+ *
+ * Two kinds of forwards need no condition. A logged one is repeated after the crash, and takes effect then (`loggedForwards.ts`).
+ * One that hands an entry over is the first access under its key in the incarnation, so all that it reads is stable
+ * (`decoupling/handOver.ts`).
+ */
+import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
+import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
+import { findHandler, type Handler } from "../../model/protocol.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { addHold, cannotMove } from "../wording.ts";
+import { edgesOf, type Edge } from "./channelGraph.ts";
+import { dependantsOf, findOutput } from "./forwardedRecords.ts";
+import { markLoggedForwards } from "./loggedForwards.ts";
+import { durableWritesOf } from "./startupDurability.ts";
+
+export const forwardedReads: CompositionRule = {
+  name: "forwarded reads",
+  precondition: "The original can lose every record that a forward reads before it is stable.",
+  needsValidPlan: true,
+  check: (unmarked) => {
+    const composition = { ...unmarked, components: markLoggedForwards(unmarked.role, unmarked.components) };
+    return edgesOf(composition.components)
+      .filter(({ forward }) => forward.logged !== true && forward.channel !== "reliable")
+      .flatMap((edge) => check(composition, edge))
+      .slice(0, 1);
+  },
+};
+
+function check(composition: Composition, edge: Edge): readonly Diagnostic[] {
+  const { role, components, codeOf } = composition;
+  const { from, to, forward } = edge;
+  if (durableWritesOf(role, to, components).length === 0) return [];
+  const [upstream, downstream] = [codeOf(from.name), codeOf(to.name)];
+  const fragment = findHandler(downstream, forward.name);
+  if (fragment === undefined) throw new Error(`${to.name} has no forward ${forward.name}.`);
+  const { dependants } = dependantsOf(upstream, forward);
+
+  const isStartup = (one: Handler): boolean =>
+    runsAtStartup(findHandler(role, to.forwards.find(({ name }) => name === one.name)?.handler ?? one.name) ?? one);
+  const [ofStartup] = findUnstableReads(downstream, fragment, isStartup);
+  const output = forward.channel === "acknowledged" ? undefined : findOutput(composition, edge, upstream, dependants);
+  if (ofStartup !== undefined && output !== undefined)
+    return refuse(edge, ofStartup, {
+      related: { message: "this does not wait for the record", span: output },
+      note: `an output could show that \`${forward.handler}\` ran. A crash could then lose the startup write that it has read.`,
+      help: `${addHold(to.name)}.`,
+    });
+
+  const [read] = findUnstableReads(downstream, fragment, () => true);
+  const record = durableWritesOf(role, from, components).find(({ handler }) => dependants.includes(handler));
+  if (read === undefined || record === undefined) return [];
+  return refuse(edge, read, {
+    related: { message: `this write is logged in \`${from.name}\``, span: record.effect.span },
+    note: `a crash could keep the record of \`${record.handler}\`, and lose an earlier write that \`${forward.handler}\` has read.`,
+    help: "keep all durable state in one component.",
+  });
+}
+
+function refuse(
+  { to }: Edge,
+  { cell, span }: StateAccess,
+  { related, note, help }: { readonly related: Related; readonly note: string; readonly help: string },
+): readonly Diagnostic[] {
+  const message = cannotMove(cell.field, to.name, "a forward could read an unlogged write");
+  const label = `this would run in \`${to.name}\`, and may depend on a record that is not stable`;
+  return [createDiagnostic("RVN213", message, span, { label, related: [related], scenario: [note], help })];
+}

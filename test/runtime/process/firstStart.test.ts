@@ -12,12 +12,12 @@ let ran: string[];
 class House {
   @Durable() protected lit = false;
 
-  @OnStart() openDoor(): void {
-    ran.push("door started");
+  @OnStart() ringBell(): void {
+    ran.push("bell started");
   }
 
-  @OnRecover() checkDoor(): void {
-    ran.push("door recovered");
+  @OnRecover() checkBell(): void {
+    ran.push("bell recovered");
   }
 
   @OnStart() lightLamp(): void {
@@ -31,15 +31,15 @@ class House {
 
 const component = { partitions: 1, partitioned: false, remembersStart: true };
 const rewritten: RewrittenSystem = {
-  components: { House: { door: House, lamp: House } },
+  components: { House: { bell: House, lamp: House } },
   routing: {
     roles: {
       House: {
-        components: { door: component, lamp: component },
+        components: { bell: component, lamp: component },
         handlers: {},
         timers: {
-          openDoor: { component: "door" },
-          checkDoor: { component: "door" },
+          ringBell: { component: "bell" },
+          checkBell: { component: "bell" },
           lightLamp: { component: "lamp" },
           checkLamp: { component: "lamp" },
         },
@@ -48,7 +48,7 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-const [DOOR, LAMP] = ["house-door-0", "house-lamp-0"];
+const [BELL, LAMP] = ["house-bell-0", "house-lamp-0"];
 let cluster: LocalCluster;
 
 beforeEach(async () => {
@@ -63,13 +63,13 @@ afterEach(() => cluster.close());
 /** Starts both processes with a wrong address for the other, so that each opens its log and waits. */
 async function admitApart(): Promise<void> {
   const { file } = cluster;
-  for (const name of [DOOR, LAMP]) {
+  for (const name of [BELL, LAMP]) {
     const address = `127.0.0.1:${String(await freePort())}`;
     const processes = file.processes.map((one) => (one.name === name ? one : { ...one, address }));
     await cluster.start(name, { cluster: { ...file, processes } });
   }
   await initCluster(cluster.operator);
-  expect([await cluster.status(DOOR), await cluster.status(LAMP)]).toMatchObject([
+  expect([await cluster.status(BELL), await cluster.status(LAMP)]).toMatchObject([
     { state: "waiting", incarnation: 1 },
     { state: "waiting", incarnation: 1 },
   ]);
@@ -77,28 +77,28 @@ async function admitApart(): Promise<void> {
 
 it("starts the node although its processes have restarted while they waited for each other", async () => {
   await admitApart();
-  await cluster.stop(DOOR, LAMP);
+  await cluster.stop(BELL, LAMP);
   expect(ran).toEqual([]);
   await cluster.up();
-  expect(ran.toSorted()).toEqual(["door started", "lamp started"]);
+  expect(ran.toSorted()).toEqual(["bell started", "lamp started"]);
 });
 
 it("recovers every process once the node has run", async () => {
   await cluster.up();
-  await cluster.stop(DOOR);
+  await cluster.stop(BELL);
   ran = [];
   await cluster.up();
   await until(() => ran.length === 2);
-  expect(ran.toSorted()).toEqual(["door recovered", "lamp recovered"]);
+  expect(ran.toSorted()).toEqual(["bell recovered", "lamp recovered"]);
 });
 
 it("recovers a process without a log of its own past, if a sibling has one", async () => {
   await cluster.up();
-  await cluster.stop(DOOR, LAMP);
+  await cluster.stop(BELL, LAMP);
   rmSync(cluster.dataOf(LAMP), { recursive: true });
   ran = [];
-  for (const name of [DOOR, LAMP]) await cluster.start(name);
+  for (const name of [BELL, LAMP]) await cluster.start(name);
   await replaceProcesses(cluster.operator, [LAMP], true);
   await until(() => ran.length === 2);
-  expect(ran.toSorted()).toEqual(["door recovered", "lamp recovered"]);
+  expect(ran.toSorted()).toEqual(["bell recovered", "lamp recovered"]);
 });

@@ -8,7 +8,7 @@ import system from "../../../samples/voting/run.ts";
 const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
 const list = (name: string, more = {}): Schema => objectOf({ "next?": { kind: "reference", name }, ...more });
 const withPayload = (payload: Schema, definitions = {}): Contract => ({
-  wire: 7,
+  wire: 8,
   routing: "r",
   build: "",
   messages: { "R.h": payload },

@@ -78,7 +78,7 @@ it.each(inBatches(range(byTier({ standard: 2, long: 200 }), 20), 25))(
   },
 );
 
-it.each(inBatches(range(byTier({ standard: 36, long: 4000 })), 250))(
+it.each(inBatches(range(byTier({ standard: 72, long: 4000 })), 250))(
   "agrees on roles from the grammar (batch %i)",
   (_, seeds) => {
     expectAgreement(seeds, (seed) => programSubject(printProgram(sketchOf(seed)), seed % 2 === 1), 0.1);

@@ -18,6 +18,7 @@ import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
+import type { Loading } from "./interpreter/loading.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
 import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
@@ -43,7 +44,7 @@ import {
   type HeldClass,
 } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenWrite };
+export type { Analysed, Forget, FrozenWrite, Loading };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -145,6 +146,7 @@ export interface Analysis {
   /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
   readonly alone: readonly Alone[] | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
+  readonly loading: Loading;
   /** Returns a place where a function changes a module variable or a static property, or an object in it. */
   modifiedAt(slot: Slot, property?: string): Span | undefined;
   /** @param code Returns the key function. */
@@ -156,7 +158,7 @@ export interface Analysis {
  * share only the modules. If anything changes those, the roles are analysed together instead.
  */
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
-  const create = (): World => createWorld(program, declarations, span);
+  const create = (): LoadedWorld => createWorld(program, declarations, span);
   const chosen = declarations.roles.map((role) => chooseArguments(create, role, declarations));
   const together = (): Analysis =>
     analyseTogether(create(), { ...declarations, roles: chosen.map(({ role }) => role) });
@@ -219,7 +221,7 @@ function analyseAlone(
   return { role, alone: { frozenWrites, called: [...world.called], executed: [...world.executed] } };
 }
 
-function analyseTogether(world: World, declarations: Declarations): Analysis {
+function analyseTogether(world: LoadedWorld, declarations: Declarations): Analysis {
   const roles = declarations.roles.map((role, i) =>
     prepare(world, role, `${String(i)} ${role.name}`, declarations.definitions),
   );
@@ -262,8 +264,9 @@ function keyOf({ file, start, end }: Span): string {
   return `${String(start)} ${String(end)} ${file}`;
 }
 
-function queriesOf(world: World, declarations: Declarations): Pick<Analysis, "modifiedAt" | "key"> {
+function queriesOf(world: LoadedWorld, declarations: Declarations): Pick<Analysis, "loading" | "modifiedAt" | "key"> {
   return {
+    loading: world.loading,
     modifiedAt: (slot, property) => modifiedAt(world, slot, property),
     key: (code, message) => analyseKey(world, code, message, declarations.definitions()),
   };
@@ -281,8 +284,10 @@ function typeOf(
   return declaredType(schema, { heap, definitions: definitions(), key, origin: "restored", open, span });
 }
 
+type LoadedWorld = World & { readonly loading: Loading };
+
 /** Returns a world in which the modules have been evaluated. */
-function createWorld(program: Program, declarations: Declarations, span: Span): World {
+function createWorld(program: Program, declarations: Declarations, span: Span): LoadedWorld {
   const heap = new Heap();
   const world: World = {
     program,
@@ -324,8 +329,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
       return call(run, inline, callee, receiver, args);
     },
   };
-  initializeModules(world, span);
-  return world;
+  return Object.assign(world, { loading: initializeModules(world, span) });
 }
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */

@@ -18,6 +18,8 @@ export interface Trace {
   readonly viaLibrary?: boolean;
   /** The constructor runs the function too. */
   readonly constructs?: boolean;
+  /** The caller uses the function's result, which may be other than undefined. */
+  readonly yields?: true;
   readonly children: readonly Trace[];
   /** Everything that happened inside, children included, in order. */
   readonly events: readonly TraceEvent[];
@@ -50,4 +52,6 @@ export type TraceEvent = {
   | { readonly kind: "comparison"; readonly span: Span }
   /** A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call. */
   | { readonly kind: "mutation"; readonly isOuter: boolean }
+  /** Anything else that is not known to be without consequence, such as a loop that may not end. */
+  | { readonly kind: "other" }
 );

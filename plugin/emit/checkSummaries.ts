@@ -1,6 +1,7 @@
 /**
  * Analyses the generated classes like roles, and checks that each fits its proof: a component accesses only the state that
- * its share of the original handlers accessed, and each method sends the messages of its share and its forwards.
+ * its share of the original handlers accessed, and each method sends the messages of its share and its forwards. No method
+ * changes what a forward has carried.
  */
 import { posix } from "node:path";
 import type { OpenProject } from "../frontend/project/project.ts";
@@ -52,6 +53,9 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),
+      ...analysis.frozenWrites
+        .filter(({ isDirect, span }) => isDirect && span.file === output.path)
+        .map(({ span }) => ({ message: "this changes a forwarded object, which is a frozen copy", span })),
       ...work.flatMap((one) => {
         const body = found.get(one.name);
         if (body === undefined) return [{ message: `the handler \`${one.name}\` is missing`, span: at }];

@@ -1,5 +1,6 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
+import { analyseProject } from "../frontend/read/analyseRoles.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { emitComponent } from "./component/emitComponent.ts";
@@ -49,6 +50,7 @@ export function emitComponents(
   const graph = new ModuleGraph(
     sources,
     protocol.roles.map((role) => sources.classOf(role)),
+    analyseProject(open).loading,
   );
   const selections = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);

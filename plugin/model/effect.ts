@@ -264,6 +264,11 @@ export interface Operand {
     | { readonly kind: "membership" };
   /** The property of an object literal that it initialises. */
   readonly property?: string;
+  /**
+   * Evaluating it does nothing but read or throw, so doing that once is as good as doing it repeatedly. An effect, a draw, a
+   * change of a local variable and a loop that may not end all rule this out. @defaultValue false
+   */
+  readonly onlyReads?: boolean;
   /** The side effects of evaluating it, as in `this.next++`. @defaultValue none */
   readonly effects?: readonly number[];
   /** The maximal operands nested in it, used when the whole expression cannot be hoisted. @defaultValue none */
@@ -275,9 +280,9 @@ export function regionsIn(region: Region, span: Span): readonly Region[] {
   return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
 }
 
-/** Tests whether an operand draws a random value, so that evaluating it once differs from evaluating it repeatedly. */
-export function draws({ reads }: Operand): boolean {
-  return reads.some(({ input }) => input?.source === "random");
+/** Tests whether an operand may be evaluated although the original would not have evaluated it. */
+export function isHarmless({ onlyReads, throws }: Operand): boolean {
+  return onlyReads === true && throws === undefined;
 }
 
 /** Returns the facts that hold for a value that may be any of these. */

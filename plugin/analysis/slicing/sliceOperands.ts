@@ -1,5 +1,5 @@
 /** Chooses the expressions of a moved statement that must be hoisted, that is, evaluated upstream. */
-import { draws, type Operand, type Region } from "../../model/effect.ts";
+import type { Operand, Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceContext } from "./slice.ts";
 
@@ -37,8 +37,8 @@ export function chooseOperands(
   const hoisted = own
     .flatMap((one) => one.hoisted)
     .map((operand): FoundOperand => {
-      // A loop header is evaluated on every iteration. Evaluating it once is equivalent for reads, but not for effects or draws.
-      const iterations = region.kind === "loop" && (operand.effects !== undefined || draws(operand));
+      // A loop header is evaluated on every iteration. Evaluating it once is equivalent only for reads.
+      const iterations = region.kind === "loop" && operand.onlyReads !== true;
       return { operand, evaluated: iterations && evaluated === "always" ? "per iteration" : evaluated, helper };
     });
   const mixed = own.flatMap((one) => one.mixed);

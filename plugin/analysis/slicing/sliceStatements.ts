@@ -1,6 +1,6 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { draws, joinValues, timerCell } from "../../model/effect.ts";
+import { isHarmless, joinValues, timerCell } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
@@ -155,8 +155,7 @@ function operandBlocker(
   const inner = operand.uses.find((name) => declared.has(name));
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
-  const isEarly =
-    evaluated === "per iteration" && (operand.throws !== undefined || operand.effects !== undefined || draws(operand));
+  const isEarly = evaluated === "per iteration" && !isHarmless(operand);
   // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this` cannot,
   // unless it is a getter, whose reads lie elsewhere.
   const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);

@@ -93,6 +93,8 @@ export interface HeapObject {
   escape?: Escape;
   /** Set for a function that unanalysed code can reach. That code may store data in it, but is assumed to replace no method. */
   exposure?: Escape;
+  /** The top-level code of a module that has created the object. */
+  readonly createdAt: Span | undefined;
   /** The fields from which the object is reachable when the constructor returns. */
   readonly homes: string[];
   /** The values that each discriminant of a message's variant may have. */
@@ -148,6 +150,8 @@ export function defaultPrototype(kind: ObjectKind): string | undefined {
 export class Heap {
   /** Increases whenever a fact changes on which an earlier activation may have relied. */
   version = 0;
+  /** The top-level code that is running, while the modules load. */
+  loading: Span | undefined;
   readonly #objects = new Map<string, HeapObject>();
   readonly #ids = new WeakMap<object, number>();
   #nextId = 0;
@@ -167,6 +171,7 @@ export class Heap {
       written: new Set(),
       flags: new Set(),
       homes: [],
+      createdAt: this.loading,
     };
     this.#objects.set(key, object);
     initialize?.(object);

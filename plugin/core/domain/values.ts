@@ -62,6 +62,8 @@ export interface Binding {
   readonly born: number;
   /** The time of the last read, by which a loop notices that it depends on its own assignments. */
   read: number;
+  /** The top-level code of a module that has created the binding. */
+  createdAt?: Span | undefined;
   /** The binding belongs to the initial heap. */
   settled?: true;
   /** A continuation can reach the variable. */

@@ -6,7 +6,7 @@ import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
 import {
   LIBRARY_FILE,
   type Arguments,
@@ -21,9 +21,9 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
 import { block, branch, isReachable } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
-import { contentsOf, factsOf, gettersOf, peek } from "../memory/observe.ts";
+import { factsOf, gettersOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding } from "../memory/publish.ts";
-import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
+import { shareVariable, useSharedVariable, visitLocals } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -96,6 +96,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
     discards: run.discards,
     unrolls,
   };
+  if (!isModel && !run.speculates) run.coverage?.calls.push({ run, code, temps: own.temps, bindings: own.bindings });
   const given = code.parameters.map((_, i) => argumentAt(run, args, i));
   if (!isModel)
     enterTrace(
@@ -130,7 +131,8 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);
   [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
   [run.operands, run.entry, run.guardedBy] = [operands, entry, guardedBy];
-  if (!isModel && run.traces) run.record({ kind: "leave" });
+  const yields = !own.discards && (bitsOf(result) & ~run.undefined.bits) !== 0;
+  if (!isModel && run.traces) run.record({ kind: "leave", ...(yields && { yields }) });
   return result;
 };
 
@@ -167,6 +169,8 @@ function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
+  if (isUser && run.phase === "module" && run.stack.length === 1) run.heap.loading = instruction.span;
+  if (!run.speculates) run.coverage?.reached.add(instruction);
   run.instruction = instruction;
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
@@ -443,7 +447,7 @@ function write(run: Activation, frame: Frame, slot: Slot, value: Value, initiali
     }
     unanalysed(run, why, [value]);
   } else if (initializes && binding.value === undefined) {
-    binding.guard = run.guard;
+    [binding.guard, binding.createdAt] = [run.guard, run.heap.loading];
     run.assign(binding, value, false);
   } else run.assign(binding, value);
   // Unanalysed code has mentioned the variable, and may use any value that it ever has.
@@ -470,6 +474,14 @@ function enterTrace(
 function snapshot(run: Activation, value: Value): Snapshot {
   const facts = factsOf(run, value);
   const term = peek(run, value);
+  // Code can change whatever it can reach, also through a closure or an iterator.
+  const locals = new Set<Local>();
+  visitLocals(
+    run,
+    [value],
+    (object) => Boolean(locals.add(object)),
+    () => undefined,
+  );
   const isSender =
     value.kind === "data" && value.bits === 0 && value.objects.every(({ handle }) => handle?.kind === "sender");
   return {
@@ -477,7 +489,7 @@ function snapshot(run: Activation, value: Value): Snapshot {
     value: facts,
     isSender,
     getters: gettersOf(run, value),
-    locals: isPrimitive(value) ? new Set() : contentsOf(run, value).locals,
+    locals,
   };
 }
 
@@ -513,7 +525,8 @@ function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
   return uses;
 }
 
-function regionsOf(instruction: Instruction): readonly Region[] {
+/** Lists the regions directly inside an instruction. */
+export function regionsOf(instruction: Instruction): readonly Region[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
   if (instruction.op === "try") return [instruction.handler, instruction.region];
   return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];

@@ -18,6 +18,7 @@ import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
+import { describeLoading, type Loading } from "./loading.ts";
 import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
@@ -30,21 +31,27 @@ function untilStable<T>({ heap }: World, execute: () => T): T {
 }
 
 /** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
-export function initializeModules(world: World, span: Span): void {
+export function initializeModules(world: World, span: Span): Loading {
+  const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
     world.globals.clear();
+    completed.length = 0;
     const own = new Activation(world, instance, "module", "", span);
     for (const code of world.program.modules) {
       runCode(own, code);
+      if (own.reachable) completed.push(code.span);
       // A module that throws stops the process, so the rest may assume that it did not.
       [own.exits, own.reachable] = [[], true];
     }
     return own;
   });
+  world.heap.loading = undefined;
+  const loading = describeLoading(run.events, completed);
   world.decorators = finishDecorators(run);
   for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
   finish(run);
+  return loading;
 }
 
 /** Replaces the value of a variable that outlives initialisation by a constant of this name. */

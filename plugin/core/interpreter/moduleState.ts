@@ -1,7 +1,8 @@
 /**
  * Finds module state that no handler writes. The application may call any function that it can reach from the exports, or from
- * what those functions return, throw or pass to it. Each is therefore executed on arbitrary arguments. Code outside the project
- * is assumed not to modify such an object itself.
+ * what those functions return, throw or pass to it. Each is therefore executed on arbitrary arguments, and the code that no such
+ * execution reaches counts as unanalysed. Code outside the project is assumed not to modify such an object itself, or to pass
+ * it to a function that modifies its argument.
  */
 import type { Span } from "../../model/span.ts";
 import { ALWAYS } from "../domain/guard.ts";
@@ -9,11 +10,12 @@ import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
 import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { Activation, type World } from "../memory/activation.ts";
-import { summarise } from "../memory/publish.ts";
+import { Activation, type Coverage, type World } from "../memory/activation.ts";
+import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
 import { inline } from "./execute.ts";
+import { distrustUnreached } from "./unreachedCode.ts";
 
 /** Returns the types of the parameters, for a rest parameter that of its elements, or undefined if only the runtime calls the function. */
 export type Parameters = (code: Code) => readonly Type[] | undefined;
@@ -31,7 +33,9 @@ export function callExports(
   isCalledByRoles: (code: Code) => boolean,
 ): void {
   const objects = new Set(exports.flatMap((slot) => objectsOf(world, slot)));
+  const coverage: Coverage = { reached: new Set(), calls: [] };
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
+    coverage.calls.length = 0;
     version = world.heap.version;
     for (const { prototype, properties, elements, keys } of objects) {
       const parts = [elements, keys, ...properties.values(), ...(typeof prototype === "object" ? [prototype] : [])];
@@ -48,9 +52,11 @@ export function callExports(
       const owners = hasReceiver ? known.filter((one) => isOwner(one, object)) : [];
       const parameters = code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
       if (parameters === undefined) continue;
-      for (const one of callExport(world, object, closure, owners, parameters, isCalledByRoles(code))) objects.add(one);
+      for (const one of callExport(world, coverage, object, closure, owners, parameters, isCalledByRoles(code)))
+        objects.add(one);
     }
   }
+  distrustUnreached(coverage);
   for (const [subject, span] of world.violations.modified) {
     const cause = { why: "a write to module state, which every node in the process shares", span, reported: false };
     if ("id" in subject) world.heap.markEscaped(subject, cause);
@@ -65,6 +71,7 @@ export function callExports(
  */
 function callExport(
   world: World,
+  coverage: Coverage,
   object: HeapObject,
   closure: Closure,
   owners: readonly HeapObject[],
@@ -79,7 +86,7 @@ function callExport(
     moduleObjects: new Map(),
   };
   const run = new Activation(world, instance, "handler", "", code.span);
-  run.instruction = code;
+  [run.instruction, run.coverage] = [code, coverage];
   const cause: Escape = { why: ARGUMENT, span: code.span, reported: true, ...(isHelper && { isCaller: true }) };
   for (const one of reachable(parameters.flatMap((type) => type.objects)))
     if (one.kind === "foreign" && one.origin === "restored") one.escape = cause;
@@ -96,6 +103,13 @@ function callExport(
   const args = argumentsOf(run, code, (i) => parameters[i] ?? unknown);
   const result = inline(run, { ...closure, bindings }, self, args, self);
   run.guard = ALWAYS;
+  // The heap does not describe what is stored in a module's object, so later calls could reach those values unnoticed.
+  const write = run.events.find(
+    (one) => one.kind === "touch" && one.writes && one.objects.some(({ origin }) => origin === "module"),
+  );
+  const stored = argument(run, { bits: 0, objects: [...run.published] });
+  if (write !== undefined)
+    escape(run, [stored], [], { why: "a store in module state", span: write.span, reported: false });
   // A function that the call has created cannot be summarised, so it escapes.
   const received = [result, ...run.exits.map(({ value }) => value), ...run.lent];
   return [...received.map((value) => summarise(run, value)), ...parameters].flatMap(({ objects }) => objects);

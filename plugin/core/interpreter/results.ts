@@ -79,6 +79,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
       ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
     )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, stack }]);
+    else if (!isUnobservable(event)) traced.set(event, [{ kind: "other", stack }]);
   }
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
@@ -101,6 +102,17 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** The bookkeeping of the analysis, and what concerns only logs or the objects and variables of the running function. */
+const UNOBSERVABLE: ReadonlySet<Event["kind"]> = new Set([
+  ...(["enter", "leave", "value", "inert", "use", "replace", "lose", "read"] as const),
+  ...(["sink", "assign", "mutate", "change"] as const),
+]);
+
+/** An iterator that is used more than once makes its handler inexact, so no exact code can observe the progress of one. */
+function isUnobservable(event: Event): boolean {
+  return UNOBSERVABLE.has(event.kind) || (event.kind === "progress" && event.born > 0);
 }
 
 /** Lists the members of the role from which an object is reachable that the activation changes without a unique path. */
@@ -218,7 +230,16 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
           { ...rest, changed: [...locals].some((local) => mutated.has(local)) },
         ]),
       );
-      const trace = { ...enter.trace, span: enter.span, children, events: current.events, variables, values };
+      const { yields } = event;
+      const trace = {
+        ...enter.trace,
+        ...(yields && { yields }),
+        span: enter.span,
+        children,
+        events: current.events,
+        variables,
+        values,
+      };
       open.pop();
       const parent = open.at(-1);
       if (parent === undefined) return trace;

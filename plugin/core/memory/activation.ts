@@ -9,7 +9,7 @@ import { defaultPrototype } from "../domain/heap.ts";
 import type { Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
-import type { Constant, Program, Slot } from "../ir/ir.ts";
+import type { Code, Constant, Instruction, Program, Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
 import type { Variant } from "../../model/protocol.ts";
 
@@ -166,7 +166,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs">;
       readonly variables: ReadonlyMap<Slot, Snapshot>;
     }
-  | { readonly kind: "leave" }
+  | ({ readonly kind: "leave" } & Pick<Trace, "yields">)
   | { readonly kind: "value"; readonly facts: ValueFacts }
   /** An access to a mutable object whose path is unknown. */
   | { readonly kind: "touch"; readonly objects: readonly HeapObject[]; readonly writes: boolean; readonly guard: Guard }
@@ -191,6 +191,20 @@ export interface Exit {
   readonly guard: Guard;
   readonly value: Value;
   readonly span: Span;
+}
+
+/** The code that some activations have executed. */
+export interface Coverage {
+  readonly reached: Set<Instruction>;
+  readonly calls: CoveredCall[];
+}
+
+/** A call of one of the author's functions, with the values that it has computed. */
+export interface CoveredCall {
+  readonly run: Activation;
+  readonly code: Code;
+  readonly temps: readonly Value[];
+  readonly bindings: ReadonlyMap<Slot, Binding>;
 }
 
 export interface Mark {
@@ -232,6 +246,8 @@ export class Activation {
   guardedBy: readonly Span[] = [];
   /** The values that an exported function has passed to its caller's code. */
   readonly lent: Value[] = [];
+  /** Set if the application makes the call. */
+  coverage: Coverage | undefined;
   /** Nothing uses the result of the current call. */
   discards = false;
   /** The result of the current call is awaited at once. */
@@ -443,7 +459,7 @@ export class Activation {
   }
 
   binding(value?: Value): Binding {
-    return { value, guard: this.guard, born: ++this.world.clock, read: 0 };
+    return { value, guard: this.guard, born: ++this.world.clock, read: 0, createdAt: this.heap.loading };
   }
 
   /** Assigns a variable on the paths on which the current guard holds. */

@@ -99,8 +99,9 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     return run.giveUp("an object that refers to `this`, as a value", span);
   if (deep === true || container.place === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
-  // Initialisation may keep the result, which then differs between processes.
-  const escaped = run.phase === "handler" ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
+  // A role's handler is opaque by now. Other code continues, and may keep the result, which differs between processes.
+  const isInRole = run.phase === "handler" && run.coverage === undefined;
+  const escaped = isInRole ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
   if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
   const { place } = container;
   const result = loaded(type);

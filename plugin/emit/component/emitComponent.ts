@@ -6,6 +6,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
+import { EmissionError } from "../emissionError.ts";
 import { printForwardProperties } from "../forwardShape.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
@@ -63,6 +64,7 @@ interface Emission {
 export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   const { role, component, selected, sources } = input;
   const output = outputOf(input, component.name);
+  assertUnpatched(input);
   const members = selected.classes
     .flatMap((owner) => owner.members.filter((member) => selected.members.has(member)))
     .map((member) => editMember(member, input));
@@ -114,6 +116,16 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
     { path: output.path, text: writer.toString() },
     { path: `${output.path}.map`, text: printSourceMap(writer.map(file)) },
   ];
+}
+
+/** Refuses a change to a prototype of the role, because a component has prototypes of its own. */
+function assertUnpatched({ role, selected, graph, sources }: ComponentToEmit): void {
+  const [patch] = selected.classes.flatMap((one) => graph.patches.get(one) ?? []);
+  if (patch === undefined) return;
+  throw new EmissionError(`the prototype of \`${role.name}\` changes while the modules load`, sources.spanOf(patch), {
+    label: "the classes of the components would not have this change",
+    help: "declare the member in the class.",
+  });
 }
 
 function printComponentHeader(role: Role, { name, proofs }: Component): string {

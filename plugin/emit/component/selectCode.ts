@@ -5,11 +5,12 @@
 import { ts } from "ts-morph";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
-import { isAssigned } from "../../frontend/syntax/references.ts";
+import { isScalar } from "../../frontend/regions/types.ts";
+import { isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
 import { findHandler, memberOfField, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
-import { exposes, isStatic, mayAct } from "../source/exposure.ts";
+import { isInert, isStatic } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { workOf } from "../../analysis/slicing/work.ts";
@@ -111,18 +112,20 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
   let members = new Set<Member>([...roots, ...helpers.map((name) => ({ name }))].flatMap(named));
   for (let before = -1; before < members.size;) {
     before = members.size;
+    // The arguments of a constructor may be one object, or parts of each other.
+    const hasConstructor = constructors.some((one) => members.has(one));
+    const isShared = (one: Member): boolean =>
+      isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
     const mayChangeMember = (mention: Mention): boolean =>
-      !isPassive(mention.name) &&
-      named(mention).some((one) => members.has(one) && isField(one)) &&
-      (mention.name === undefined || isAssigned(mention.node) || exposes(mention.node, sources));
+      !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, sources);
+    const mayAct = (member: Member): boolean =>
+      ts.isConstructorDeclaration(member) ||
+      (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources));
     const initialisers = all.filter(
-      (member) =>
-        ts.isPropertyDeclaration(member) &&
-        member.initializer !== undefined &&
-        mayAct(member.initializer, sources) &&
-        [...close([member], named)].flatMap(mentionsOf).some(mayChangeMember),
+      (member) => mayAct(member) && [...close([member], named)].flatMap(mentionsOf).some(mayChangeMember),
     );
-    const needsConstructor = hasStatements || [...members].some(ts.isParameter);
+    const needsConstructor =
+      hasStatements || [...members].some((one) => ts.isParameter(one) || ts.isConstructorDeclaration(one));
     members = close([...members, ...initialisers, ...(needsConstructor ? constructors : [])], named);
   }
 
@@ -130,6 +133,14 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
   const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
   const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
   return { classes, members, used, mentioned, outgoing, incoming };
+}
+
+/** Tests for the only use of a field that certainly leaves it as it is. */
+function readsPrimitive({ name, node }: Mention, { checker }: Sources): boolean {
+  let use = node;
+  while (isWrapper(use.parent)) use = use.parent;
+  const isRead = name !== undefined && !isAssigned(node) && !ts.isDeleteExpression(use.parent);
+  return isRead && isScalar(checker.getTypeAtLocation(node));
 }
 
 function membersOf({ members }: ts.ClassLikeDeclaration): readonly Member[] {

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { OpenProject } from "../../frontend/project/project.ts";
+import { analyseProject } from "../../frontend/read/analyseRoles.ts";
 import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/references.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
@@ -23,7 +24,7 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
     // Unlike a component, a key also depends on the modules behind path aliases and workspace packages.
     const sources = new Sources(open, (specifier) => specifier.split("/")[0] !== "riven");
     const roles = protocol.roles.map((role) => sources.classOf(role));
-    return { sources, graph: new ModuleGraph(sources, roles) };
+    return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };
   };
   return ({ keys }) => {
     // The names in a key omit their modules, so each distinct key lists its own declarations.
@@ -78,9 +79,10 @@ function describeReach(roots: readonly ts.Symbol[], sources: Sources, graph: Mod
   while (described.length < reached.length) {
     for (const item of reached.slice(described.length)) described.push(describe(item));
     // The initialisation of a module may fill an object that a key reads.
-    const fills = (item: Item): boolean => graph.reach(item).some((one) => one.exposes && reached.includes(one.target));
-    if (described.length === reached.length)
-      graph.items.filter((item) => graph.acts(item) && fills(item)).map(numberOf);
+    const changers = new Set(
+      described.length === reached.length ? reached.flatMap((item) => graph.changersOf(item)) : [],
+    );
+    graph.items.filter((item) => changers.has(item)).map(numberOf);
   }
   return [entries, described];
 }

@@ -1,21 +1,49 @@
 /** Conservative tests of what evaluating a piece of code can do to the objects that it names. */
 import { ts } from "ts-morph";
 import { isScalar } from "../../frontend/regions/types.ts";
-import { isAssigned, isWrapper, unwrapped } from "../../frontend/syntax/references.ts";
+import { isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import type { Sources } from "./sources.ts";
 
-/** Tests whether evaluating a node may run code or change an object. The bodies of functions are not evaluated. */
-export function mayAct(node: ts.Node, sources: Sources): boolean {
-  if (ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node)) return false;
-  if (ts.isFunctionLike(node) || isFunctionLiteral(node, sources)) return false;
-  if (ts.isPropertyDeclaration(node) && !isStatic(node)) return false;
-  const acts =
-    ts.isCallLikeExpression(node) ||
-    ts.isDeleteExpression(node) ||
-    ts.isAwaitExpression(node) ||
-    (ts.isExpression(node) && isAssigned(node)) ||
-    isAccessor(node, sources);
-  return acts || ts.forEachChild(node, (child) => mayAct(child, sources) || undefined) === true;
+/** Tests whether evaluating a node only creates functions and literals, and therefore neither reads nor changes an object. */
+export function isInert(node: ts.Node, sources: Sources): boolean {
+  const all = (parts: readonly (ts.Node | undefined)[]): boolean =>
+    parts.every((part) => part === undefined || isInert(part, sources));
+  if (ts.isClassElement(node) || ts.isObjectLiteralElement(node)) {
+    if (node.name === undefined ? !ts.isConstructorDeclaration(node) : ts.isComputedPropertyName(node.name))
+      return false;
+    if (ts.isShorthandPropertyAssignment(node)) return all([node.name]);
+    if (ts.canHaveDecorators(node) && ts.getDecorators(node) !== undefined) return false;
+    const isEvaluated = ts.isPropertyAssignment(node) || (ts.isPropertyDeclaration(node) && isStatic(node));
+    return !isEvaluated || all([node.initializer]);
+  }
+  if (ts.isClassLike(node)) {
+    const bases = node.heritageClauses?.flatMap(({ types }) => types.map(({ expression }) => expression)) ?? [];
+    return ts.getDecorators(node) === undefined && all([...bases, ...node.members]);
+  }
+  if (ts.isVariableDeclaration(node)) return ts.isIdentifier(node.name) && isConstant(node) && all([node.initializer]);
+  if (ts.isArrayLiteralExpression(node)) return all(node.elements);
+  if (ts.isObjectLiteralExpression(node)) return all(node.properties);
+  if (isWrapper(node)) return all([node.expression]);
+  // A name yields a reference, and reads no object. Only a variable may have another value later.
+  if (ts.isIdentifier(node)) return !isVariable(referencedSymbol(node, sources.checker), sources);
+  return isFunctionLiteral(node, sources) || ts.isLiteralExpression(node) || INERT.has(node.kind);
+}
+
+const INERT: ReadonlySet<ts.SyntaxKind> = new Set([
+  ts.SyntaxKind.TrueKeyword,
+  ts.SyntaxKind.FalseKeyword,
+  ts.SyntaxKind.NullKeyword,
+  ts.SyntaxKind.InterfaceDeclaration,
+  ts.SyntaxKind.TypeAliasDeclaration,
+]);
+
+function isVariable(symbol: ts.Symbol | undefined, sources: Sources): boolean {
+  const { flags = 0, valueDeclaration: declaration } = (symbol && sources.target(symbol)) ?? {};
+  return declaration !== undefined && (flags & ts.SymbolFlags.Variable) !== 0 && !isConstant(declaration);
+}
+
+export function isConstant(declaration: ts.Declaration): boolean {
+  return (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
 }
 
 export function isStatic(member: ts.Declaration): boolean {
@@ -32,7 +60,7 @@ export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
   if (ts.isVariableDeclaration(node))
     return node.initializer !== undefined && isFunctionLiteral(unwrapped(node.initializer), sources);
   if (ts.isCallExpression(node))
-    return sources.libraryName(node.expression) === "pure" && !node.arguments.some((arg) => mayAct(arg, sources));
+    return sources.libraryName(node.expression) === "pure" && node.arguments.every((arg) => isInert(arg, sources));
   return ts.isFunctionDeclaration(node) || ts.isArrowFunction(node) || ts.isFunctionExpression(node);
 }
 
@@ -67,19 +95,25 @@ export function exposes(node: ts.Node, sources: Sources): boolean {
 /** Tests for a collection or record of primitives. */
 function isFlat(type: ts.Type, checker: ts.TypeChecker): boolean {
   if ((type.flags & ts.TypeFlags.Object) === 0) return false;
-  const isGeneric = ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference) !== 0;
-  if (isGeneric) return checker.getTypeArguments(type as ts.TypeReference).every(isScalar);
+  if (collectionOf(type, checker) !== undefined)
+    return checker.getTypeArguments(type as ts.TypeReference).every(isScalar);
   const indexed = checker.getIndexInfosOfType(type).map((info) => info.type);
   return [...indexed, ...type.getProperties().map((one) => checker.getTypeOfSymbol(one))].every(isScalar);
 }
 
+function globalType(name: string, checker: ts.TypeChecker): ts.Symbol | undefined {
+  return checker.resolveName(name, undefined, ts.SymbolFlags.Type, false);
+}
+
+function collectionOf(type: ts.Type, checker: ts.TypeChecker): string | undefined {
+  const isKind = (kind: string): boolean =>
+    [kind, `Readonly${kind}`].some((name) => globalType(name, checker) === type.getSymbol());
+  return checker.isTupleType(type) ? "Array" : ["Array", "Map", "Set"].find(isKind);
+}
+
 /** Tests for a method that the language's read-only view of a collection has too. */
 function onlyReads(type: ts.Type, { name }: ts.PropertyAccessExpression, checker: ts.TypeChecker): boolean {
-  const global = (text: string): ts.Symbol | undefined =>
-    checker.resolveName(text, undefined, ts.SymbolFlags.Type, false);
-  const kind = checker.isTupleType(type)
-    ? "Array"
-    : ["Array", "Map", "Set"].find((one) => [global(one), global(`Readonly${one}`)].includes(type.getSymbol()));
-  const view = kind === undefined ? undefined : global(`Readonly${kind}`);
+  const kind = collectionOf(type, checker);
+  const view = kind === undefined ? undefined : globalType(`Readonly${kind}`, checker);
   return view !== undefined && checker.getDeclaredTypeOfSymbol(view).getProperty(name.text) !== undefined;
 }

@@ -1,10 +1,16 @@
-/** The top-level code of the project's modules, as a graph of references. */
+/**
+ * The top-level code of the project's modules, as a graph of references. Syntax and declared types do not show what code
+ * changes, so the graph takes that from the analysis, which has executed the modules.
+ */
 import { ts } from "ts-morph";
+import type { Loading } from "../../core/analyse.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { isScalar } from "../../frontend/regions/types.ts";
 import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
-import { findNodes, rangeOf } from "../text/ranges.ts";
-import { exposes, isFunctionLiteral, isStatic, mayAct } from "./exposure.ts";
+import type { Span } from "../../model/span.ts";
+import { memoise } from "../../model/term.ts";
+import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
+import { exposes, isConstant, isFunctionLiteral, isInert, isStatic } from "./exposure.ts";
 import type { Sources } from "./sources.ts";
 
 /**
@@ -24,12 +30,20 @@ export class ModuleGraph {
   readonly items: readonly Item[];
   /** The classes of the roles, and their base classes. */
   readonly roleClasses: ReadonlySet<ts.Node>;
+  /** An item that changes the prototype of one of those classes. */
+  readonly patches = new Map<ts.Node, Item>();
+  /** The modules that the analysis has executed, in that order. */
+  private readonly order: readonly ts.SourceFile[];
+  private readonly changers = new Map<Item, Set<Item>>();
+  /** The items whose changes are not all known. */
+  private readonly unanalysed: Set<Item>;
   private readonly edges = new Map<Item, readonly Edge[]>();
   private readonly closures = new Map<Item, readonly Edge[]>();
 
   constructor(
     private readonly sources: Sources,
     roles: readonly ts.ClassDeclaration[],
+    { changes, unanalysed, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
@@ -38,8 +52,26 @@ export class ModuleGraph {
         if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) return [];
         if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
         const isRole = ts.isClassDeclaration(statement) && this.roleClasses.has(statement);
-        return isRole ? statement.members.filter(isStatic) : [statement];
+        return isRole
+          ? statement.members.filter((one) => isStatic(one) || ts.isClassStaticBlockDeclaration(one))
+          : [statement];
       });
+    // Modules that import each other are listed twice, and run at their second place.
+    this.order = [...new Set(modules.map((span) => sources.rangeAt(span).file).reverse())].reverse();
+    const itemAt = memoise((span: Span) => this.items.find(encloses(sources.rangeAt(span))));
+    const classAt = (span: Span): ts.Node | undefined => [...this.roleClasses].find(encloses(sources.rangeAt(span)));
+    this.unanalysed = new Set([
+      ...unanalysed.flatMap((span) => itemAt(span) ?? []),
+      ...this.items.filter((item) => !this.order.includes(item.getSourceFile()) && !isInert(item, sources)),
+    ]);
+    for (const { by, of, isRecord } of changes) {
+      const [changer, changed] = [itemAt(by), of && itemAt(of)];
+      if (changer === undefined) continue;
+      const owner = isRecord && of !== undefined ? classAt(of) : undefined;
+      if (changed === undefined && owner !== undefined) this.patches.set(owner, changer);
+      if (changed === undefined) this.unanalysed.add(changer);
+      else this.changers.set(changed, (this.changers.get(changed) ?? new Set<Item>()).add(changer));
+    }
   }
 
   /** Returns the items that declare a top-level symbol. */
@@ -51,18 +83,31 @@ export class ModuleGraph {
     });
   }
 
-  /** Tests whether loading the module runs code in an item. */
-  acts(item: Item): boolean {
-    return !isDeclaration(item) || mayAct(item, this.sources);
+  /** Lists the other items that may change an object or a variable of an item while the modules load. */
+  readonly changersOf = memoise((item: Item): readonly Item[] => {
+    const mayChange = (other: Item): boolean =>
+      (this.isMutable(item) || !ts.isVariableDeclaration(other)) &&
+      this.reach(other).some(({ target, exposes }) => exposes && target === item);
+    const changers = [...(this.changers.get(item) ?? []), ...[...this.unanalysed].filter(mayChange)];
+    return changers.filter((other) => other !== item);
+  });
+
+  /** Lists the items on which the value of an item may depend: those that it reaches, and those that change them. */
+  sourcesOf(item: Item): ReadonlySet<Item> {
+    const found = new Set([item]);
+    for (const one of found)
+      for (const other of [...this.edgesOf(one).map(({ target }) => target), ...this.changersOf(one)]) found.add(other);
+    return found;
   }
 
-  /** Tests whether the value of an item may depend on the state of another when its module loads. */
-  readsOnLoad(item: Item): boolean {
-    return this.acts(item) || (ts.isVariableDeclaration(item) && !isFunctionLiteral(item, this.sources));
+  /** Tests whether an item runs before another when the modules load. */
+  precedes(item: Item, other: Item): boolean {
+    const [first, second] = [item, other].map((one) => this.order.indexOf(one.getSourceFile()));
+    return first === second ? item.pos < other.pos : (first ?? 0) < (second ?? 0);
   }
 
-  /** Tests whether code could change the value of an item. */
-  isMutable(item: Item): boolean {
+  /** Tests whether unanalysed code could change the value of an item. */
+  private isMutable(item: Item): boolean {
     if (ts.isClassDeclaration(item)) return item.members.some((one) => ts.isPropertyDeclaration(one) && isStatic(one));
     if (ts.isPropertyDeclaration(item)) return !isScalar(this.sources.checker.getTypeAtLocation(item));
     if (!ts.isVariableDeclaration(item)) return ts.isModuleDeclaration(item);
@@ -124,6 +169,10 @@ export class ModuleGraph {
   }
 }
 
+function encloses({ file, start, end }: Range): (node: ts.Node) => boolean {
+  return (node) => node.pos <= start && end <= node.end && node.getSourceFile() === file;
+}
+
 function isItem(node: ts.Node): boolean {
   if (ts.isSourceFile(node)) return false;
   if (!ts.isVariableDeclaration(node)) return ts.isSourceFile(node.parent);
@@ -136,14 +185,6 @@ function isModuleLevel(declaration: ts.Declaration): boolean {
   if (isItem(root)) return true;
   const isVar = ts.isVariableDeclaration(root) && (ts.getCombinedNodeFlags(root) & ts.NodeFlags.BlockScoped) === 0;
   return isVar && ts.findAncestor(root, (node) => ts.isFunctionLike(node) || ts.isCatchClause(node)) === undefined;
-}
-
-export function isConstant(declaration: ts.VariableDeclaration): boolean {
-  return (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
-}
-
-function isDeclaration(item: Item): boolean {
-  return ts.isVariableDeclaration(item) || ts.isClassElement(item) || ts.isDeclarationStatement(item);
 }
 
 /** Tests whether an identifier is erased, together with the type that it is in. */

@@ -7,7 +7,8 @@ import { ts } from "ts-morph";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
-import { isConstant, isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
+import { isConstant, isInert } from "./exposure.ts";
+import { isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
 import type { Sources } from "./sources.ts";
 
 /** A name that generated code uses. */
@@ -87,37 +88,25 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
     if (!isCopyable || copied.has(item)) throw cannotCopy(cause, scope.sources);
     missing.push(item);
   };
-  const others = graph.items.filter((item) => !copied.has(item));
   // Initialisation that may change a copied object.
-  for (const item of others.filter((one) => copied.size > 0 && graph.acts(one))) {
-    const isChanged = (one: Item): boolean => copied.has(one) && (graph.isMutable(one) || !isDeclarator(item));
-    need(item, exposed(item).find(isChanged));
-  }
+  for (const item of copied) for (const other of graph.changersOf(item)) if (!copied.has(other)) need(other, item);
   // An import through which the component would meet the original of a copy.
   for (const { target, exposes } of imported) {
-    const reached = [...(exposes ? [target] : []), ...exposed(target)];
+    const reached = [...(exposes ? [target] : []), ...[...graph.sourcesOf(target)].flatMap(exposed)];
     need(
       target,
       reached.find((one) => copied.has(one)),
     );
   }
-  for (const item of [...copied].filter((one) => !ts.isFunctionLike(one))) {
-    for (const { target, exposes } of graph.reach(item)) {
-      if (copied.has(target) || !graph.isMutable(target)) continue;
-      const isChangedLater = (other: Item): boolean =>
-        other.getSourceFile() === item.getSourceFile() &&
-        other.pos > item.pos &&
-        graph.acts(other) &&
-        exposed(other).includes(target);
-      // A copy would apply its change to the imported object a second time, or read it in its final state.
-      if ((exposes && graph.acts(item)) || (graph.readsOnLoad(item) && others.some(isChangedLater))) need(target, item);
+  // A copy would apply its change to an imported object a second time, or read that object in its final state.
+  for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {
+    const read = graph.sourcesOf(item);
+    for (const target of graph.items.filter((one) => !copied.has(one))) {
+      const conflicts = (other: Item): boolean => other === item || (read.has(target) && graph.precedes(item, other));
+      if (graph.changersOf(target).some(conflicts)) need(target, item);
     }
   }
   return missing;
-}
-
-function isDeclarator(item: Item): boolean {
-  return ts.isVariableDeclaration(item);
 }
 
 function notExported(node: Item, sources: Sources): EmissionError {
@@ -168,14 +157,8 @@ function assertNoSink(item: Item, { sources }: SliceScope): void {
 }
 
 function isFilledElsewhere(imported: readonly Edge[], graph: ModuleGraph): boolean {
-  const reached = new Set(
-    imported
-      .flatMap(({ target }) => [target, ...graph.reach(target).map((edge) => edge.target)])
-      .filter((item) => graph.isMutable(item)),
+  const reached = new Set(imported.flatMap(({ target }) => [...graph.sourcesOf(target)]));
+  return [...reached].some((item) =>
+    graph.changersOf(item).some((one) => one.getSourceFile() !== item.getSourceFile()),
   );
-  const fills = (item: Item): boolean =>
-    graph
-      .reach(item)
-      .some(({ target, exposes }) => exposes && reached.has(target) && target.getSourceFile() !== item.getSourceFile());
-  return reached.size > 0 && graph.items.some((item) => graph.acts(item) && fills(item));
 }

@@ -8,6 +8,7 @@ import {
   type AnalysedRole,
   type FrozenWrite,
   type HandlerDeclaration,
+  type Loading,
   type RoleDeclaration,
 } from "../../core/analyse.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
@@ -49,6 +50,7 @@ export interface ProjectAnalysis {
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
+  readonly loading: Loading;
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
   /** Completes the result for a handler with its regions. */
@@ -228,11 +230,10 @@ export function analyseClasses(
         const node = own.get(name);
         return node && desugared.classSlot(node);
       },
-      exports: desugared.modules.flatMap(({ span }) => {
-        const file = desugared.nodeOf(span);
-        const symbol = file && checker.getSymbolAtLocation(file);
-        return symbol === undefined ? [] : checker.getExportsOfModule(symbol).map(desugared.slotOf);
-      }),
+      exports: exportsOf(
+        desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []),
+        checker,
+      ).map(desugared.slotOf),
       parametersOf: ({ span }) => parametersOf(desugared.nodeOf(span)),
       trustedResult: (call) => {
         const node = desugared.nodeOf(call);
@@ -297,6 +298,7 @@ export function analyseClasses(
       return file && open.project.getSourceFile(file.fileName)?.getClass(name);
     },
     frozenWrites: analysis.frozenWrites,
+    loading: analysis.loading,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());
       const symbol = checker.getSymbolAtLocation(name);
@@ -309,6 +311,23 @@ export function analyseClasses(
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };
+}
+
+/** Lists what modules export, also through their namespaces. */
+function exportsOf(files: readonly ts.Node[], checker: ts.TypeChecker): readonly ts.Symbol[] {
+  const owners = new Set(files.flatMap((file) => checker.getSymbolAtLocation(file) ?? []));
+  const exported: ts.Symbol[] = [];
+  for (const owner of owners) {
+    for (const symbol of checker.getExportsOfModule(owner)) {
+      const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+      const isOwn = target.declarations?.some(
+        (one) => ts.isModuleDeclaration(one) && files.includes(one.getSourceFile()),
+      );
+      if (isOwn === true) owners.add(target);
+      exported.push(symbol);
+    }
+  }
+  return exported;
 }
 
 /** The message type of a key function merges those of all handlers, and does not say which columns may be missing. */

@@ -23,6 +23,8 @@ interface Surroundings {
   /** The enclosing function has effects, so a slice may hoist operands from here and needs their types. */
   readonly mayHoist: boolean;
   readonly isPinned: boolean;
+  /** The enclosing function's result matters, whatever its declared type says. */
+  readonly yields: boolean;
 }
 
 interface Described {
@@ -35,7 +37,7 @@ export function describeRegions(trace: Trace, context: RegionContext): Region {
   const seen = new Observations(trace, context);
   const handler = nodeOf(trace, seen);
   const body = bodyOf(handler) ?? handler;
-  const around = { seen, variables: trace.variables, hasEffects: true, mayHoist: true, isPinned: false };
+  const around = { seen, variables: trace.variables, hasEffects: true, mayHoist: true, isPinned: false, yields: false };
   return {
     ...describe("block", body, trace, childrenOf(trace, enter(trace, around)), seen),
     position: { follows: false, isNested: false, isTail: true, isPinned: false, seesPayload: seesPayload(body, seen) },
@@ -58,7 +60,13 @@ function bodyOf(node: ts.Node): ts.Node | undefined {
 
 function enter(call: Trace, around: Surroundings): Surroundings {
   const hasEffects = call.events.some(({ kind }) => kind === "effect");
-  return { ...around, hasEffects, mayHoist: hasEffects, isPinned: around.isPinned || call.constructs === true };
+  return {
+    ...around,
+    hasEffects,
+    mayHoist: hasEffects,
+    yields: call.yields === true,
+    isPinned: around.isPinned || call.constructs === true,
+  };
 }
 
 function childrenOf(trace: Trace, around: Surroundings): readonly Region[] {
@@ -104,9 +112,10 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const node = nodeOf(trace, seen);
   const { events, variables } = trace;
   const hasEffects = events.some(({ kind }) => kind === "effect");
+  const isVoid = (result: ts.Node): boolean => !around.yields && seen.types.isVoid(result);
   // In `return from.reply(...)` the send can move, and the `return` stays.
   const isOperand = !ts.isStatement(node);
-  if (isOperand && !(hasEffects && ts.isReturnStatement(node.parent) && seen.types.isVoid(node)))
+  if (isOperand && !(hasEffects && ts.isReturnStatement(node.parent) && isVoid(node)))
     return describeChildren(trace, around);
 
   const member = thisBinder(node);
@@ -128,9 +137,7 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const isNested = !isOperand && !ts.isFunctionLike(node.parent.parent);
   const exits = exitsOf(node);
   const endsFunction = (exit: ts.Statement): boolean =>
-    ts.isReturnStatement(exit)
-      ? exit.expression === undefined || seen.types.isVoid(exit.expression)
-      : ts.isThrowStatement(exit);
+    ts.isReturnStatement(exit) ? exit.expression === undefined || isVoid(exit.expression) : ts.isThrowStatement(exit);
   const region: Region = {
     ...describe(kindOf(node), node, trace, children, seen),
     position: { follows: false, isNested, isTail: isTail(node), isPinned, seesPayload: seesPayload(node, seen) },

@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import type { TraceEvent } from "../../core/trace.ts";
-import { draws, type Operand } from "../../model/effect.ts";
+import { isHarmless, type Operand } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { boundNames, isAssignmentOperator, isIncrement, isWrapper, unwrapped } from "../syntax/references.ts";
 import { variablesIn } from "./locals.ts";
@@ -61,12 +61,17 @@ export function operandsOf(node: ts.Expression, search: OperandSearch): readonly
       type: isTyped ? seen.types.ofOperand(node) : "unknown",
       value: isTyped ? seen.valueOf(node) : UNKNOWN,
       conditional,
+      onlyReads: inside.every(isRepeatable),
       ...formOf(node),
       ...propertyOf(node),
       ...(effects.length > 0 && { effects }),
       ...(mayComeApart && { parts: parts() }),
     },
   ];
+}
+
+function isRepeatable(event: TraceEvent): boolean {
+  return event.kind === "read" ? event.access.input?.source !== "random" : ["throw", "comparison"].includes(event.kind);
 }
 
 function isFunction(node: ts.Node): boolean {
@@ -185,9 +190,8 @@ function argumentOperands(arg: ts.Expression, search: OperandSearch): readonly O
 
 /** Marks an operand that may not be evaluated as conditional, unless it only reads. */
 export function onlyIfHarmless(operand: Operand): Operand {
-  const isHarmless = operand.throws === undefined && operand.effects === undefined && !draws(operand);
   const parts = operand.parts?.map(onlyIfHarmless);
-  return isHarmless ? operand : { ...operand, conditional: true, ...(parts !== undefined && { parts }) };
+  return isHarmless(operand) ? operand : { ...operand, conditional: true, ...(parts !== undefined && { parts }) };
 }
 
 function formOf(node: ts.Expression): Pick<Operand, "form"> {

@@ -21,11 +21,21 @@ const CORRECT = new Set([
   "column-hoisted-out-of-a-fixed-branch",
   "condition-in-a-constant",
   "configuration-narrowed",
+  "constant-after-a-hidden-getter",
+  "copy-scales-an-imported-table-again",
   "element-narrowed",
+  "endless-operand-before-an-empty-loop",
+  "enum-reads-a-table-before-it-grows",
+  "export-throws-for-a-missing-argument",
+  "field-after-a-hidden-getter",
+  "field-scaled-through-the-third-parameter",
   "first-iteration-precedes-the-start-record",
   "first-of-an-empty-list",
   "first-segment-in-a-function",
+  "flag-set-by-a-needless-operand",
   "forward-routed-by-a-replaced-message",
+  "function-configured-by-a-declaration",
+  "generic-record-changed-through-a-spread",
   "hand-over-beside-durable-payments",
   "handler-with-a-decorator-of-its-own",
   "has-after-a-get",
@@ -45,6 +55,8 @@ const CORRECT = new Set([
   "number-drawn-by-another-field",
   "optional-element-with-an-effect",
   "ordered-partitions-read-twice-around-a-lost-record",
+  "parameter-default-fills-a-field",
+  "parameters-that-alias",
   "price-named-like-a-parameter",
   "queue-sorted-by-ranks-stored-elsewhere",
   "record-of-times-sorted-as-numbers",
@@ -56,11 +68,21 @@ const CORRECT = new Set([
   "skipped-write-reveals-an-unlogged-record",
   "skipped-write-shown-by-a-later-forward",
   "slot-that-is-no-number",
+  "table-scaled-through-the-third-parameter",
   "throws-arrow-as-a-class",
   "throws-optional-of-a-slice",
+  "ticket-closure-in-a-loop",
   "typed-array-in-a-forward",
+  "void-result-dropped-by-a-forward",
   "volatile-rounds-replayed-for-a-field-of-an-initialiser",
   "whole-and-narrowed",
+]);
+
+/** The plan is safe, but no component can repeat what the modules do while they load. */
+const NOT_EMITTED = new Set([
+  "copy-reads-a-table-before-a-static-block",
+  "method-of-the-role-replaced-on-load",
+  "table-filled-by-a-static-block",
 ]);
 
 /** These need the default libraries and options of a real project, or a second load of their modules. */
@@ -97,6 +119,8 @@ async function errorsOf(name: string): Promise<readonly string[]> {
 it.each(readdirSync(FIXTURES))("%s", async (name) => {
   const errors = await errorsOf(name);
   // A type error, an internal error or the verifier would refuse the build for the wrong reason.
-  expect(errors.filter((code) => code === "RVN100" || code.startsWith("RVN43"))).toEqual([]);
+  expect(errors.filter((code) => code === "RVN100" || code.startsWith("RVN43"))).toEqual(
+    NOT_EMITTED.has(name) ? ["RVN431"] : [],
+  );
   expect(errors.length > 0 ? "refused" : "built").toBe(CORRECT.has(name) ? "built" : "refused");
 });

@@ -389,8 +389,8 @@ export class Activation {
   }
 
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
-  mayThrowAnyway(why: string): void {
-    this.record({ kind: "throw", site: { why, span: this.span }, guard: this.guard, explicit: false });
+  mayThrowAnyway(why: string, span = this.span): void {
+    this.record({ kind: "throw", site: { why, span }, guard: this.guard, explicit: false }, span);
   }
 
   /** Ends a path on which an operation certainly throws. */

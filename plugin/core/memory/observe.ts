@@ -278,9 +278,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     const isOwn =
       object.flags.has("shared") &&
       (object.written.size > 0 || (object.origin !== "message" && object.origin !== "restored"));
-    // What a loop or a recursion has nested may be too deep to encode, just as a cycle is.
-    const isNested = object.origin === "handler" && object.flags.has("copied");
-    mayBeCyclic ||= (isOwn || isNested) && reachable(parts.flatMap((type) => type.objects)).has(object);
+    mayBeCyclic ||= isOwn && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {
     bits: bits & ~ABSENT,
@@ -320,9 +318,7 @@ export function unencodable(object: Local | HeapObject): string | undefined {
 
 /** Names a part of a value that makes the codec throw. */
 export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): string | undefined {
-  return mayBeCyclic
-    ? "a cyclic or deeply nested object"
-    : [...locals, ...objects].map(unencodable).find((why) => why !== undefined);
+  return mayBeCyclic ? "a cyclic object" : [...locals, ...objects].map(unencodable).find((why) => why !== undefined);
 }
 
 /** Names an object whose conversion to a primitive could run code of the program. */

@@ -1,15 +1,17 @@
 /** Sends, timers, journals and lattices: the calls that the runtime implements. */
 import type { Destination } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import type { Handle, HeapObject } from "../domain/heap.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { reachable, type Handle, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Data, type Local, type Value } from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
 import type { RivenPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { contentsOf, encodingFailure, observe, peek } from "../memory/observe.ts";
-import { closuresOf, publish, summarise } from "../memory/publish.ts";
+import { closuresOf, partsOf, publish, summarise } from "../memory/publish.ts";
 import { placeAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
@@ -67,7 +69,30 @@ export function encoded(run: Activation, value: Value): Term {
     return unanalysed(run, "a getter in a message or a journal, which the codec would run", [value]).term;
   const failure = encodingFailure(contents);
   if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
+  else
+    for (const span of nestedParts(run, value, run.span))
+      run.mayThrowAnyway("the value may be too deep to encode", span);
   return observe(run, value);
+}
+
+/**
+ * Finds the parts of a value without cycles that a loop or a recursion has nested. The exception belongs to their expressions,
+ * because a forward that carried one would throw it too.
+ */
+function nestedParts(run: Activation, value: Value, within: Span, seen = new Set<Local>()): readonly Span[] {
+  const span = run.siteOf(value, within);
+  const isNested = (object: HeapObject): boolean =>
+    object.origin === "handler" &&
+    object.flags.has("copied") &&
+    reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
+  return leavesOf(run.terms, value).flatMap((leaf) => {
+    if (leaf.kind === "data") return [...reachable(leaf.objects)].some(isNested) ? [span] : [];
+    if (seen.has(leaf.object)) return [];
+    seen.add(leaf.object);
+    return leaf.object.log
+      .flatMap((entry) => partsOf(run, entry))
+      .flatMap((part) => nestedParts(run, part, span, seen));
+  });
 }
 
 export function callRiven(

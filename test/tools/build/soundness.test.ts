@@ -70,6 +70,7 @@ const CORRECT = new Set([
   "slot-that-is-no-number",
   "table-scaled-through-the-third-parameter",
   "throws-arrow-as-a-class",
+  "throws-deep-message",
   "throws-optional-of-a-slice",
   "ticket-closure-in-a-loop",
   "typed-array-in-a-forward",

@@ -55,3 +55,17 @@ it.each<[what: string, head: string, members: string, body: string]>([
   expect(errors.map(({ code, message, label }) => `${code} ${message}: ${label ?? ""}`)).toEqual([]);
   expect(files.map(({ path }) => path)).toContain("rewritten/hub.sender.ts");
 });
+
+it("keeps a constructor whose only effect is in the default of a parameter", () => {
+  const protocol = `import { On, Role, type Ref } from "riven";
+@Role({ external: true }) export abstract class Client { abstract done(m: { text: string }): void }
+@Role() export class Hub {
+  private asked = 0;
+  private readonly marks: string[] = [];
+  constructor(readonly size: number = this.marks.push("!")) {}
+  @On() ask(m: { id: string }, from: Ref<Client>): void { this.asked += 1; from.done({ text: m.id + this.marks.join() }); }
+}`;
+  const { errors, files } = checkFixture({ files: { "protocol.ts": protocol, "riven.plan.ts": PLAN } });
+  expect(errors).toEqual([]);
+  expect(files.find(({ path }) => path.endsWith("hub.sender.ts"))?.text).toContain('this.marks.push("!")');
+});

@@ -55,7 +55,6 @@ const CORRECT = new Set([
   "number-drawn-by-another-field",
   "optional-element-with-an-effect",
   "ordered-partitions-read-twice-around-a-lost-record",
-  "parameter-default-fills-a-field",
   "parameters-that-alias",
   "price-named-like-a-parameter",
   "queue-sorted-by-ranks-stored-elsewhere",

@@ -187,6 +187,17 @@ describe("a partitioned, durable node", () => {
     expect(await speak("certs/Client/web", greeting, admin)).toContain("its certificate does not permit Client/admin");
   });
 
+  it("refuses a sibling in another time zone", async () => {
+    await cluster.up();
+    await cluster.stop(SECOND);
+    const here = Intl.DateTimeFormat().resolvedOptions();
+    const elsewhere = jest
+      .spyOn(Intl.DateTimeFormat.prototype, "resolvedOptions")
+      .mockReturnValue({ ...here, timeZone: here.timeZone === "Asia/Tokyo" ? "UTC" : "Asia/Tokyo" });
+    await cluster.start(SECOND).finally(() => elsewhere.mockRestore());
+    await until(() => cluster.log.some((line) => line.includes("different time zones")));
+  });
+
   it("adopts a new certificate authority without a restart", async () => {
     await cluster.up();
     await issueCertificates(cluster.file, { directory: join(cluster.root, "next"), clients: ["Client/web"] });

@@ -1,8 +1,11 @@
-import type { StateActivity } from "../state/membraneTracker.ts";
+import type { Change, StateActivity } from "../state/membraneTracker.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 
 type Properties = Readonly<Record<string, unknown>>;
+
+/** Makes the undo log grow after a write that needs no undoing, or that an earlier entry undoes. */
+export const MAY_HAVE_CHANGED: Change = { undo: () => undefined, report: () => undefined };
 
 /**
  * Encodes a broadcast once. Compiled code logs its writes to every object, in the state or not, so a payload cannot have

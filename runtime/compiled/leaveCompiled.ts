@@ -18,7 +18,7 @@ export function leave(tracker: StateTracker): never {
   throw LEFT;
 }
 
-/** Begins each `catch` block, because the handler must not treat the end of compiled code as its own error. */
+/** Begins each `catch` and `finally` block, because the handler must not treat the end of compiled code as its own error. */
 export function rethrow(): void {
   if (compiledActivation.tracker?.hasLeft === true) throw LEFT;
 }

@@ -5,6 +5,7 @@ import { RangeChange } from "../state/trackedArray.ts";
 import { Inserted, Overwritten } from "../state/trackedMap.ts";
 import { Added } from "../state/trackedSet.ts";
 import { noteInsertion, removeKey } from "./insertionOrder.ts";
+import { MAY_HAVE_CHANGED } from "./lastEncoding.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 
 /**
@@ -139,7 +140,7 @@ class LoggedArray {
   sort(compare?: (a: unknown, b: unknown) => number): unknown[] {
     const sorted = this.saved().sort(compare);
     // The comparator may have sent the array, and that encoding is reused until the log grows.
-    this.tracker.record(new RangeChange(sorted, 0, 0));
+    this.tracker.record(MAY_HAVE_CHANGED);
     return sorted;
   }
 
@@ -159,7 +160,7 @@ class LoggedArray {
   private saved(): unknown[] {
     const { array } = this;
     reserve(this.tracker, array.length);
-    if (!Object.isFrozen(array)) this.tracker.record(new RangeChange(array, 0, array.length));
+    if (!Object.isFrozen(array)) this.tracker.record(new Rearranged(array));
     return array;
   }
 
@@ -181,6 +182,19 @@ class LoggedArray {
 const MAX_SPREAD = 2 ** 14;
 const NO_ELEMENTS: readonly unknown[] = [];
 
+/** Saves all elements, but reports only those that differ, so that a log record does not repeat the whole array. */
+class Rearranged extends RangeChange {
+  constructor(array: unknown[]) {
+    super(array, 0, array.length);
+  }
+
+  override report(to: ChangeListener): void {
+    const { array, elements } = this;
+    for (let at = 0; at < elements.length; at++)
+      if (!Object.is(array[at], elements[at]) || at in array !== at in elements) to.elements(array, at, at + 1);
+  }
+}
+
 /** Saves only the removed elements, so that taking from the front of a queue does not copy the queue. */
 class Spliced implements Change {
   /** @param end The index after the last one whose element has changed. */
@@ -193,12 +207,13 @@ class Spliced implements Change {
   ) {}
 
   undo(): void {
-    const { array, start } = this;
+    const { array, start, removed } = this;
     if (!Object.isExtensible(array)) return; // a `pure` function has frozen its result
-    const rest = this.removed.concat(array.slice(start + this.inserted));
-    array.length = start;
-    rest.forEach((element, offset) => (array[start + offset] = element)); // preserves holes
-    array.length = start + rest.length;
+    // An activation may shift a long queue many times, and only the engine moves its elements fast enough.
+    array.splice(start, this.inserted);
+    for (let at = 0; at < removed.length; at += MAX_SPREAD)
+      array.splice(start + at, 0, ...removed.slice(at, at + MAX_SPREAD));
+    for (let at = 0; at < removed.length; at++) if (!(at in removed)) Reflect.deleteProperty(array, start + at);
   }
 
   report(to: ChangeListener): void {

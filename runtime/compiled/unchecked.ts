@@ -4,6 +4,7 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 import { isView } from "../state/membraneViews.ts";
 import { restoreRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
+import { MAY_HAVE_CHANGED } from "./lastEncoding.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 
 type Pure = (...values: unknown[]) => unknown;
@@ -12,6 +13,7 @@ type Restore = () => boolean;
 
 /** Copying the arguments soon costs more than the membrane, so each of their keys and values counts as much of the log. */
 const WORDS_PER_PART = 1_024;
+const BYTES_PER_WORD = 8;
 
 /** Wraps such a function. If it changes an argument, the change is undone and compiled code leaves. */
 export function unchecked(pure: Pure): Pure {
@@ -22,7 +24,10 @@ export function unchecked(pure: Pure): Pure {
     // The function may share compiled code with the handlers, and use that for a cache.
     compiledActivation.tracker = undefined;
     try {
-      return pure(...values);
+      const result = pure(...values);
+      // The function may have refilled the bytes that it returned before.
+      if (typeof result === "object") tracker.record(MAY_HAVE_CHANGED);
+      return result;
     } finally {
       compiledActivation.tracker = tracker;
       if (saved?.map((restore) => restore()).includes(true) === true) leave(tracker);
@@ -38,6 +43,7 @@ function saveAll(values: readonly unknown[], tracker: StateTracker): readonly Re
     if (typeof value === "function") leave(tracker);
     if (typeof value !== "object" || value === null) continue;
     if (value instanceof Uint8Array) {
+      reserve(tracker, Math.ceil(value.length / BYTES_PER_WORD));
       saved.push(saveBytes(value));
       continue;
     }

@@ -8,10 +8,10 @@ import { REFUSING_TRAPS } from "./trackedRecord.ts";
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {
   private readonly length: number;
-  private readonly elements: unknown[];
+  protected readonly elements: unknown[];
 
   constructor(
-    private readonly array: unknown[],
+    protected readonly array: unknown[],
     private readonly from: number,
     private readonly to: number,
   ) {

@@ -30,6 +30,8 @@ export interface Subject {
   /** The compiled modules, which replace those of `sources`. */
   readonly compiled: Texts;
   readonly classes: HotPath["classes"];
+  /** Injects no exceptions. With them, the activation that the host repeats on the membrane nearly always fails. */
+  readonly isFaultless?: boolean;
   readonly deployments: (modules: ModulesInMemory) => readonly Deployment[];
   readonly run: (world: World, deployment: Deployment) => void;
 }
@@ -103,7 +105,7 @@ export function compare(subject: Subject, seeds: readonly number[], runtime: obj
   if (Object.keys(subject.compiled).length === 0) return total;
   for (const seed of seeds) {
     // Each run gets its own modules, because their constants may be objects.
-    const points = new FaultPoints();
+    const points = new FaultPoints(subject.isFaultless);
     const load = (texts: Texts): readonly Deployment[] => {
       const files = Object.entries(texts).map(([path, text]) => [path, prepare(path, text)] as const);
       const packages = { [FAULT_MODULE]: points, "riven:compiled": runtime, "riven/linearizability": linearizability };

@@ -18,9 +18,12 @@ export class FaultPoints {
   #passed = 0;
   #iterations = 0;
 
+  /** @param isFaultless True if no point throws. */
+  constructor(private readonly isFaultless = false) {}
+
   /** Runs `work`, in which the n-th point throws. */
   attempt<T>(n: number, work: () => T): T {
-    [this.#fault, this.hasFired] = [n, false];
+    [this.#fault, this.hasFired] = [this.isFaultless ? Infinity : n, false];
     this.restart();
     try {
       return work();

@@ -4,14 +4,17 @@ import { compare, protocolSubject, type Subject } from "./differential.ts";
 interface Case {
   readonly declarations?: string;
   readonly body: string;
+  /** Further members of the role, and the components of its plan. */
+  readonly members?: string;
+  readonly plan?: string;
   /** The type of the payload, and the client's expression for it. */
   readonly payload?: readonly [type: string, value: string];
 }
 
 const STEP = ["Step", "{ n, part: { n }, list: n === 0 ? [2, 1] : [1, 2], members: new Set([1, 2]) }"] as const;
 
-function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: Case): Subject {
-  const protocol = `import { On, pure, Role, type Ref } from "riven";
+function subjectOf({ declarations = "", body, members = "", plan, payload: [type, value] = STEP }: Case): Subject {
+  const protocol = `import { Durable, Every, On, pure, Role, type Ref } from "riven";
     export interface Step { n: number; part: { n: number }; list: number[]; members: Set<number> }
     interface Job { readonly done: number[] }
     interface Counting { add(): number }
@@ -26,6 +29,7 @@ function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: C
       private counter: Counting | undefined;
       private jobs = new Set<Job>();
       private ages = new Map<Job, number>();
+      ${members}
       @On() step(m: ${type}, from: Ref<Client>): void { ${body} }
     }`;
   const run = `import { peer } from "riven";
@@ -37,7 +41,10 @@ function subjectOf({ declarations = "", body, payload: [type, value] = STEP }: C
       told() {}
     }
     export default system({ name: "reviewed", roles: [instances(Server, 1)], clients: { driver: Driver } });`;
-  return protocolSubject({ "protocol.ts": protocol, "run.ts": run }, 70);
+  const planned = plan && {
+    "riven.plan.ts": `import { plan } from "riven"; import { Server } from "./protocol.ts"; export default plan(Server, ${plan});`,
+  };
+  return protocolSubject({ "protocol.ts": protocol, "run.ts": run, ...planned }, 70);
 }
 
 it.each(
@@ -98,6 +105,27 @@ it.each(
         const rank = pure((level: { readonly n: number }) => btoa(String(LEVELS.indexOf(level))));`,
       body: "from.told({ what: rank(LEVELS[m.n] ?? m.part) });",
     },
+    "a pure function that refills the bytes that it returns": {
+      declarations: `function writer() { const bytes = Buffer.alloc(4); return (n: number) => (bytes.writeUInt32BE(n), bytes); }
+        const word = pure(writer());`,
+      body: "for (const n of [m.n, m.n + 1]) from.told({ what: word(n) });",
+    },
+    "a pure function that fills a table at its first call": {
+      declarations: `function squares() {
+          let table: number[] | undefined;
+          return (n: number) => (table ?? ((table = []).push(0, 1, 4, 9), table))[n] ?? -1;
+        }
+        const square = pure(squares());`,
+      body: "this.n += square(m.n);",
+    },
+    "a durable array with holes that is rearranged": {
+      members: "@Durable() private kept: (number | undefined)[] = [];",
+      body: `const { kept } = this;
+        kept[kept.length + m.n] = m.n;
+        if (m.n === 0) kept.copyWithin(0, 2, 4); else if (m.n === 1) kept.reverse(); else if (m.n === 2) kept.sort();
+        kept.fill(undefined, -2, -1);
+        kept.splice(1, kept.length > 8 ? 4 : 0);`,
+    },
     "an error that the handler catches": {
       body: "try { this.list.push(m.n); if (m.n > 1) throw new Error(); } catch { this.list.pop(); this.n++; }",
     },
@@ -112,8 +140,18 @@ it.each(
   expect(compare(subjectOf(one), [1])).toMatchObject({ difference: undefined, instances: 1, left: 0 });
 });
 
+/** Makes compiled code leave when its argument is true. The analysis takes it for harmless. */
+const LEAVE = "const leaveIf = pure((isDue: boolean) => { const row = [0]; row[isDue ? -1 : 0] = 1; return 0; });";
+
 it.each(
   Object.entries<Case>({
+    "a round of a partitioned role": {
+      declarations: LEAVE,
+      members: `@Durable() private readonly hits = new Map<number, number>();
+        @Every(10) sweep(): void { for (const [n, hits] of this.hits) if (hits + leaveIf(true) > 1) this.hits.delete(n); }`,
+      body: "this.hits.set(m.n, (this.hits.get(m.n) ?? 0) + 1); from.told({ what: this.hits.get(m.n) });",
+      plan: '{ main: { by: "n", into: 2 } }',
+    },
     "a pure function that sorts its argument": {
       declarations: "const least = pure((list: number[]) => btoa(String(list.sort()[0])));",
       body: "this.list.push(m.n); from.told({ what: least(this.list) });",
@@ -161,7 +199,10 @@ it.each(
     },
   }),
 )("leaves %s to the membrane", (_, one) => {
-  const { difference, left } = compare(subjectOf(one), [1]);
-  expect(difference).toBeUndefined();
-  expect(left).toBeGreaterThan(0);
+  const subject = subjectOf(one);
+  for (const isFaultless of [false, true]) {
+    const { difference, left } = compare({ ...subject, isFaultless }, [1]);
+    expect(difference).toBeUndefined();
+    expect(left).toBeGreaterThan(0);
+  }
 });

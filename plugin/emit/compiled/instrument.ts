@@ -44,7 +44,7 @@ export class Instrumenter {
       this.visited.add(node);
       if (ts.isObjectLiteralExpression(node)) this.expandSpread(node);
       else if (ts.isCallExpression(node)) this.logCall(node);
-      else if (ts.isCatchClause(node)) this.text.appendLeft(node.block.getStart() + 1, ` ${this.runtime}.rethrow();`);
+      else if (runsAfterThrow(node)) this.text.appendLeft(node.getStart() + 1, ` ${this.runtime}.rethrow();`);
       else if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) this.logWrite(node);
       return true;
     });
@@ -160,6 +160,12 @@ export class Instrumenter {
     this.variables.add(this.runtime + suffix);
     return this.runtime + suffix;
   }
+}
+
+/** Tests for the block of a `catch` or a `finally`. */
+function runsAfterThrow(node: ts.Node): boolean {
+  const { parent } = node;
+  return ts.isBlock(node) && (ts.isCatchClause(parent) || (ts.isTryStatement(parent) && parent.finallyBlock === node));
 }
 
 /** Tests whether `parent` is skipped with `node`, without a `?.` of its own. */

@@ -308,11 +308,14 @@ class Reach implements ReachedCode {
   /**
    * Adds a `pure` function if it passes the check. Any other is watched at run time, and must not hand out code. The type of
    * an object cannot exclude that, because a setter or a subclass fits it too.
+   *
+   * A function that a call returns may keep a cache. A rollback would undo the writes to its objects, but not to its variables.
    */
   private checkPure(call: ts.CallExpression): void {
     const trial = new Reach(this.program, true);
     for (const argument of call.arguments) trial.code.add(argument);
     try {
+      if (!call.arguments.every(isLiteralOrName)) refuse("a computed function", call);
       trial.checkAll();
       for (const argument of call.arguments) this.code.add(argument);
     } catch (error) {
@@ -545,6 +548,13 @@ function isReference(node: ts.Identifier): boolean {
   if (ts.isShorthandPropertyAssignment(parent)) return true;
   const { name, propertyName, label } = parent as { name?: ts.Node; propertyName?: ts.Node; label?: ts.Node };
   return name !== node && propertyName !== node && label !== node;
+}
+
+/** Tests for a function literal, or a name such as `digest` or `hashes.digest`. */
+function isLiteralOrName(expression: ts.Expression): boolean {
+  const node = skipWrappers(expression);
+  if (ts.isPropertyAccessExpression(node)) return isLiteralOrName(node.expression);
+  return ts.isFunctionLike(node) || ts.isIdentifier(node);
 }
 
 /** Tests for `new C()` and `x instanceof C`, which give no access to the static members of `C`. */

@@ -104,6 +104,11 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
   ],
   [
     "a `pure` function whose result may hold code",
+    "rowOf(1);",
+    "function cached() { let row: number[] | undefined; return (n: number) => (row ??= [n]); } const rowOf = pure(cached());",
+  ],
+  [
+    "a `pure` function whose result may hold code",
     "create().set(m.key, 1);",
     "class Mine extends Map<string, number> {} const create = pure((): Map<string, number> => new Mine());",
   ],
@@ -183,6 +188,11 @@ it("keeps the membrane for code that the analysis cannot follow, such as a chang
     folder: "",
   });
   expect(classes[0]?.blocker).toBeDefined();
+});
+
+it("lets neither a `catch` nor a `finally` block run after compiled code has left", () => {
+  const { modules } = compileAlone(sourceOf("try { this.list.push(1); } catch {} finally {}"));
+  expect(modules[0]?.text).toContain("catch { $compiled.rethrow();} finally { $compiled.rethrow();}");
 });
 
 it("compiles calls of pure functions and of sinks, and methods of the author's that share a name with a built-in", () => {

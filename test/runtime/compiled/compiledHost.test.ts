@@ -7,9 +7,11 @@ import {
   markHelper,
   property,
   removeProperty,
+  unchecked,
   watchClass,
 } from "../../../runtime/compiled/compiledCode.ts";
 import { decodeRecord } from "../../../runtime/durability/durableRecord.ts";
+import { replayFields } from "../../../runtime/durability/durableReplay.ts";
 import { ComponentHost, type ComponentHostOptions } from "../../../runtime/host/componentHost.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { passiveDriver, type NodeClass } from "../../../runtime/system/system.ts";
@@ -145,6 +147,10 @@ it.each(
       const record = Object.fromEntries(Array.from({ length: 2_500 }, (_, n) => [n, n]));
       for (const name of Object.keys(record)) removeProperty(record, name);
     },
+    "many copies of the bytes that a pure function receives": () => {
+      const [first, bytes] = [unchecked((all) => (all as Uint8Array)[0]), new Uint8Array(2 ** 20)];
+      for (let n = 0; n < 40; n++) first(bytes);
+    },
     "a property of a Map": (): void => void (property(new Map() as never, "hits").value = 1),
   }),
 )("gives an activation with %s to the membrane, and applies it once", (_, work) => {
@@ -155,6 +161,39 @@ it.each(
   expect(host.counters).toMatchObject({ activations: 1, failures: 0 });
   expect(sent).toMatchObject([{ payload: encodePayload({ n: 1 }) }]);
   expect(records.map(decodeRecord)).toMatchObject([{ journals: { length: 1 } }]);
+});
+
+it("logs only the elements that a `fill` or a `sort` changes", () => {
+  @Role()
+  class Table {
+    @Durable() private readonly rows = Array.from({ length: 1_000 }, (_, n) => n);
+
+    @On() run(): void {
+      (collection(this.rows) as number[]).fill(7, 5, 6);
+      (collection(this.rows) as number[]).sort((a, b) => a - b);
+    }
+  }
+  markComponent(Table, {});
+  const records: Uint8Array[] = [];
+  const append = (record: Uint8Array): void => void records.push(record);
+  const { host, deliver } = hostOf(Table, [], {
+    storage: () => ({ recover: () => [], append, snapshot: append, sync: (done) => done() }),
+  });
+  deliver("run");
+  expect(host.isCompiled).toBe(true);
+  expect(replayFields(records).get("rows")).toEqual(host.describe().fields[0]?.value);
+  expect(records[1]?.length).toBeLessThan(50);
+});
+
+it("undoes the removal of more elements than one call can insert", () => {
+  const rows = Array.from({ length: 200_000 }, (_, n) => n);
+  const before = rows.join();
+  const { deliver } = hostAround(() => {
+    (collection(rows) as number[]).splice(1, 199_998, -1);
+    throw new Error("failed");
+  });
+  expect(() => deliver("run")).toThrow("failed");
+  expect(rows.join() === before).toBe(true);
 });
 
 it("gives an activation with many writes to the membrane only if the heap is filling", () => {

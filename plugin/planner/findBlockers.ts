@@ -6,13 +6,19 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Field, Protocol, Role } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
 import { fieldsAt } from "./findCandidates.ts";
-import { isLegal, tryPlan, type ComponentRequest } from "./trial.ts";
+import { isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 
 export type Blocker = { readonly refusal: Diagnostic } & (
   | { readonly kind: "field"; readonly field: string }
   /** Opaque code, or any other refusal. It cannot be removed from the model, so further blockers may hide behind it. */
   | { readonly kind: "expression" }
 );
+
+export interface Blocked {
+  readonly blockers: readonly Blocker[];
+  /** The plan as it would be without the blockers, if all of them are fields. It serves only to be priced. */
+  readonly unblocked: Trial | undefined;
+}
 
 /** Returns a minimal set of blockers without which the plan would be legal, or undefined if it has more than `most`. */
 export function findBlockers(
@@ -21,7 +27,7 @@ export function findBlockers(
   requests: readonly ComponentRequest[],
   most: number,
   beforeTrial?: () => void,
-): readonly Blocker[] | undefined {
+): Blocked | undefined {
   const attempt = (blockers: readonly Blocker[]) => {
     beforeTrial?.();
     const changed = blockers.reduce(without, role);
@@ -42,9 +48,11 @@ export function findBlockers(
     };
   };
   let blockers: readonly Blocker[] = [];
+  let unblocked: Trial;
   for (;;) {
     const { changed, trial } = attempt(blockers);
     const [refusal] = trial.refusals;
+    unblocked = trial;
     if (refusal === undefined) break;
     if (blockers.length === most) return undefined;
     const blocker = blockerOf(changed, refusal);
@@ -52,16 +60,17 @@ export function findBlockers(
       // The rules report all opaque constructs at once.
       const others = trial.refusals.slice(1).filter((one) => isOpaque(changed, refusal) && isOpaque(changed, one));
       const all = [...blockers, blocker, ...others.map((one) => blockerOf(changed, one))];
-      return all.length > most ? undefined : all;
+      return all.length > most ? undefined : { blockers: all, unblocked: undefined };
     }
     blockers = [...blockers, blocker];
   }
   // The last blocker is needed, but removing it may have made an earlier one harmless.
   for (const blocker of blockers.slice(0, -1)) {
     const others = blockers.filter((one) => one !== blocker);
-    if (isLegal(attempt(others).trial)) blockers = others;
+    const { trial } = attempt(others);
+    if (isLegal(trial)) [blockers, unblocked] = [others, trial];
   }
-  return blockers;
+  return { blockers, unblocked };
 }
 
 function isField(blocker: Blocker, name: string): boolean {

@@ -11,6 +11,8 @@ import { barrierCost, busiestPartition, flushCost, PRICES, total, type Component
 
 /** Plans whose busiest processes differ by less than this factor count as equally fast. */
 export const TOLERANCE = 1.03;
+/** The largest budget. */
+export const MOST_MACHINES = 1024;
 const MOST_PARTITIONS = 256;
 const BISECTIONS = 24;
 
@@ -327,4 +329,17 @@ export function curveOf(options: Options, mostMachines: number, conditions: Cond
     curve.push(best);
   }
   return curve;
+}
+
+/** Doubles a budget until an allocation is faster than `peak`. A role with many nodes may gain only in large steps. */
+export function fasterBeyond(
+  options: Options,
+  budget: number,
+  peak: number,
+  conditions: Conditions,
+): Allocation | undefined {
+  if (budget >= MOST_MACHINES) return undefined;
+  const doubled = Math.min(MOST_MACHINES, 2 * budget);
+  const [best] = allocate(options, doubled, conditions, false);
+  return best !== undefined && best.peak < peak ? best : fasterBeyond(options, doubled, peak, conditions);
 }

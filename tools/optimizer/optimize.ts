@@ -22,6 +22,7 @@ import {
   allocate,
   curveOf,
   evaluate,
+  fasterBeyond,
   rank,
   TOLERANCE,
   unchanged,
@@ -111,7 +112,8 @@ export async function optimize(request: Request): Promise<Optimized> {
   const best = describeAllocation(winner, original);
   const conditions = quick ? listed : corrected(listed, [original, ...measured, winner]);
   const priced = evaluate(winner.choices, conditions);
-  const curve = curveOf(options, request.machines === undefined ? widest : Math.max(widest, 2 * budget), conditions);
+  const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);
+  const curve = curveOf(options, horizon, conditions);
   const build = (): CompileResult => compileProject(open, { typeCheckOutput: false });
   const isSame = existing !== undefined && signatureOf(existing) === signatureOf(priced);
   const current = isSame
@@ -124,6 +126,9 @@ export async function optimize(request: Request): Promise<Optimized> {
   const bottleneck = busiestOf(winner).load.role;
   const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
   const last = curve.at(-1) ?? priced;
+  const worthwhile = priced.peak / TOLERANCE ** 2;
+  const larger =
+    last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
   const prediction: Prediction = {
     nodes,
     budget,
@@ -136,8 +141,8 @@ export async function optimize(request: Request): Promise<Optimized> {
     existing: current ?? null,
     curve: curve.map(({ machines, peak }) => ({ machines, speedup: (curve[0]?.peak ?? peak) / peak })),
     withMoreMachines:
-      last.machines > budget && last.peak * TOLERANCE ** 2 < priced.peak
-        ? { machines: last.machines, speedup: (best.speedup * priced.peak) / last.peak }
+      larger !== undefined && larger.machines > budget
+        ? { machines: larger.machines, speedup: (best.speedup * priced.peak) / larger.peak }
         : null,
     notChosen: notChosen(roles, priced),
     suggestions: suggest({ roles, best: priced, bottleneck, speedup: best.speedup, budget, conditions, fix }),

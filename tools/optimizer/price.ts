@@ -96,8 +96,9 @@ export function loadsOf(
     const tasks = own.flatMap((one): readonly Task[] => {
       const { fragment, handler, microseconds, messages } = one;
       const task = { handler: fragment.handler, microseconds, messages };
-      if (component.name === divisible) return [{ ...task, spread: EVEN }];
-      const entries = keyed === undefined ? FIRST : spreadOf(component, keyed);
+      const isEven = component.name === divisible;
+      if (isEven && !isReplicated(one)) return [{ ...task, spread: EVEN }];
+      const entries = isEven ? EVEN : keyed === undefined ? FIRST : spreadOf(component, keyed);
       if (isReplicated(one)) {
         // Each partition runs the whole handler, but iterates only over its own entries.
         const divided = microseconds * shareOfEntries(handler, replication?.fields ?? [], calibration);

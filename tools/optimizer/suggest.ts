@@ -13,7 +13,7 @@ import {
   type Trial,
   tryPlan,
 } from "../../plugin/internal.ts";
-import type { Protocol } from "../../plugin/model/index.ts";
+import { contains, type Protocol } from "../../plugin/model/index.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
 import { busiestPartition } from "./price.ts";
 import { handlerProfile, skewOf } from "./profile.ts";
@@ -53,6 +53,8 @@ interface Hypothesis {
   readonly enables: string;
   readonly requests: readonly ComponentRequest[];
   readonly option: RoleOption;
+  /** The component that the plan partitions. */
+  readonly partitions?: string;
   /** The requests for which a quick fix may exist. A fix for a partitioning needs to know the key. */
   readonly fixable: readonly (readonly ComponentRequest[])[];
 }
@@ -72,11 +74,19 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     .filter(({ allocation }) => gainOf(allocation) >= LEAST_GAIN)
     .sort((a, b) => a.allocation.peak - b.allocation.peak)
     .slice(0, EXAMINED)
-    .map((one) => ({
-      ...one,
-      blockers: findBlockers(searched.protocol, searched.role, one.requests, mostBlockers, beforeTrial) ?? [],
-    }))
-    .filter(({ blockers }) => blockers.length > 0);
+    .map((one) => {
+      const { blockers = [], unblocked } =
+        findBlockers(searched.protocol, searched.role, one.requests, mostBlockers, beforeTrial) ?? {};
+      // Only the legal plan shows the state that the partitions would still replicate, and its coordinator.
+      const option =
+        one.partitions === undefined ? undefined : unblocked && optionOf(searched, unblocked, one.partitions);
+      return { ...one, blockers, allocation: option ? allocateWith([...searched.options, option]) : one.allocation };
+    })
+    .filter(({ blockers, allocation }) => blockers.length > 0 && gainOf(allocation) >= LEAST_GAIN)
+    // A trial's requests are located at the role's name, so a refusal there leaves the author no code to change.
+    .filter(({ blockers }) =>
+      blockers.every(({ refusal }) => concernsProtocol(refusal) && !contains(searched.role.nameSpan, refusal.span)),
+    );
   const fewest = Math.min(...blocked.map(({ blockers }) => blockers.length));
   const ids = blocked.map(({ blockers }) => blockers.map(identify).sort().join());
   return blocked
@@ -142,13 +152,13 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
           requests: partitioned({}),
           fixable: [...new Set(columns)].map((by) => partitioned({ by })).slice(0, FIXES_TRIED),
           option: optionOf(searched, trial, name),
+          partitions: name,
         },
       ];
     },
   );
   const decouplings = candidates.refused
-    // These refusals concern the way in which a plan is written, not the protocol.
-    .filter(({ trial }) => trial.refusals.every(({ code }) => code !== "RVN226" && !code.startsWith("RVN4")))
+    .filter(({ trial }) => trial.refusals.every(concernsProtocol))
     .flatMap((candidate): readonly Hypothesis[] => {
       const forced = tryPlan(protocol, role, named(protocol, role, [candidate]), true);
       if (forced.components.length < 2 || entryComponents(forced).some((name) => name !== "main")) return [];
@@ -163,6 +173,11 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
       ];
     });
   return [...partitionings, ...decouplings];
+}
+
+/** Tests whether a refusal concerns the protocol, and not the way in which a plan is written. */
+function concernsProtocol({ code }: Diagnostic): boolean {
+  return code !== "RVN226" && code !== "RVN338" && !code.startsWith("RVN4");
 }
 
 function identify(blocker: Blocker): string {

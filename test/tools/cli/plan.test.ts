@@ -52,6 +52,17 @@ it("writes a plan for generated clients, replaces only its own plan, and checks 
   });
 });
 
+it("replaces its own plan by an empty one when a change leaves nothing to rewrite", async () => {
+  const cwd = project(store);
+  const write = () =>
+    riven(["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write", "--one-address"], { cwd });
+  await riven(["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write"], { cwd });
+  writeFileSync(join(cwd, "protocol.ts"), blocked);
+  expect((await riven(["check"], { cwd })).exitCode).toBe(1);
+  expect((await write()).out).toContain("wrote riven.plan.ts");
+  expect((await riven(["build", "--no-verify"], { cwd })).exitCode).toBe(0);
+});
+
 it("refuses options that would be ignored", async () => {
   expect((await riven(["plan", "samples/voting", "--write"])).err).toContain("--write requires --machines.");
   expect((await riven(["plan", "samples/voting", "--force"])).err).toContain("--force requires --write.");

@@ -4,6 +4,7 @@ import {
   allocate,
   curveOf,
   evaluate,
+  fasterBeyond,
   TOLERANCE,
   type Choice,
   type RoleOption,
@@ -202,4 +203,10 @@ it("gives machines to a component that a replay shows to be slower than its pric
   const measured = withWindows(first, ({ load: { role } }) => (role === "A" ? [10] : [27]));
   const [second] = allocate(options, 8, corrected(conditions, [measured]));
   expect([first.machines, second?.machines]).toEqual([2, 4]);
+});
+
+it("finds a gain that needs many more machines, and none if the bottleneck cannot be divided", () => {
+  const beyond = (isDivisible: boolean) =>
+    fasterBeyond([[option(70, load("Member", "main", 10, isDivisible))]], 70, 4, conditions)?.machines;
+  expect([beyond(true), beyond(false)]).toEqual([280, undefined]);
 });

@@ -35,6 +35,12 @@ it("names the smallest set of blockers if removing one enables nothing", async (
   ]);
 });
 
+it("does not suggest a partitioning whose coordinator would cancel the gain", async () => {
+  const module = (await import(join(folderOf("frequent-setting"), "protocol.ts"))) as object;
+  const { prediction } = await plannerFor(openFolder(folderOf("frequent-setting")), { module })({ machines: 4 });
+  expect(prediction.suggestions.filter(({ enables }) => enables.startsWith("partitioning"))).toEqual([]);
+});
+
 it("applies a quick fix in memory, and plans again", async () => {
   const module = (await import(join(folderOf("missing-column"), "protocol.ts"))) as object;
   const plan = plannerFor(openFolder(folderOf("missing-column")), { module }, { write: 40, saved: 40 });

@@ -6,10 +6,12 @@ import {
   type CompileResult,
   isUneditedPlan,
   openProject,
+  planFile,
   type Prediction,
   replaceFiles,
   storePrediction,
 } from "../../../plugin/internal.ts";
+import { MOST_MACHINES } from "../../optimizer/allocate.ts";
 import { optimize } from "../../optimizer/optimize.ts";
 import { profile, programOf } from "../../optimizer/profile.ts";
 import { UsageError } from "../../usageError.ts";
@@ -46,7 +48,7 @@ export function declarePlan(program: Command, run: Run): void {
     .option(
       "--machines <n>",
       "the budget, counting every node (default: print the speedup for each budget)",
-      wholeNumber(1, 1024),
+      wholeNumber(1, MOST_MACHINES),
     )
     .option("--in-flight <n>", "commands in flight in the whole system", wholeNumber(1, 1_000_000), 2048)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
@@ -131,7 +133,10 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     quick: options.quick === true || (machines ?? options.check) === undefined,
     progress,
   });
-  const { file } = optimized;
+  // If no plan helps, the existing one must not stay in effect.
+  const summary = [`No plan for a budget of ${String(machines)} is faster than the protocol as written.`];
+  const isObsolete = options.write === true && planPath !== undefined;
+  const file = optimized.file ?? (isObsolete ? planFile(open, protocol, { summary, roles: [] }) : undefined);
   const broken = isPlanBroken
     ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`]
     : [];

@@ -20,7 +20,7 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
   const rows = curve.map(({ machines, speedup }) => [
     String(machines),
     speedup.toFixed(1),
-    "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30)),
+    "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30)).padEnd(30),
   ]);
   const sections = [
     showsCurve && curve.length > 1 ? renderTable([["machines", "speedup", ""], ...rows]) : "",
@@ -37,16 +37,17 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
-function headline({ best, nodes, budget, curve }: Prediction): string {
+function headline({ best, nodes, budget, withMoreMachines }: Prediction): string {
   if (best.machines > nodes) return `Speedup ${printSpeedup(best)}.`;
-  if (curve.length > 1) return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
+  if (withMoreMachines !== null)
+    return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
   return "No legal rewrite relieves the bottleneck, so the protocol is fastest as written.";
 }
 
-function outlook({ withMoreMachines: more, best, nodes, curve, budget }: Prediction): string {
+function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
   if (more !== null) return `With ${String(more.machines)} machines, it would be ${more.speedup.toFixed(1)}.`;
-  const isAtEnd = (curve.at(-1)?.machines ?? 0) > 0.9 * budget && best.components[best.bottleneck]?.partitions !== 1;
-  return best.machines === nodes || isAtEnd ? "" : "More machines would not help.";
+  if (best.machines > nodes) return "More machines would not help.";
+  return oneAddress ? "Without --one-address, the handlers that clients call could be partitioned or moved too." : "";
 }
 
 function renderComponents({ components }: PredictedPlan, { dim }: Colours): string {
@@ -135,7 +136,7 @@ function renderSuggestion(
 function methodOf({ workload, inFlight, method }: Prediction): string {
   const load =
     workload === null
-      ? "The workload is generated clients, which call every handler equally often; describe the real one in bench.ts."
+      ? "The workload is generated clients, which call every handler equally often with a few invented keys; describe the real one in bench.ts."
       : `The workload is ${workload}.`;
   const how =
     method === "replay"

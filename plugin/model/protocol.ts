@@ -169,6 +169,8 @@ export interface Role {
   readonly opaque: readonly { readonly why: string; readonly span: Span }[];
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
+  /** A comparison by identity of the state with a constant of a module, whose result depends on the membrane's views. */
+  readonly comparedConstant?: Span;
 }
 
 /** A declaration at the top of a module. */

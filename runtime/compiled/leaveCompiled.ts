@@ -31,5 +31,6 @@ export function reserve(tracker: StateTracker, copiedWords = 0): void {
 
 function checkHeap(tracker: StateTracker): void {
   const heap = v8.getHeapStatistics();
-  if (2 * heap.used_heap_size > heap.heap_size_limit) leave(tracker);
+  // The content of a byte array lies outside the heap.
+  if (2 * (heap.used_heap_size + heap.external_memory) > heap.heap_size_limit) leave(tracker);
 }

@@ -76,6 +76,8 @@ export class Durability {
     this.#keepsEarlier =
       this.#journals.exist || [...(this.#storage.earlier?.() ?? []), ...records.slice(1)].some(hasJournalEntries);
     this.#takeSnapshot();
+    // The log restores the aliases that earlier activations created.
+    this.dependencies.shared ||= records.length > 0 && this.state.isShared;
     return records.length > 0;
   }
 

@@ -26,6 +26,8 @@ const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 *
 
 export class DurableState {
   readonly names: readonly string[];
+  /** True if two fields may have shared a container at the last snapshot. */
+  isShared = false;
   readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
   readonly #place = new EncodingSite();
@@ -140,8 +142,9 @@ export class DurableState {
   encodeSnapshot(): Uint8Array {
     this.#numbers.isRetired = true;
     this.#numbers = new ContainerNumbers();
-    const { record, next } = this.#snapshot(this.#numbers);
-    this.#next = next;
+    const { record, writer } = this.#snapshot(this.#numbers);
+    this.#next = writer.next;
+    this.isShared = writer.isShared;
     this.#sizeBound = record.length;
     for (const own of this.#own) own.written();
     return record;
@@ -173,9 +176,9 @@ export class DurableState {
     }
   }
 
-  #snapshot(numbers: ContainerNumbers): { readonly record: Uint8Array; readonly next: number } {
+  #snapshot(numbers: ContainerNumbers): { readonly record: Uint8Array; readonly writer: RecordWriter } {
     const writer = new RecordWriter(this.#slots, this.#classes, this.#place, numbers, FIELDS + 1);
-    return { record: writer.snapshot(), next: writer.next };
+    return { record: writer.snapshot(), writer };
   }
 
   /**

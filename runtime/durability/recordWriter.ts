@@ -27,6 +27,10 @@ const DEEPEST = 32;
 /** Writes one record, and numbers the containers that the record makes reachable. */
 export class RecordWriter implements ChangeListener {
   next: number;
+  /** True if a snapshot has found a container that two fields may share. */
+  isShared = false;
+  /** In a snapshot, the containers before this number may belong to another field than the current one. */
+  #fieldBegun = FIELDS;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
   readonly #site: EncodingSite;
@@ -41,6 +45,11 @@ export class RecordWriter implements ChangeListener {
   #mayRepeat = false;
   /** The keys already written, by container. Usually there are few. */
   #seen: Map<object, SmallSet<unknown>> | undefined;
+  /**
+   * The keys that have changed since the first removal from each container. They are written after all removals, so that a key
+   * that is removed and inserted many times does not repeat its value.
+   */
+  #reordered: Map<object, { readonly removed: SmallSet<unknown>; readonly written: Set<unknown> }> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
   #depth = 0;
   /** Containers that were written empty, because they are nested deeply. */
@@ -71,8 +80,10 @@ export class RecordWriter implements ChangeListener {
       for (const [name, slot] of this.#slots) {
         items.array(2);
         items.value(name);
+        this.#fieldBegun = this.next;
         this.#value(slot.value);
       }
+      this.#fieldBegun = Infinity; // A `fill` may belong to any field.
       this.#finish(items.openArray());
     });
   }
@@ -94,6 +105,7 @@ export class RecordWriter implements ChangeListener {
       items.value(CHANGES);
       const opened = items.openArray();
       for (const change of changes) change.report(this);
+      if (this.#reordered !== undefined) this.#writeReordered();
       for (const collection of overlaid) this.#overlay(collection);
       if (bytes.size > 0) for (const [raw, before] of bytes) this.#bytes(raw, before);
       for (const one of own) one.report(this);
@@ -124,13 +136,13 @@ export class RecordWriter implements ChangeListener {
 
   member(set: Set<unknown>, member: unknown): void {
     const number = this.#changed(set);
-    if (number !== undefined) this.#keyed(number, OPERATION.add, member);
+    if (number !== undefined && !this.#defer(set, member)) this.#keyed(number, OPERATION.add, member);
   }
 
   /** Preserves the order of changes, so that a property that was deleted and defined again comes last. */
   property(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
-    if (number === undefined) return;
+    if (number === undefined || !this.#isFirst(record, name)) return;
     if (Object.hasOwn(record, name)) this.#set(number, name, record[name]);
     else this.#keyed(number, OPERATION.remove, name);
   }
@@ -138,8 +150,13 @@ export class RecordWriter implements ChangeListener {
   removal(container: object, key: unknown): void {
     const number = this.#changed(container);
     if (number === undefined) return;
-    this.#keyed(number, OPERATION.remove, key);
-    this.#seen?.delete(container); // the key may be inserted again
+    if (!this.#mayRepeat) return this.#keyed(number, OPERATION.remove, key);
+    this.#reordered ??= new Map();
+    const keys = this.#reordered.get(container) ?? { removed: new SmallSet(), written: new Set() };
+    this.#reordered.set(container, keys);
+    if (!keys.removed.has(key)) this.#keyed(number, OPERATION.remove, key);
+    keys.removed.add(key);
+    keys.written.delete(key);
   }
 
   elements(array: unknown[], from: number, to: number): void {
@@ -148,6 +165,18 @@ export class RecordWriter implements ChangeListener {
     const indexes = this.#arrays.get(array) ?? new Set<number>();
     this.#arrays.set(array, indexes);
     for (let index = from; index < to; index++) indexes.add(index);
+  }
+
+  #writeReordered(): void {
+    const reordered = this.#reordered ?? [];
+    this.#reordered = this.#seen = undefined;
+    for (const [container, { written }] of reordered) {
+      for (const key of written) {
+        if (container instanceof Map) this.entry(container, key);
+        else if (container instanceof Set) this.member(container, key);
+        else this.property(container as Record<string, unknown>, key as string);
+      }
+    }
   }
 
   #overlay({ raw, overlay }: TrackedCollection): void {
@@ -221,7 +250,10 @@ export class RecordWriter implements ChangeListener {
     if (isDate(raw)) return this.#tagged(CONTAINER.unchanging, freezeDate(raw));
     if (isLattice(raw)) return this.#value(contentOf(raw)); // the field's initial value supplies the class on recovery
     const number = this.#numbers.get(raw);
-    if (number !== undefined) return this.#tagged(CONTAINER.known, number);
+    if (number !== undefined) {
+      this.isShared ||= number < this.#fieldBegun;
+      return this.#tagged(CONTAINER.known, number);
+    }
     this.#numbers.set(raw, this.next++);
     this.#numbered?.push(raw);
     const kind = storedKindOf(raw);
@@ -325,8 +357,15 @@ export class RecordWriter implements ChangeListener {
     return number === undefined || number >= this.#begun ? undefined : number;
   }
 
+  /** Returns false if the key must be written now, because nothing has been removed from its container. */
+  #defer(container: object, key: unknown): boolean {
+    return this.#reordered?.get(container)?.written.add(key) !== undefined;
+  }
+
+  /** Tests whether a key has been neither written nor deferred. */
   #isFirst(container: object, key: unknown): boolean {
     if (!this.#mayRepeat) return true;
+    if (this.#defer(container, key)) return false;
     this.#seen ??= new Map();
     const keys = this.#seen.get(container) ?? new SmallSet();
     this.#seen.set(container, keys);

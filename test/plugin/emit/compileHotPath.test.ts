@@ -190,6 +190,16 @@ it("keeps the membrane for code that the analysis cannot follow, such as a chang
   expect(classes[0]?.blocker).toBeDefined();
 });
 
+it("keeps the membrane for a comparison of the state with a constant, even if its warning is suppressed", () => {
+  const body = `// riven-disable-next-line RVN184 -- intended
+    from.told({ what: this.waiting === NONE });
+    this.waiting = [m.key];`;
+  const source = sourceOf(body, "const NONE: readonly string[] = [];", "private waiting = NONE;");
+  const open = openInMemory({ "protocol.ts": source });
+  const { classes } = hotPathOf(open, compileProject(open));
+  expect(classes[0]?.blocker?.what).toBe("a comparison with a constant by identity");
+});
+
 it("lets neither a `catch` nor a `finally` block run after compiled code has left", () => {
   const { modules } = compileAlone(sourceOf("try { this.list.push(1); } catch {} finally {}"));
   expect(modules[0]?.text).toContain("catch { $compiled.rethrow();} finally { $compiled.rethrow();}");

@@ -82,6 +82,11 @@ function hostOf(role: NodeClass, configuration: readonly unknown[], options: Par
   return { host, sent, sync, deliver };
 }
 
+function storingIn(records: Uint8Array[], sync = (done: () => void): void => done()): Partial<ComponentHostOptions> {
+  const append = (record: Uint8Array): void => void records.push(record);
+  return { storage: () => ({ recover: () => [...records], append, snapshot: append, sync }) };
+}
+
 it("keeps the membrane for an observer, a subclass, and an argument with code that was not compiled", () => {
   class Helper {
     touch(): void {}
@@ -175,15 +180,97 @@ it("logs only the elements that a `fill` or a `sort` changes", () => {
   }
   markComponent(Table, {});
   const records: Uint8Array[] = [];
-  const append = (record: Uint8Array): void => void records.push(record);
-  const { host, deliver } = hostOf(Table, [], {
-    storage: () => ({ recover: () => [], append, snapshot: append, sync: (done) => done() }),
-  });
+  const { host, deliver } = hostOf(Table, [], storingIn(records));
   deliver("run");
   expect(host.isCompiled).toBe(true);
   expect(replayFields(records).get("rows")).toEqual(host.describe().fields[0]?.value);
   expect(records[1]?.length).toBeLessThan(50);
 });
+
+it("logs a value once, however often its key is assigned or inserted again", () => {
+  const text = "x".repeat(1_000);
+  @Role()
+  class Editor {
+    @Durable() private readonly page = { text: "" };
+    @Durable() private readonly recent = new Map([
+      ["a", text],
+      ["b", ""],
+      ["c", ""],
+    ]);
+    @Durable() private readonly open = new Set([0, 1, 2]);
+
+    @On() run(): void {
+      const recent = collection(this.recent) as Map<string, string>;
+      const open = collection(this.open) as Set<number>;
+      for (let n = 0; n < 100; n++) {
+        property(this.page, "text").value = text + String(n);
+        for (const key of ["b", "a"]) {
+          recent.delete(key);
+          recent.set(key, key === "a" ? text : "");
+        }
+        open.delete(n % 2);
+        open.add(n % 2);
+      }
+    }
+  }
+  markComponent(Editor, {});
+  const records: Uint8Array[] = [];
+  const { host, deliver } = hostOf(Editor, [], storingIn(records));
+  deliver("run");
+  expect(host.isCompiled).toBe(true);
+  const stored = replayFields(records);
+  expect(stored.get("page")).toEqual({ text: `${text}99` });
+  expect([...(stored.get("recent") as Map<string, string>)]).toEqual([
+    ["c", ""],
+    ["b", ""],
+    ["a", text],
+  ]);
+  expect([...(stored.get("open") as Set<number>)]).toEqual([2, 0, 1]);
+  expect(records[1]?.length).toBeLessThan(2_200);
+});
+
+it.each([
+  { isCompiled: true, isLinked: true },
+  { isCompiled: false, isLinked: true },
+  { isCompiled: true, isLinked: false },
+])(
+  "holds a reader after a restart only if its field shares an object with a written one (%j)",
+  ({ isCompiled, isLinked }) => {
+    @Role()
+    class Users {
+      @Durable() private readonly byId = [{ n: 0 }];
+      @Durable() private byName = [{ n: 0 }];
+
+      @On() link(): void {
+        this.byName = isLinked ? this.byId.slice() : [{ n: 0 }];
+      }
+
+      @On() write(): void {
+        for (const user of this.byId) property(user, "n").value = 1;
+      }
+
+      @On() read(_: undefined, from: Ref<Client>): void {
+        from.told({ n: this.byName[0]?.n ?? 0 });
+      }
+    }
+    if (isCompiled) markComponent(Users, {});
+    const records: Uint8Array[] = [];
+    hostOf(Users, [], storingIn(records)).deliver("link");
+    const syncs: (() => void)[] = [];
+    const { host, sent, deliver } = hostOf(
+      Users,
+      [],
+      storingIn(records, (done) => void syncs.push(done)),
+    );
+    const sync = (): void => syncs.splice(0).forEach((done) => done());
+    sync();
+    deliver("write", "read");
+    expect(host.isCompiled).toBe(isCompiled);
+    expect(sent).toHaveLength(isLinked ? 0 : 1);
+    sync();
+    expect(sent).toHaveLength(1);
+  },
+);
 
 it("undoes the removal of more elements than one call can insert", () => {
   const rows = Array.from({ length: 200_000 }, (_, n) => n);
@@ -196,21 +283,24 @@ it("undoes the removal of more elements than one call can insert", () => {
   expect(rows.join() === before).toBe(true);
 });
 
-it("gives an activation with many writes to the membrane only if the heap is filling", () => {
-  const { host, deliver } = hostAround(() => writeLocally(1_000));
-  const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10 };
-  const spy = jest.spyOn(v8, "getHeapStatistics");
-  try {
-    const compiled = [4, 6].map((used) => {
-      spy.mockReturnValue({ ...heap, used_heap_size: used });
-      deliver("run");
-      return host.isCompiled;
-    });
-    expect(compiled).toEqual([true, false]);
-  } finally {
-    spy.mockRestore();
-  }
-});
+it.each(["used_heap_size", "external_memory"])(
+  "gives an activation with many writes to the membrane only if %s is high",
+  (measure) => {
+    const { host, deliver } = hostAround(() => writeLocally(1_000));
+    const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10, used_heap_size: 0, external_memory: 0 };
+    const spy = jest.spyOn(v8, "getHeapStatistics");
+    try {
+      const compiled = [4, 6].map((used) => {
+        spy.mockReturnValue({ ...heap, [measure]: used });
+        deliver("run");
+        return host.isCompiled;
+      });
+      expect(compiled).toEqual([true, false]);
+    } finally {
+      spy.mockRestore();
+    }
+  },
+);
 
 it.each([true, false])("undoes every write before a stack overflow (compiled: %s)", (isCompiled) => {
   const pad = (frames: number, work: () => void, ..._: number[]): void => (frames > 0 ? pad(frames - 1, work) : work());

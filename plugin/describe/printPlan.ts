@@ -32,7 +32,7 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
   ]);
   const body = [
     ...summary.map((paragraph) => wrap(paragraph, "// ")),
-    ...(roles.length === 0 ? [] : ['import { plan } from "riven";']),
+    'import { plan } from "riven";',
     ...imports,
     "",
     "export default [",

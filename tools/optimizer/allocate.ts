@@ -253,12 +253,21 @@ function bisect(options: Options, budget: number, conditions: Conditions): reado
   return best;
 }
 
+/** The bisections of all budgets ask for the same costs, by number of partitions. */
+const knownCosts = new WeakMap<Conditions, WeakMap<ComponentLoad, number[]>>();
+
 /** Hot keys make the load uneven in the number of partitions, so every number is tried. */
 function fewestPartitions(load: ComponentLoad, bound: number, most: number, conditions: Conditions): number {
+  const known = knownCosts.get(conditions) ?? new WeakMap<ComponentLoad, number[]>();
+  const costs = known.get(load) ?? [];
+  knownCosts.set(conditions, known.set(load, costs));
   for (let partitions = 1; partitions <= (load.isDivisible ? most : 1); partitions++) {
     const rounds = hasCoordinator(load, partitions) ? (load.coordinator?.rounds ?? 0) : 0;
-    if (barrierCost(rounds, partitions, conditions.calibration).microseconds > bound) break;
-    if (workOf(load, partitions, conditions) <= bound) return partitions;
+    const cost = (costs[partitions - 1] ??= Math.max(
+      barrierCost(rounds, partitions, conditions.calibration).microseconds,
+      workOf(load, partitions, conditions),
+    ));
+    if (cost <= bound) return partitions;
   }
   return Infinity;
 }

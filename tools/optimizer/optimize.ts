@@ -125,6 +125,8 @@ export async function optimize(request: Request): Promise<Optimized> {
   program.signal?.throwIfAborted();
   const bottleneck = busiestOf(winner).load.role;
   const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
+  // Other budgets are only priced, so they are scaled to agree with the replay of the chosen plan.
+  const speedupOf = ({ peak }: Allocation): number => (best.speedup * priced.peak) / peak;
   const last = curve.at(-1) ?? priced;
   const worthwhile = priced.peak / TOLERANCE ** 2;
   const larger =
@@ -139,10 +141,12 @@ export async function optimize(request: Request): Promise<Optimized> {
     original: describeAllocation(original, original),
     best,
     existing: current ?? null,
-    curve: curve.map(({ machines, peak }) => ({ machines, speedup: (curve[0]?.peak ?? peak) / peak })),
+    curve: curve
+      .map((point, i) => ({ machines: point.machines, speedup: i === 0 ? 1 : speedupOf(point) }))
+      .filter(({ speedup }, i) => i === 0 || speedup > 1),
     withMoreMachines:
       larger !== undefined && larger.machines > budget
-        ? { machines: larger.machines, speedup: (best.speedup * priced.peak) / larger.peak }
+        ? { machines: larger.machines, speedup: speedupOf(larger) }
         : null,
     notChosen: notChosen(roles, priced),
     suggestions: suggest({ roles, best: priced, bottleneck, speedup: best.speedup, budget, conditions, fix }),

@@ -1,6 +1,7 @@
 /** These tests run the real measuring processes, so they assert nothing that depends on a time. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Prediction } from "../../../plugin/internal.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { itLong } from "../../support/tier.ts";
 import { repository, riven } from "./riven.ts";
@@ -52,15 +53,18 @@ it("writes a plan for generated clients, replaces only its own plan, and checks 
   });
 });
 
-it("replaces its own plan by an empty one when a change leaves nothing to rewrite", async () => {
+it("removes its own plan when none helps any longer, so that the build succeeds", async () => {
   const cwd = project(store);
-  const write = () =>
-    riven(["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write", "--one-address"], { cwd });
-  await riven(["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write"], { cwd });
+  const write = (machines: string) =>
+    riven(["plan", "--quick", "--in-flight", "1000000", "--machines", machines, "--write"], { cwd });
+  const build = async () => (await riven(["build", "--no-verify"], { cwd })).exitCode;
+  await write("3");
+  expect(await build()).toBe(0);
   writeFileSync(join(cwd, "protocol.ts"), blocked);
-  expect((await riven(["check"], { cwd })).exitCode).toBe(1);
-  expect((await write()).out).toContain("wrote riven.plan.ts");
-  expect((await riven(["build", "--no-verify"], { cwd })).exitCode).toBe(0);
+  expect(await build()).toBe(1);
+  expect((await write("1")).out).toContain("removed riven.plan.ts");
+  expect(await build()).toBe(0);
+  expect(["riven.plan.ts", "rewritten/store.main.ts"].filter((path) => existsSync(join(cwd, path)))).toEqual([]);
 });
 
 it("refuses options that would be ignored", async () => {
@@ -84,9 +88,16 @@ it("writes nothing when it is interrupted", async () => {
 });
 
 itLong("confirms a plan by replay", async () => {
-  const { out } = await riven(["plan", "--machines", "4", "--json"], { cwd: project(store) });
+  // A handler without work gains so little that noise could decide against the plan.
+  const busy = store.replace(
+    /const count = .*/,
+    "let count = this.values.get(m.key)?.count ?? 0;\nfor (let i = 0; i < 5000; i++) count = (count * 31 + i) % 1000003;",
+  );
+  const { out } = await riven(["plan", "--machines", "2", "--json"], { cwd: project(busy) });
   expect(JSON.parse(out)).toMatchObject({
     ok: true,
     result: { method: "replay", best: { components: [{ by: "key" }] } },
   });
+  const { best, curve } = (JSON.parse(out) as { result: Prediction }).result;
+  expect(curve.find(({ machines }) => machines === best.machines)?.speedup).toBeCloseTo(best.speedup);
 });

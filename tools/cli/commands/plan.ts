@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import {
@@ -6,7 +6,6 @@ import {
   type CompileResult,
   isUneditedPlan,
   openProject,
-  planFile,
   type Prediction,
   replaceFiles,
   storePrediction,
@@ -54,7 +53,7 @@ export function declarePlan(program: Command, run: Run): void {
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
     .option("--one-address", "keep the handlers that clients call at one address, for clients that cannot route")
     .option("--quick", "skip the replay, and only price the plans")
-    .option("--write", "write the plan to riven.plan.ts")
+    .option("--write", "write the plan to riven.plan.ts, or remove that file if no plan helps")
     .option("--force", "with --write, replace a plan that was written or edited by hand")
     .addOption(new Option("--check", "fail if the existing plan is more than 15 % behind the best").conflicts("write"))
     .option("--no-cache", "profile again, even if the source has not changed")
@@ -133,18 +132,21 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     quick: options.quick === true || (machines ?? options.check) === undefined,
     progress,
   });
+  const { file } = optimized;
   // If no plan helps, the existing one must not stay in effect.
-  const summary = [`No plan for a budget of ${String(machines)} is faster than the protocol as written.`];
-  const isObsolete = options.write === true && planPath !== undefined;
-  const file = optimized.file ?? (isObsolete ? planFile(open, protocol, { summary, roles: [] }) : undefined);
-  const broken = isPlanBroken
-    ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`]
-    : [];
+  const obsolete = options.write === true && file === undefined ? planPath : undefined;
+  const removed = obsolete === undefined ? null : displayPath(obsolete, io.cwd);
+  const broken =
+    isPlanBroken && options.write === undefined
+      ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`]
+      : [];
   const prediction = { ...optimized.prediction, caveats: [...broken, ...optimized.prediction.caveats] };
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
   requireReplaceable(); // the author may have edited the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
-  storePrediction(root, path, protocol, written === null ? prediction : { ...prediction, existing: prediction.best });
+  if (obsolete !== undefined) rmSync(obsolete);
+  const current = written !== null ? prediction.best : removed !== null ? null : prediction.existing;
+  storePrediction(root, path, protocol, { ...prediction, existing: current });
 
   const shortfall = options.check === true ? findShortfall(prediction) : undefined;
   const rendering = {
@@ -157,14 +159,16 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
       ? (shortfall ?? "The existing plan is within 15 % of the best.")
       : written !== null
         ? `wrote ${written}; riven build ${displayPath(path, io.cwd)} builds and verifies it`
-        : options.write === true
-          ? "There is no plan to write."
-          : undefined;
+        : removed !== null
+          ? `removed ${removed}, because no plan helps; run riven build ${displayPath(path, io.cwd)} again`
+          : options.write === true
+            ? "There is no plan to write."
+            : undefined;
   return {
     diagnostics: [],
     root,
     text: [renderPrediction(prediction, rendering), ...(closing === undefined ? [] : [closing])].join("\n\n"),
-    result: { ...prediction, plan: file?.text ?? null, written },
+    result: { ...prediction, plan: file?.text ?? null, written, removed },
     failed: shortfall !== undefined,
   };
 }

@@ -46,8 +46,10 @@ function headline({ best, nodes, budget, withMoreMachines }: Prediction): string
 
 function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
   if (more !== null) return `With ${String(more.machines)} machines, it would be ${more.speedup.toFixed(1)}.`;
-  if (best.machines > nodes) return "More machines would not help.";
-  return oneAddress ? "Without --one-address, the handlers that clients call could be partitioned or moved too." : "";
+  return [
+    ...(best.machines > nodes ? ["More machines would not help."] : []),
+    ...(oneAddress ? ["--one-address keeps the handlers that clients call in one process."] : []),
+  ].join(" ");
 }
 
 function renderComponents({ components }: PredictedPlan, { dim }: Colours): string {

@@ -55,12 +55,15 @@ function isAccessor(node: ts.Node, { checker }: Sources): boolean {
   return ((symbol?.flags ?? 0) & ts.SymbolFlags.Accessor) !== 0;
 }
 
-/** Tests for a function that closes over nothing but its module, also inside `pure(...)`. */
+/** Tests for a function that closes over nothing but its module, also inside `pure(...)` or `injective(...)`. */
 export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
   if (ts.isVariableDeclaration(node))
     return node.initializer !== undefined && isFunctionLiteral(unwrapped(node.initializer), sources);
   if (ts.isCallExpression(node))
-    return sources.libraryName(node.expression) === "pure" && node.arguments.every((arg) => isInert(arg, sources));
+    return (
+      ["pure", "injective"].includes(sources.libraryName(node.expression) ?? "") &&
+      node.arguments.every((arg) => isInert(arg, sources))
+    );
   return ts.isFunctionDeclaration(node) || ts.isArrowFunction(node) || ts.isFunctionExpression(node);
 }
 

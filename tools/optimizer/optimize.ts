@@ -35,7 +35,7 @@ import { confirming, corrected, unconfirmed, type Measured } from "./confirm.ts"
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "./measure/measurements.ts";
 import type { ProgramOptions } from "./measure/measuringProgram.ts";
-import { busiestPartition, total } from "./price.ts";
+import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
 import { optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
 import { busiestOf, suggest, type Fixer } from "./suggest.ts";
 
@@ -131,6 +131,10 @@ export async function optimize(request: Request): Promise<Optimized> {
   const worthwhile = priced.peak / TOLERANCE ** 2;
   const larger =
     last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
+  if (Math.max(best.machines, larger?.machines ?? 0) > FITTED_MACHINES)
+    caveats.push(
+      `Figures for more than ${String(FITTED_MACHINES)} machines are extrapolated, and their range does not cover that error.`,
+    );
   const prediction: Prediction = {
     nodes,
     budget,

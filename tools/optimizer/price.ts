@@ -1,7 +1,7 @@
 /**
  * The fourth pass: predicts the CPU time per command of a component's busiest partition.
  *
- *     share(n) × work + flush × (links ÷ commands per event-loop iteration + overhead)
+ *     share(n) × work + flush × min(links ÷ commands per event-loop iteration + overhead, messages ÷ 2)
  *
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the handler,
  * the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
@@ -25,6 +25,9 @@ export const PRICES: Prices = {
   flush: 1.5,
   overhead: 0.15,
 };
+
+/** The number of processes of the largest system to which the prices were fitted. */
+export const FITTED_MACHINES = 46;
 
 /** A forward on a stateful channel is also numbered, retained and acknowledged. */
 const STATEFUL = 1.7;

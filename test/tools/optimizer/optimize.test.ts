@@ -54,6 +54,11 @@ describe("voting", () => {
     expect(isUneditedPlan(file.text.replace(/into: \d/, "into: 9"))).toBe(false);
   });
 
+  it("marks figures beyond the systems to which the prices were fitted", async () => {
+    const caveatsFor = async (machines: number) => (await plan({ machines })).prediction.caveats;
+    expect([await caveatsFor(8), await caveatsFor(30)]).toEqual([[], [expect.stringContaining("extrapolated")]]);
+  });
+
   it("predicts less with few commands in flight, because batches are smaller", async () => {
     const [many, few] = [await plan({ inFlight: 4096 }), await plan({ inFlight: 32 })];
     expect(few.prediction.best.speedup).toBeLessThan(many.prediction.best.speedup * 0.7);

@@ -90,7 +90,7 @@ export interface Prices {
   readonly writtenRecord: number;
   readonly flush: number;
   /**
-   * The cost per command, in flushes, that a busy process pays whatever its share of the work. It is empirical: in the
+   * The cost per command, in flushes, that a busy process pays, up to one flush for two messages. It is empirical: in the
    * stored results it does not fall with the load. Those come from processes that share two cores and their caches.
    */
   readonly overhead: number;

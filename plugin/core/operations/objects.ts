@@ -43,7 +43,7 @@ function functionObject(run: Activation, key: string, callee: Callee): Data {
   return run.data(run.terms.pure(key, []), pointerTo(object));
 }
 
-/** What to write in place of the common members that have no row. */
+/** Maps common members that the library table lacks to the replacement that a diagnostic suggests. */
 const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["Error.stack", "pass the error or its stack to the log as an argument of its own"],
   ["Symbol", "use a string as a marker, and a method that returns an array as an iterator"],

@@ -80,14 +80,14 @@ export function refuseInexactSlice(
   const other = step.others.find(({ handlers }) => handlers.includes(handler)) ?? step.others[0];
   const [opaque] = other === undefined ? [] : refuseOpaque(step, footprints, footprints, other.name);
   if (opaque !== undefined) return opaque;
-  return createDiagnostic("RVN212", cannotSlice(handler, step.component, "it contains opaque code"), span, {
+  return createDiagnostic("RVN212", cannotSlice(handler, step.component, "its statements cannot be separated"), span, {
     label: `this code hides which statements of \`${handler}\` depend on each other`,
     related: requestedAt(fragment.request, "the move"),
     scenario: [
       `the compiler cannot analyse ${why}.`,
       `a statement in \`${step.component}\` could run under other conditions, or with other values, than in \`${handler}\`.`,
     ],
-    help: `rewrite this code so that the compiler can analyse it, or keep all of \`${handler}\` in one component.`,
+    help: `avoid ${why}, or keep all of \`${handler}\` in one component.`,
   });
 }
 

@@ -26,7 +26,7 @@ export interface Prediction {
   readonly existing: PredictedPlan | null;
   /** The priced speedup at each number of machines at which it rises. */
   readonly curve: readonly { readonly machines: number; readonly speedup: number }[];
-  /** The highest priced speedup with more machines, or null if they would not help. */
+  /** The priced speedup for one larger budget, or null if more machines would not help. */
   readonly withMoreMachines: { readonly machines: number; readonly speedup: number } | null;
   /** The legal moves that the best plan does not use. */
   readonly notChosen: readonly { readonly role: string; readonly moves: readonly string[] }[];
@@ -71,7 +71,7 @@ export interface Suggestion {
   readonly role: string;
   /** The rewrite that the blockers prevent, as a gerund phrase: "partitioning `Replica`". */
   readonly enables: string;
-  /** All of them must be removed. */
+  /** All of them must be removed. Code comes first, and then the fields, in order of their use. */
   readonly blockers: readonly {
     /** The field at fault, if there is one. */
     readonly field: string | null;
@@ -80,6 +80,8 @@ export interface Suggestion {
     readonly help: string;
     readonly span: Span;
   }[];
+  /** True if there are more blockers than are listed. */
+  readonly hasMore: boolean;
   /** The priced speedup on the same budget. It is an upper bound unless there is a `fix`. */
   readonly speedup: number;
   /** The title of a quick fix that was applied in memory to obtain `speedup`. */

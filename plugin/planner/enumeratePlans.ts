@@ -8,8 +8,9 @@ import type { Component } from "../model/component.ts";
 import { printSend } from "../model/effect.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { memoise } from "../model/term.ts";
 import { describeFragments } from "./describeFragments.ts";
-import { calledByClients, type Candidate, type Heat } from "./findCandidates.ts";
+import type { Candidate, Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 
 /** The facts about the workload that guide the search. */
@@ -19,10 +20,8 @@ export interface Guide {
   readonly skew: (handler: string, column: string) => number;
   /** Estimates the load of the busiest process, given many machines. Only the order of the results matters. */
   readonly cost: (components: readonly Component[], only?: string) => number;
-  /** Keeps the handlers that clients call in the main component, and that component unpartitioned. */
-  readonly oneAddress: boolean;
-  /** Tests whether a handler received messages, but none from a client. Its type may still permit clients. */
-  readonly isInternal: (handler: string) => boolean;
+  /** The handlers that must stay in the main component, which must then stay unpartitioned. */
+  readonly entries: readonly string[];
   readonly beforeTrial?: () => void;
 }
 
@@ -33,9 +32,11 @@ export interface LegalPlans {
   readonly isTruncated: boolean;
 }
 
-/** Beyond this number of plans, only the cheapest are extended. */
-const MANY_PLANS = 400;
-const EXTENDED = 50;
+/** Beyond this number of trials, only the cheapest plans are extended, and only while that lowers the cost. */
+const MANY_TRIALS = 1000;
+const EXTENDED = 20;
+/** A truncated search finds keys for this many plans with each number of components. */
+const KEPT = 10;
 /** The number of columns that are tried as the key of a component, besides the compiler's choice. */
 const COLUMNS_TRIED = 3;
 /** Another column replaces the compiler's choice only if its hottest value has a share that is this much smaller. */
@@ -53,27 +54,30 @@ export function enumeratePlans(
     guide.beforeTrial?.();
     return tryPlan(protocol, role, requests);
   };
-  const entries = guide.oneAddress ? calledByClients(protocol, role).filter((name) => !guide.isInternal(name)) : [];
-  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => entries.includes(name));
+  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => guide.entries.includes(name));
   // Two plans may differ only in which part is `main`, so this test must precede the removal of duplicates.
   const keepsEntries = ({ components }: Trial): boolean =>
     components.filter(isEntry).every(({ name }) => name === "main");
   const divisions = new Map<string, Trial>();
+  const costOf = memoise((trial: Trial) => guide.cost(trial.components));
   let isTruncated = false;
+  let trials = 0;
   let level = [{ chosen: [] as readonly Candidate[], next: 0, trial: attempt([{ name: "main" }]) }];
   while (level.length > 0) {
+    const earlier = [...divisions.values()];
     level = level.filter(({ trial }) => {
       const isNew = isLegal(trial) && keepsEntries(trial) && !divisions.has(divisionOf(trial));
       if (isNew) divisions.set(divisionOf(trial), trial);
       return isNew;
     });
-    if (divisions.size > MANY_PLANS && level.length > EXTENDED) {
+    trials = level.reduce((sum, { next }) => sum + candidates.length - next, trials);
+    if (trials > MANY_TRIALS) {
       isTruncated = true;
-      const priced = level.map((one) => ({ one, cost: guide.cost(one.trial.components) }));
-      level = priced
-        .sort((a, b) => a.cost - b.cost)
-        .slice(0, EXTENDED)
-        .map(({ one }) => one);
+      const lowest = Math.min(...earlier.map(costOf));
+      level = level
+        .filter(({ trial }) => costOf(trial) < lowest)
+        .sort((a, b) => costOf(a.trial) - costOf(b.trial))
+        .slice(0, EXTENDED);
     }
     level = level.flatMap(({ chosen, next }) =>
       candidates.slice(next).map((candidate, i) => {
@@ -83,7 +87,14 @@ export function enumeratePlans(
     );
   }
   const keys = new Map<string, Key | undefined>();
-  const plans = [...divisions.values()].flatMap((trial) => {
+  const all = [...divisions.values()];
+  // A small budget needs a plan with few components, which the cheapest plans are not.
+  const isKept = (trial: Trial): boolean =>
+    all
+      .filter(({ components }) => components.length === trial.components.length)
+      .sort((a, b) => costOf(a) - costOf(b))
+      .indexOf(trial) < KEPT;
+  const plans = (isTruncated ? all.filter(isKept) : all).flatMap((trial) => {
     const keyed = trial.components.flatMap((component) => {
       if (isEntry(component)) return [];
       const code = codeOf(component, trial.components);

@@ -16,18 +16,20 @@ export type Blocker = { readonly refusal: Diagnostic } & (
 
 export interface Blocked {
   readonly blockers: readonly Blocker[];
+  /** True if the search ended at its limit, so that the plan is still refused without `blockers`. */
+  readonly hasMore: boolean;
   /** The plan as it would be without the blockers, if all of them are fields. It serves only to be priced. */
   readonly unblocked: Trial | undefined;
 }
 
-/** Returns a minimal set of blockers without which the plan would be legal, or undefined if it has more than `most`. */
+/** Returns a minimal set of blockers without which the plan would be legal, or the first `most` of a larger set. */
 export function findBlockers(
   protocol: Protocol,
   role: Role,
   requests: readonly ComponentRequest[],
   most: number,
   beforeTrial?: () => void,
-): Blocked | undefined {
+): Blocked {
   const attempt = (blockers: readonly Blocker[]) => {
     beforeTrial?.();
     const changed = blockers.reduce(without, role);
@@ -54,13 +56,13 @@ export function findBlockers(
     const [refusal] = trial.refusals;
     unblocked = trial;
     if (refusal === undefined) break;
-    if (blockers.length === most) return undefined;
+    if (blockers.length === most) return { blockers, hasMore: true, unblocked: undefined };
     const blocker = blockerOf(changed, refusal);
     if (blocker.kind === "expression") {
       // The rules report all opaque constructs at once.
       const others = trial.refusals.slice(1).filter((one) => isOpaque(changed, refusal) && isOpaque(changed, one));
       const all = [...blockers, blocker, ...others.map((one) => blockerOf(changed, one))];
-      return all.length > most ? undefined : { blockers: all, unblocked: undefined };
+      return { blockers: all.slice(0, most), hasMore: all.length > most, unblocked: undefined };
     }
     blockers = [...blockers, blocker];
   }
@@ -70,7 +72,7 @@ export function findBlockers(
     const { trial } = attempt(others);
     if (isLegal(trial)) [blockers, unblocked] = [others, trial];
   }
-  return { blockers, unblocked };
+  return { blockers, hasMore: false, unblocked };
 }
 
 function isField(blocker: Blocker, name: string): boolean {

@@ -36,7 +36,7 @@ import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "
 import type { Profile } from "./measure/measurements.ts";
 import type { ProgramOptions } from "./measure/measuringProgram.ts";
 import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
-import { optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
+import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
 import { busiestOf, suggest, type Fixer } from "./suggest.ts";
 
 /** The most plans that are replayed. */
@@ -45,6 +45,10 @@ const CONFIRMED = 3;
 const MOST_CAVEATS = 10;
 /** A candidate relieves its role if the role keeps at most this share of its work. */
 const RELIEF = 0.95;
+/** A smaller speedup is not worth a machine and a hop. */
+const LEAST_SPEEDUP = 1.05;
+/** With more partitions than this, the few keys of generated clients load them unevenly. */
+const EVEN_PARTITIONS = 16;
 /** Without a budget, the curve extends to this many machines for each node, and to no fewer than `least`. */
 const CURVE = { perNode: 8, least: 32 };
 
@@ -68,8 +72,12 @@ export interface Request {
 
 export interface Optimized {
   readonly prediction: Prediction;
-  /** The best plan, which the compiler has accepted. Undefined if no plan is better than none. */
+  /** The best plan, which the compiler has accepted. Undefined if the existing plan is the best, or no plan helps. */
   readonly file: PlanFile | undefined;
+  /** True if the existing plan is better than all that the search found. */
+  readonly keepsExisting: boolean;
+  /** A sentence that says how the existing plan violates the request, if it does. */
+  readonly violation: string | undefined;
 }
 
 /** @throws UsageError when the budget is below the number of nodes, or a replay fails. */
@@ -108,33 +116,37 @@ export async function optimize(request: Request): Promise<Optimized> {
   };
   const original = await measure("the original", unchanged(options, listed), () => compileWithoutPlan(open, protocol));
   const measured = await measureFinalists({ request, options, budget, listed, original, measure, caveats });
-  const winner = rank([...measured, original], ({ peak }) => peak)[0] ?? original;
-  const best = describeAllocation(winner, original);
-  const conditions = quick ? listed : corrected(listed, [original, ...measured, winner]);
-  const priced = evaluate(winner.choices, conditions);
+  const found = preferred(original, measured);
+  const conditions = quick ? listed : corrected(listed, [original, ...measured, found]);
+  const priced = evaluate(found.choices, conditions);
   const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);
   const curve = curveOf(options, horizon, conditions);
   const build = (): CompileResult => compileProject(open, { typeCheckOutput: false });
   const isSame = existing !== undefined && signatureOf(existing) === signatureOf(priced);
-  const current = isSame
-    ? best
-    : existing && describeAllocation(await measure("the existing plan", existing, build), original);
+  const current = isSame ? found : existing && (await measure("the existing plan", existing, build));
+  const violation = existing && violationOf(existing, budget, profiled);
+  // A replay may favour a plan that the prices do not, and an author may know a plan that the search does not.
+  const winner = current === undefined || violation !== undefined ? found : preferred(original, [current, found]);
+  const best = describeAllocation(winner, original);
 
   progress("looking for the next change ...");
   await yieldToSignals();
   program.signal?.throwIfAborted();
-  const bottleneck = busiestOf(winner).load.role;
+  const bottleneck = busiestOf(found).load.role;
   const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
   // Other budgets are only priced, so they are scaled to agree with the replay of the chosen plan.
-  const speedupOf = ({ peak }: Allocation): number => (best.speedup * priced.peak) / peak;
+  const speedupOf = ({ peak }: Allocation): number => (original.peak / found.peak) * (priced.peak / peak);
   const last = curve.at(-1) ?? priced;
-  const worthwhile = priced.peak / TOLERANCE ** 2;
+  const worthwhile = (priced.peak * Math.min(1, winner.peak / found.peak)) / TOLERANCE ** 2;
   const larger =
     last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
   if (Math.max(best.machines, larger?.machines ?? 0) > FITTED_MACHINES)
     caveats.push(
       `Figures for more than ${String(FITTED_MACHINES)} machines are extrapolated, and their range does not cover that error.`,
     );
+  if (profile.hasGeneratedClients && winner.processes.some(({ partitions }) => partitions > EVEN_PARTITIONS))
+    caveats.push("The few keys of the generated clients load this many partitions unevenly. Real keys may need fewer.");
+  const suggestions = suggest({ roles, best: priced, bottleneck, speedup: speedupOf(priced), budget, conditions, fix });
   const prediction: Prediction = {
     nodes,
     budget,
@@ -144,20 +156,46 @@ export async function optimize(request: Request): Promise<Optimized> {
     method: quick ? "profile" : "replay",
     original: describeAllocation(original, original),
     best,
-    existing: current ?? null,
+    existing: current === undefined ? null : current === winner ? best : describeAllocation(current, original),
     curve: curve
       .map((point, i) => ({ machines: point.machines, speedup: i === 0 ? 1 : speedupOf(point) }))
-      .filter(({ speedup }, i) => i === 0 || speedup > 1),
+      .filter(({ speedup }, i) => i === 0 || speedup >= LEAST_SPEEDUP),
     withMoreMachines:
       larger !== undefined && larger.machines > budget
         ? { machines: larger.machines, speedup: speedupOf(larger) }
         : null,
-    notChosen: notChosen(roles, priced),
-    suggestions: suggest({ roles, best: priced, bottleneck, speedup: best.speedup, budget, conditions, fix }),
+    notChosen: notChosen(roles, winner),
+    suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
     caveats,
   };
   const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, priced, best) };
-  return { prediction, file: winner === original ? undefined : planFile(open, protocol, text) };
+  const keepsExisting = winner !== found && winner !== original;
+  const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
+  return { prediction, file, keepsExisting, violation };
+}
+
+/** Returns the best of the plans that help, or else the original. Among equals, it returns the first. */
+function preferred(original: Measured, plans: readonly Measured[]): Measured {
+  const helping = plans.filter(({ peak }) => original.peak / peak >= LEAST_SPEEDUP);
+  return rank(helping, ({ peak }) => peak)[0] ?? original;
+}
+
+function violationOf(
+  { machines, choices }: Allocation,
+  budget: number,
+  roles: readonly ProfiledRole[],
+): string | undefined {
+  if (machines > budget)
+    return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
+  const routed = roles.flatMap((one, i) => {
+    const entries = entriesOf(one);
+    return (choices[i]?.option.trial.components ?? [])
+      .filter(({ name, partitioning }) => name !== "main" || (partitioning?.partitions ?? 1) > 1)
+      .flatMap(({ handlers }) => handlers.filter((name) => entries.includes(name)))
+      .map((name) => `${one.role.name}.${name}`);
+  });
+  if (routed.length === 0) return undefined;
+  return `The existing plan violates --one-address, because clients must route their calls to ${routed.join(", ")}.`;
 }
 
 type Measure = (name: string, allocation: Allocation, build: () => CompileResult) => Promise<Measured>;

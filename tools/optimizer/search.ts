@@ -1,5 +1,5 @@
 /** Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as their guide. */
-import { type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
+import { calledByClients, type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "./measure/measurements.ts";
@@ -25,19 +25,13 @@ export interface SearchedRole extends ProfiledRole {
 }
 
 export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () => undefined): SearchedRole {
-  const { protocol, role, profile, calibration, oneAddress } = profiled;
+  const { protocol, role, profile, calibration } = profiled;
   const heat = heatOf(profile);
   const candidates = findCandidates(protocol, role, heat, beforeTrial);
   const { plans, isTruncated } = enumeratePlans(protocol, role, candidates.legal, {
     heat,
-    oneAddress,
+    entries: entriesOf(profiled),
     beforeTrial,
-    isInternal: (handler) => {
-      const senders = Object.keys(handlerProfile(profile, handler)?.senders ?? {});
-      return (
-        senders.length > 0 && senders.every((name) => protocol.roles.some((one) => one.name === name && !one.external))
-      );
-    },
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(
@@ -47,6 +41,20 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
       ),
   });
   return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated };
+}
+
+/**
+ * Lists the handlers that `--one-address` keeps in one process. A handler that only roles called in the profile is exempt,
+ * although its type may permit clients.
+ */
+export function entriesOf({ protocol, role, profile, oneAddress }: ProfiledRole): readonly string[] {
+  const isInternal = (handler: string): boolean => {
+    const senders = Object.keys(handlerProfile(profile, handler)?.senders ?? {});
+    return (
+      senders.length > 0 && senders.every((name) => protocol.roles.some((one) => one.name === name && !one.external))
+    );
+  };
+  return oneAddress ? calledByClients(protocol, role).filter((handler) => !isInternal(handler)) : [];
 }
 
 /** @param divisible Names a component to be priced as if it could be partitioned evenly. */

@@ -5,7 +5,6 @@
 import { type Diagnostic, helpOf } from "../../plugin/diagnostics/index.ts";
 import {
   type Blocker,
-  calledByClients,
   type ComponentRequest,
   findBlockers,
   named,
@@ -15,16 +14,16 @@ import {
 } from "../../plugin/internal.ts";
 import { contains, type Protocol } from "../../plugin/model/index.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
-import { busiestPartition } from "./price.ts";
+import { busiestPartition, total } from "./price.ts";
 import { handlerProfile, skewOf } from "./profile.ts";
-import { optionOf, searchRole, type SearchedRole } from "./search.ts";
+import { entriesOf, optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 const SHOWN = 3;
 /** The number of refused rewrites whose blockers are determined. */
 const EXAMINED = 8;
 /** The number of keys for which a quick fix is sought. */
 const FIXES_TRIED = 3;
-/** No author would redesign a role to remove more blockers than this at once. */
+/** The most blockers that are listed for one rewrite. */
 const MOST_BLOCKERS = 6;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;
@@ -75,24 +74,36 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     .sort((a, b) => a.allocation.peak - b.allocation.peak)
     .slice(0, EXAMINED)
     .map((one) => {
-      const { blockers = [], unblocked } =
-        findBlockers(searched.protocol, searched.role, one.requests, mostBlockers, beforeTrial) ?? {};
+      const { blockers, hasMore, unblocked } = findBlockers(
+        searched.protocol,
+        searched.role,
+        one.requests,
+        mostBlockers,
+        beforeTrial,
+      );
       // Only the legal plan shows the state that the partitions would still replicate, and its coordinator.
       const option =
         one.partitions === undefined ? undefined : unblocked && optionOf(searched, unblocked, one.partitions);
-      return { ...one, blockers, allocation: option ? allocateWith([...searched.options, option]) : one.allocation };
+      return {
+        ...one,
+        blockers: blockers.toSorted((a, b) => usesOf(searched, b) - usesOf(searched, a)),
+        hasMore,
+        allocation: option ? allocateWith([...searched.options, option]) : one.allocation,
+      };
     })
+    .filter(({ hasMore }) => !hasMore || mostBlockers > 1)
     .filter(({ blockers, allocation }) => blockers.length > 0 && gainOf(allocation) >= LEAST_GAIN)
     // A trial's requests are located at the role's name, so a refusal there leaves the author no code to change.
     .filter(({ blockers }) =>
       blockers.every(({ refusal }) => concernsProtocol(refusal) && !contains(searched.role.nameSpan, refusal.span)),
     );
-  const fewest = Math.min(...blocked.map(({ blockers }) => blockers.length));
+  const sizeOf = ({ blockers, hasMore }: (typeof blocked)[number]): number => blockers.length + Number(hasMore);
+  const fewest = Math.min(...blocked.map(sizeOf));
   const ids = blocked.map(({ blockers }) => blockers.map(identify).sort().join());
   return blocked
-    .filter(({ blockers }, i) => blockers.length === fewest && ids.indexOf(ids[i] ?? "") === i)
+    .filter((one, i) => sizeOf(one) === fewest && ids.indexOf(ids[i] ?? "") === i)
     .slice(0, fewest === 1 ? SHOWN : 1)
-    .map(({ enables, fixable, blockers, allocation }): Suggestion => {
+    .map(({ enables, fixable, blockers, hasMore, allocation }): Suggestion => {
       const fixed =
         blockers.length > 1
           ? undefined
@@ -109,6 +120,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
           fixed && exact
             ? [describeBlocker({ kind: "expression", refusal: fixed.refusal })]
             : blockers.map(describeBlocker),
+        hasMore,
         speedup: speedup * gainOf(exact ?? allocation),
         fix: exact === undefined ? null : (fixed?.title ?? null),
         nextBottleneck: `${next.load.role}.${next.name}`,
@@ -123,8 +135,8 @@ export function busiestOf({ processes }: Allocation): Process {
 
 /** Lists the partitionings of the whole role and of the chosen plan's busiest component, and the refused candidates. */
 function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypothesis[] {
-  const { protocol, role, profile, calibration, options, candidates, oneAddress } = searched;
-  const entries = oneAddress ? calledByClients(protocol, role) : [];
+  const { protocol, role, profile, calibration, options, candidates } = searched;
+  const entries = entriesOf(searched);
   const entryComponents = ({ components }: Trial): readonly string[] =>
     components.filter(({ handlers }) => handlers.some((name) => entries.includes(name))).map(({ name }) => name);
   const partitionings = [...new Set([...options.slice(0, 1), chosen])].flatMap(
@@ -178,6 +190,12 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
 /** Tests whether a refusal concerns the protocol, and not the way in which a plan is written. */
 function concernsProtocol({ code }: Diagnostic): boolean {
   return code !== "RVN226" && code !== "RVN338" && !code.startsWith("RVN4");
+}
+
+/** Returns the operations per command on a blocking field. Other blockers come first, because they hide further ones. */
+function usesOf({ profile }: SearchedRole, blocker: Blocker): number {
+  if (blocker.kind !== "field") return Number.MAX_VALUE;
+  return total(Object.values(profile.handlers), ({ operations }) => operations[blocker.field] ?? 0);
 }
 
 function identify(blocker: Blocker): string {

@@ -71,6 +71,30 @@ describe("voting", () => {
     expect(existing?.speedup).toBeLessThan(best.speedup * 0.85);
   });
 
+  it("keeps an existing plan that is as good as the best, unless it exceeds the budget", async () => {
+    const request = { machines: 13, oneAddress: true };
+    const { file } = await plan(request);
+    if (file === undefined) throw new Error("There is no plan.");
+    const renamed = new Map([[file.path, file.text.replace("collector:", "tally:")]]);
+    const existing = withTexts(open, renamed, compileProject);
+    const kept = await plan({ ...request, existing });
+    expect(kept).toMatchObject({ keepsExisting: true, file: undefined, violation: undefined });
+    expect(componentsOf(kept)).toContain("Leader.tally: voted by id × 4");
+    expect(await plan({ ...request, existing, machines: 9 })).toMatchObject({
+      keepsExisting: false,
+      violation: "The existing plan needs 10 machines, and the budget is 9.",
+    });
+  });
+
+  it("does not keep a faster plan that violates --one-address", async () => {
+    const { file } = await plan({ machines: 16 });
+    if (file === undefined) throw new Error("There is no plan.");
+    const existing = withTexts(open, new Map([[file.path, file.text]]), compileProject);
+    const { prediction, keepsExisting, violation } = await plan({ machines: 16, oneAddress: true, existing });
+    expect(prediction.existing?.speedup).toBeGreaterThan(prediction.best.speedup);
+    expect([keepsExisting, violation]).toEqual([false, expect.stringContaining("route their calls to Leader.propose")]);
+  });
+
   it("has nothing to write without a spare machine, and refuses a smaller budget", async () => {
     const { file, prediction } = await plan({ machines: 4 });
     expect([file, prediction.best.speedup]).toEqual([undefined, 1]);
@@ -118,4 +142,17 @@ it("spreads a handler that draws its key over all partitions", async () => {
   const optimized = await plannerFor(openFolder(folder), { module }, { create: 50 })({ machines: 4 });
   expect(componentsOf(optimized)).toEqual(["Notes.main by id × 4"]);
   expect(optimized.prediction.best.speedup).toBeGreaterThan(3.5);
+});
+
+it("bounds the search for a role whose handlers can be divided in thousands of ways", async () => {
+  const folder = "test/fixtures/optimizer/independent-handlers";
+  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  let trials = 0;
+  const { prediction } = await plannerFor(openFolder(folder), { module })({
+    machines: 4,
+    progress: (text) => (trials += Number(text.startsWith("searching"))),
+  });
+  expect(trials).toBeLessThan(2000);
+  expect(prediction.best.machines).toBe(4);
+  expect(prediction.caveats).toContainEqual(expect.stringContaining("too many legal plans"));
 });

@@ -50,3 +50,10 @@ it("applies a quick fix in memory, and plans again", async () => {
     blockers: [{ code: "RVN305" }],
   });
 });
+
+it("lists the first blockers, the most used first, if there are too many to list", async () => {
+  const module = (await import(join(folderOf("many-blockers"), "protocol.ts"))) as object;
+  const plan = plannerFor(openFolder(folderOf("many-blockers")), { module }, { put: 50 });
+  const [first] = (await plan({ machines: 4 })).prediction.suggestions;
+  expect([first?.blockers.length, first?.hasMore, first?.blockers[0]?.field]).toEqual([6, true, "c"]);
+});

@@ -132,15 +132,17 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     quick: options.quick === true || (machines ?? options.check) === undefined,
     progress,
   });
-  const { file } = optimized;
+  const { file, keepsExisting, violation } = optimized;
   // If no plan helps, the existing one must not stay in effect.
-  const obsolete = options.write === true && file === undefined ? planPath : undefined;
+  const obsolete = options.write === true && file === undefined && !keepsExisting ? planPath : undefined;
   const removed = obsolete === undefined ? null : displayPath(obsolete, io.cwd);
   const broken =
     isPlanBroken && options.write === undefined
       ? [`The existing plan has errors, which riven check ${displayPath(path, io.cwd)} shows.`]
       : [];
-  const prediction = { ...optimized.prediction, caveats: [...broken, ...optimized.prediction.caveats] };
+  // With --check, the violation is the closing line.
+  const violated = violation === undefined || options.check === true ? [] : [violation];
+  const prediction = { ...optimized.prediction, caveats: [...broken, ...violated, ...optimized.prediction.caveats] };
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
   requireReplaceable(); // the author may have edited the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
@@ -148,7 +150,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const current = written !== null ? prediction.best : removed !== null ? null : prediction.existing;
   storePrediction(root, path, protocol, { ...prediction, existing: current });
 
-  const shortfall = options.check === true ? findShortfall(prediction) : undefined;
+  const shortfall = options.check === true ? (violation ?? findShortfall(prediction)) : undefined;
   const rendering = {
     showsCurve: (machines ?? options.check) === undefined,
     name: sourceFiles(root, io.cwd).name,
@@ -162,13 +164,20 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
         : removed !== null
           ? `removed ${removed}, because no plan helps; run riven build ${displayPath(path, io.cwd)} again`
           : options.write === true
-            ? "There is no plan to write."
+            ? keepsExisting
+              ? "The existing plan was kept, because the search found no better one."
+              : "There is no plan to write."
             : undefined;
   return {
     diagnostics: [],
     root,
     text: [renderPrediction(prediction, rendering), ...(closing === undefined ? [] : [closing])].join("\n\n"),
-    result: { ...prediction, plan: file?.text ?? null, written, removed },
+    result: {
+      ...prediction,
+      plan: keepsExisting ? (open.plan?.getFullText() ?? null) : (file?.text ?? null),
+      written,
+      removed,
+    },
     failed: shortfall !== undefined,
   };
 }
@@ -177,10 +186,8 @@ function hasError({ diagnostics }: CompileResult): boolean {
   return diagnostics.some(({ severity }) => severity === "error");
 }
 
-function findShortfall({ existing, original, best, budget }: Prediction): string | undefined {
-  const { machines, speedup } = existing ?? original;
-  if (machines > budget)
-    return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
+function findShortfall({ existing, original, best }: Prediction): string | undefined {
+  const { speedup } = existing ?? original;
   if (speedup >= best.speedup * GOOD_ENOUGH) return undefined;
   const behind = Math.round((1 - speedup / best.speedup) * 100);
   return `${existing === null ? "There is no plan, which" : "The existing plan"} is ${String(behind)} % behind the best.`;

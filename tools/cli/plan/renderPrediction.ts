@@ -45,7 +45,8 @@ function headline({ best, nodes, budget, withMoreMachines }: Prediction): string
 }
 
 function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
-  if (more !== null) return `With ${String(more.machines)} machines, it would be ${more.speedup.toFixed(1)}.`;
+  if (more !== null)
+    return `More machines would help: ${String(more.machines)}, for example, would give ${more.speedup.toFixed(1)}.`;
   return [
     ...(best.machines > nodes ? ["More machines would not help."] : []),
     ...(oneAddress ? ["--one-address keeps the handlers that clients call in one process."] : []),
@@ -113,14 +114,16 @@ function existingOf(existing: PredictedPlan, best: PredictedPlan): string {
 }
 
 function renderSuggestion(
-  { enables, blockers, speedup, fix, nextBottleneck }: Suggestion,
+  { enables, blockers, hasMore, speedup, fix, nextBottleneck }: Suggestion,
   index: number,
   { name, colours }: RenderOptions,
 ): string {
   const place = (span: Span): string => printPlace({ ...span, file: name(span.file) });
   const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
   const lead =
-    blockers.length === 1 ? "One thing prevents it:" : `These ${String(blockers.length)} things prevent it together:`;
+    blockers.length === 1
+      ? "One thing prevents it:"
+      : `These ${String(blockers.length)} things${hasMore ? " and others" : ""} prevent it together, the most used first:`;
   return [
     wrap(
       `${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${lead}`,
@@ -129,7 +132,7 @@ function renderSuggestion(
     ),
     ...blockers.flatMap(({ message, span, code, help }) => [
       wrap(`${place(span)}: ${message} ${colours.dim(`(${code})`)}`, "  ", "    "),
-      ...(blockers.length === 1 ? [wrap(`help: ${help}`, "    ", "      ")] : []),
+      wrap(`help: ${help}`, "    ", "      "),
     ]),
     ...(fix === null ? [] : [wrap(`quick fix: ${fix}`, "    ", "      ")]),
   ].join("\n");

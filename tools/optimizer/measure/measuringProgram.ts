@@ -88,7 +88,7 @@ async function runJob<J extends Job>(
   throw new UsageError(
     `The workload cannot be profiled. ${answer.error}`,
     "A command completes when a handler of the client's driver returns the id that request() returned. Generated clients " +
-      "complete one whenever they receive a message. Both need a reply, so add one if the protocol sends none. Otherwise " +
-      "describe the workload in bench.ts: see docs/reference/system.md.",
+      "complete one whenever they receive a message. Fix any problem that is named above, and check that the protocol reaches " +
+      "its reply. docs/reference/system.md shows how to describe another workload in bench.ts.",
   );
 }

@@ -7,19 +7,27 @@ import type { Change, ChangeListener, StateTracker } from "../state/membraneTrac
 import type { RawCollection } from "../state/trackedCollection.ts";
 
 const INSERTED = Symbol("riven.inserted");
-type Listed = RawCollection & { [INSERTED]?: unknown[] };
+type Listed = RawCollection & { [INSERTED]?: unknown[] | undefined };
 
-/** The list is compacted when it exceeds twice the size of its collection by this much. */
+/** The list is discarded when it exceeds twice the size of its collection by this much. */
 const SLACK = 32;
 
 export function noteInsertion(collection: Listed, key: unknown): void {
-  collection[INSERTED]?.push(key);
+  const keys = collection[INSERTED];
+  if (keys === undefined) return;
+  keys.push(key);
+  // Insertions that are rolled back stay in the list, and no removal may ever follow to compact it.
+  if (isLong(keys, collection)) Reflect.set(collection, INSERTED, undefined);
+}
+
+function isLong(keys: readonly unknown[], { size }: RawCollection): boolean {
+  return keys.length > 2 * size + SLACK;
 }
 
 /** Removes a key that is present, and logs the removal. */
 export function removeKey(collection: Listed, key: unknown, value: unknown, tracker: StateTracker): void {
   let keys = collection[INSERTED];
-  if (keys === undefined || keys.length > 2 * collection.size + SLACK) {
+  if (keys === undefined || isLong(keys, collection)) {
     // An earlier removal of this activation may need the old list, so it is replaced instead of changed.
     keys = Array.from(collection.keys());
     // A frozen collection takes no list, and so gets a new one at each removal.

@@ -8,8 +8,12 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 /** The undo log holds the writes to local objects too, so it is limited to about this many words. */
 const MAX_WORDS = 2 ** 22;
 export const WORDS_PER_CHANGE = 16;
-/** The log also keeps those objects alive, whatever their size, so the heap is checked after this many writes. */
+/**
+ * The log also keeps those objects alive, whatever their size, so the heap is checked after this many writes. The first checks
+ * come sooner, so that the number of writes at most doubles between two.
+ */
 const WRITES_PER_CHECK = 256;
+const FIRST_CHECK = 16;
 
 const LEFT = new Error("Compiled code has left this activation to the membrane.");
 
@@ -26,7 +30,9 @@ export function rethrow(): void {
 /** Leaves if the log is too large. Call it before a write. */
 export function reserve(tracker: StateTracker, copiedWords = 0): void {
   if ((tracker.copiedWords += copiedWords) + WORDS_PER_CHANGE * tracker.changes.length > MAX_WORDS) leave(tracker);
-  if (++tracker.writes % WRITES_PER_CHECK === 0) checkHeap(tracker);
+  const writes = ++tracker.writes;
+  if (writes % FIRST_CHECK === 0 && (writes % WRITES_PER_CHECK === 0 || (writes & (writes - 1)) === 0))
+    checkHeap(tracker);
 }
 
 function checkHeap(tracker: StateTracker): void {

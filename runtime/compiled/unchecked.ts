@@ -48,7 +48,8 @@ function saveAll(values: readonly unknown[], tracker: StateTracker): readonly Re
       continue;
     }
     const isContainer = value instanceof Map || value instanceof Set || Array.isArray(value) || isRecord(value);
-    if (!isContainer || isView(value) || isBound(value)) leave(tracker);
+    // The message and the cause of an error are not enumerable, so the comparison would miss them.
+    if (!isContainer || value instanceof Error || isView(value) || isBound(value)) leave(tracker);
     const content = contentOf(value);
     reserve(tracker, WORDS_PER_PART * content.length);
     for (const part of content) if (Object(part) === part) reached.add(part);

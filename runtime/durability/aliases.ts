@@ -6,8 +6,7 @@
  * identifies containers by number, and a volatile field is initialised again at every start.
  */
 import type { DurableState } from "./durableState.ts";
-import { walkReferences } from "../state/walkReferences.ts";
-import { isDate } from "../wire/codec/dates.ts";
+import { isMutable, walkReferences } from "../state/walkReferences.ts";
 
 /**
  * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if a
@@ -47,25 +46,6 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   if (closures.length === 0) return;
   state.copyFields();
   for (const [container, field] of owners) revoke(container, className, field);
-}
-
-/** Tests whether a mutable container is reachable from two fields, as when one helper object refers to another. */
-export function shareContainers(fields: Iterable<unknown>): boolean {
-  const earlier = new Set<object>();
-  for (const root of fields) {
-    const own = new Set<object>();
-    walkReferences(root, (value) => isMutable(value) && own.add(value));
-    for (const container of own) {
-      if (earlier.has(container)) return true;
-      earlier.add(container);
-    }
-  }
-  return false;
-}
-
-function isMutable(value: object): boolean {
-  if (typeof value === "function" || isDate(value)) return false;
-  return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
 }
 
 /** Makes every use of a Map or a Set throw, and every write to a record or an array. Bytes cannot be protected. */

@@ -13,7 +13,7 @@
  */
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import { describeDurableClasses, describeForget } from "../../decorators/markers.ts";
-import { guardAliases, shareContainers } from "../durability/aliases.ts";
+import { guardAliases } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
@@ -24,7 +24,7 @@ import type { StateObserver } from "../state/stateObserver.ts";
 import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
 import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchoredInstance.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
-import { walkReferences } from "../state/walkReferences.ts";
+import { shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
 import { HeldState } from "../continuations/heldState.ts";

@@ -18,7 +18,7 @@ export class FieldDependencies {
   #activation = 1;
   #latest = 0;
   #touchesAll = false;
-  /** The uses of containers in the activation of a compiled instance. */
+  /** The uses of containers in the running activation. */
   #containerField: FieldSlot | undefined;
   #usesSeveral = false;
   #stores = false;
@@ -35,8 +35,8 @@ export class FieldDependencies {
   }
 
   /**
-   * Records that compiled code reads or assigns a container in a field. Without views, nothing tells where a stored
-   * container came from. It can come to be in two fields only if one activation uses both, and stores some container.
+   * Records that a handler reads or assigns a container in a field. A container can come to be in two fields only if one
+   * activation uses both, and stores some container.
    */
   noteContainerIn(slot: FieldSlot): void {
     if ((this.#containerField ??= slot) === slot) return;
@@ -44,7 +44,12 @@ export class FieldDependencies {
     if (this.#stores) this.shared = true;
   }
 
-  /** Records that compiled code stores a container. */
+  /** True if the running activation has used the containers of two fields. */
+  get usesSeveral(): boolean {
+    return this.#usesSeveral;
+  }
+
+  /** Records that compiled code stores a container. Without views, nothing tells where it came from. */
   noteStored(): void {
     this.#stores = true;
     if (this.#usesSeveral) this.shared = true;

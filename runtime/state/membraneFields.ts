@@ -57,10 +57,8 @@ export function installField(instance: object, name: string, value: unknown, tra
       const current = slot.value;
       observer?.onRead({ field: name, keys: [] }, "value", current);
       if (typeof current !== "object" || current === null) return current;
-      if (tracker.isCompiled) {
-        dependencies?.noteContainerIn(slot);
-        if (place === undefined) return current;
-      }
+      dependencies?.noteContainerIn(slot);
+      if (tracker.isCompiled && place === undefined) return current;
       return current === viewed ? view : lend(current);
     },
     set: (next: unknown) => {
@@ -68,7 +66,7 @@ export function installField(instance: object, name: string, value: unknown, tra
       dependencies?.touch(slot);
       refuseForLattice(slot, next);
       viewed = view = undefined;
-      if (tracker.isCompiled && typeof next === "object" && next !== null) dependencies?.noteContainerIn(slot);
+      if (typeof next === "object" && next !== null) dependencies?.noteContainerIn(slot);
       assign(slot, tracker.adopt(next, slot, undefined), tracker);
     },
   });

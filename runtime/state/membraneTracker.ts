@@ -27,6 +27,7 @@ import type { TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
+import { shareContainers } from "./walkReferences.ts";
 import { anchor, isConsole, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
@@ -272,10 +273,22 @@ export class StateTracker implements WatchedState {
   private commit(): void {
     if (this.opened.size !== 0) this.opened.close(this);
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0) for (const container of this.fresh) settle(container, this);
+    if (this.fresh.size !== 0) {
+      this.noteNestedAliases();
+      for (const container of this.fresh) settle(container, this);
+    }
     if (this.storedInstances.length !== 0) this.anchorStored();
     if (this.observer !== undefined) this.noteChangedBytes();
     this.finish();
+  }
+
+  /** Finds the aliases that no view has seen being stored, because they lie inside new containers or are byte arrays. */
+  private noteNestedAliases(): void {
+    const { dependencies } = this;
+    if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
+    const isHeld = (value: object): boolean =>
+      rawOf(value) !== undefined || this.isOpen(value) || (value instanceof Uint8Array && this.bytes.has(value));
+    dependencies.shared = shareContainers(this.fresh, isHeld);
   }
 
   /** Anchors a new instance if it has arrow members, and returns what must replace it. */

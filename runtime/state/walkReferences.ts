@@ -1,12 +1,17 @@
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
+import { isDate } from "../wire/codec/dates.ts";
 
 /**
  * Calls `visit` for every reference to an object or a function, and descends into each object once.
  *
  * @param closed The objects into which the walk does not descend.
  */
-export function walkReferences(root: unknown, visit: (value: object) => void, closed?: ReadonlySet<unknown>): void {
+export function walkReferences(
+  root: unknown,
+  visit: (value: object) => void,
+  closed?: Pick<ReadonlySet<object>, "has">,
+): void {
   const seen = new Set<object>();
   const pending = [root];
   while (pending.length > 0) {
@@ -20,10 +25,34 @@ export function walkReferences(root: unknown, visit: (value: object) => void, cl
   }
 }
 
+/**
+ * Tests whether a mutable container is reachable from two roots, as when one helper object refers to another.
+ *
+ * @param isHeld Tests for an object that something other than the roots holds already.
+ */
+export function shareContainers(roots: Iterable<unknown>, isHeld: (value: object) => boolean = () => false): boolean {
+  const owners = new Map<object, number>();
+  let isShared = false;
+  for (const [owner, root] of [...roots].entries()) {
+    const visit = (value: object): void => {
+      isShared ||= isHeld(value) || (owners.get(value) ?? owner) !== owner;
+      if (!isShared && isMutable(value)) owners.set(value, owner);
+    };
+    walkReferences(root, visit, { has: () => isShared });
+  }
+  return isShared;
+}
+
+export function isMutable(value: object): boolean {
+  if (typeof value === "function" || isDate(value)) return false;
+  return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
+}
+
 function childrenOf(value: object): Iterable<unknown> {
   if (ArrayBuffer.isView(value)) return [];
   if (isLattice(value)) return [contentOf(value)];
   if (value instanceof Map) return [...(value as Map<unknown, unknown>)].flat();
   if (value instanceof Set) return value;
+  if (Array.isArray(value)) return Object.values<unknown>(value);
   return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
 }

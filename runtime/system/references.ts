@@ -3,6 +3,7 @@ import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 import { unlistedInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
+import { rememberView } from "../state/membraneViews.ts";
 import { howToAddClients } from "./system.ts";
 import { discriminantOf } from "../routing/variants.ts";
 
@@ -176,6 +177,7 @@ class Membership implements Iterable<NodeReference> {
   constructor(members: readonly NodeReference[], find: (id: string) => NodeReference, others: Membership | undefined) {
     this.size = members.length;
     this.ids = Object.freeze(members.map(({ id }) => id));
+    rememberView(this.ids, this.ids); // A handler finds the same list in its state, as it does in compiled code.
     this.others = others ?? this;
     this.#members = members;
     this.#find = find;

@@ -14,7 +14,7 @@ interface Case {
 const STEP = ["Step", "{ n, part: { n }, list: n === 0 ? [2, 1] : [1, 2], members: new Set([1, 2]) }"] as const;
 
 function subjectOf({ declarations = "", body, members = "", plan, payload: [type, value] = STEP }: Case): Subject {
-  const protocol = `import { Durable, Every, On, pure, Role, type Ref } from "riven";
+  const protocol = `import { Durable, Every, On, peers, pure, Role, type Ref } from "riven";
     export interface Step { n: number; part: { n: number }; list: number[]; members: Set<number> }
     interface Job { readonly done: number[] }
     interface Counting { add(): number }
@@ -126,6 +126,10 @@ it.each(
         kept.fill(undefined, -2, -1);
         kept.splice(1, kept.length > 8 ? 4 : 0);`,
     },
+    "the ids of a membership that the state holds": {
+      members: "private readonly clients = peers(() => Client); private ids: readonly string[] = [];",
+      body: "from.told({ what: this.ids === this.clients.ids }); this.ids = m.n === 0 ? [] : this.clients.ids;",
+    },
     "an error that the handler catches": {
       body: "try { this.list.push(m.n); if (m.n > 1) throw new Error(); } catch { this.list.pop(); this.n++; }",
     },
@@ -168,6 +172,10 @@ it.each(
       declarations: `const mix = pure((entries: Map<string, number>, record: { n: number }) => {
         entries.set("n", entries.size); return btoa(String(record.n++)); });`,
       body: "const entries = new Map<string, number>(); mix(entries, this.record); from.told({ what: entries });",
+    },
+    "a pure function that changes the cause of an error": {
+      declarations: "const print = pure(({ cause }: Error) => btoa((cause as number[]).sort().join()));",
+      body: 'this.list.push(m.n); print(new Error("x", { cause: this.list }));',
     },
     "a pure function that receives a function": {
       declarations: "const grow = pure((find: () => number[]) => btoa(String(find().push(1))));",

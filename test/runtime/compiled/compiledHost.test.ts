@@ -272,6 +272,75 @@ it.each([
   },
 );
 
+describe("an object that an activation stores in two fields", () => {
+  interface User {
+    readonly visits: number[] | Uint8Array;
+  }
+  const create = (): User => ({ visits: [0] });
+
+  /** Each case returns what the two fields receive. `old` is in the first field already. */
+  it.each<[string, (old: User) => readonly [first: User, second: User], boolean, User?]>([
+    ["inside two new records", (_, { visits } = create()) => [{ visits }, { visits }], true],
+    ["inside a copy of a new record", (_, user = create()) => [user, { ...user }], true],
+    ["inside a frozen record", (old) => [create(), Object.freeze({ ...old })], true],
+    ["as bytes that the state holds", ({ visits }) => [create(), { visits }], true, { visits: new Uint8Array(1) }],
+    ["as new bytes", (_, visits = new Uint8Array(1)) => [{ visits }, { visits }], true],
+    ["as two copies", () => [create(), create()], false],
+    [
+      "as a constant that cannot change",
+      (_, tags = Object.freeze(["a"])) => [Object.assign(create(), { tags }), Object.assign(create(), { tags })],
+      false,
+    ],
+  ])("%s holds a reader of the second only if a write can reach it", (_, link, isHeld, initial = create()) => {
+    @Role()
+    class Users {
+      @Durable() private readonly all = [initial];
+      private readonly recent: User[] = [];
+
+      @On() link(): void {
+        const [first, second] = link(this.all[0] ?? initial);
+        this.all.push(first);
+        this.recent.push(second);
+      }
+
+      @On() write(): void {
+        for (const { visits } of this.all) visits[0] = 1;
+      }
+
+      @On() read(_: undefined, from: Ref<Client>): void {
+        from.told({ n: this.recent[0]?.visits[0] ?? 0 });
+      }
+    }
+    const { sent, sync, deliver } = hostOf(Users, []);
+    deliver("link");
+    sync();
+    deliver("write", "read");
+    expect(sent).toHaveLength(isHeld ? 0 : 1);
+    sync();
+    expect(sent).toHaveLength(1);
+  });
+});
+
+it("keeps few keys of the insertions that it has rolled back, and still restores the order", () => {
+  const members = new Set([-3, -2, -1]);
+  const logged = (): Set<number> => collection(members) as Set<number>;
+  let work = (): unknown => logged().delete(-3);
+  const { host, deliver } = hostAround(() => void work());
+  deliver("run");
+  for (let n = 0; n < 200; n++) {
+    work = () => {
+      if (n % 100 === 99) logged().delete(-2);
+      for (let more = 0; more < (n % 100 === 99 ? 100 : 1); more++) logged().add(n + more);
+      throw new Error("rejected");
+    };
+    expect(() => deliver("run")).toThrow("rejected");
+    const lists = Object.getOwnPropertySymbols(members).flatMap((name): unknown => Reflect.get(members, name) ?? []);
+    expect(lists.length).toBeLessThan(50);
+  }
+  expect(host.isCompiled).toBe(true);
+  expect([...members]).toEqual([-2, -1]);
+});
+
 it("undoes the removal of more elements than one call can insert", () => {
   const rows = Array.from({ length: 200_000 }, (_, n) => n);
   const before = rows.join();
@@ -283,24 +352,25 @@ it("undoes the removal of more elements than one call can insert", () => {
   expect(rows.join() === before).toBe(true);
 });
 
-it.each(["used_heap_size", "external_memory"])(
-  "gives an activation with many writes to the membrane only if %s is high",
-  (measure) => {
-    const { host, deliver } = hostAround(() => writeLocally(1_000));
-    const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10, used_heap_size: 0, external_memory: 0 };
-    const spy = jest.spyOn(v8, "getHeapStatistics");
-    try {
-      const compiled = [4, 6].map((used) => {
-        spy.mockReturnValue({ ...heap, [measure]: used });
-        deliver("run");
-        return host.isCompiled;
-      });
-      expect(compiled).toEqual([true, false]);
-    } finally {
-      spy.mockRestore();
-    }
-  },
-);
+it.each([
+  ["used_heap_size", 1_000],
+  ["external_memory", 1_000],
+  ["used_heap_size", 20],
+])("gives an activation to the membrane only if %s is high (%i writes)", (measure, writes) => {
+  const { host, deliver } = hostAround(() => writeLocally(writes));
+  const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10, used_heap_size: 0, external_memory: 0 };
+  const spy = jest.spyOn(v8, "getHeapStatistics");
+  try {
+    const compiled = [4, 6].map((used) => {
+      spy.mockReturnValue({ ...heap, [measure]: used });
+      deliver("run");
+      return host.isCompiled;
+    });
+    expect(compiled).toEqual([true, false]);
+  } finally {
+    spy.mockRestore();
+  }
+});
 
 it.each([true, false])("undoes every write before a stack overflow (compiled: %s)", (isCompiled) => {
   const pad = (frames: number, work: () => void, ..._: number[]): void => (frames > 0 ? pad(frames - 1, work) : work());

@@ -162,7 +162,7 @@ function cacheFile(folder: string, kind: string): string {
 }
 
 /** Changes with the format of any stored value. */
-const FORMAT = 1;
+const FORMAT = 2;
 
 function hash(value: unknown): string {
   return createHash("sha256")

@@ -32,6 +32,8 @@ export interface RequestedComponent {
   /** If set, the other components hold their outputs until this component has applied their forwards. */
   readonly hold?: Span | undefined;
   readonly into: { readonly partitions: number; readonly span: Span } | undefined;
+  /** Refuses a partitioning that replicates state. Only the optimizer sets this, to learn why state has no key. */
+  readonly forbidsReplication?: true | undefined;
 }
 
 export interface RequestedPlan {

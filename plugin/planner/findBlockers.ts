@@ -22,12 +22,17 @@ export interface Blocked {
   readonly unblocked: Trial | undefined;
 }
 
-/** Returns a minimal set of blockers without which the plan would be legal, or the first `most` of a larger set. */
+/**
+ * Returns a minimal set of blockers without which the plan would be legal, or the first `most` of a larger set.
+ *
+ * @param isHot Replicating a hot handler is legal, but gains nothing, so the state that requires it is a blocker too.
+ */
 export function findBlockers(
   protocol: Protocol,
   role: Role,
   requests: readonly ComponentRequest[],
   most: number,
+  isHot: (handler: string) => boolean,
   beforeTrial?: () => void,
 ): Blocked {
   const attempt = (blockers: readonly Blocker[]) => {
@@ -40,14 +45,16 @@ export function findBlockers(
         ? one
         : { ...one, moves: one.moves.filter((move) => !blockers.some((blocker) => isField(blocker, move))) },
     );
-    return {
-      changed,
-      trial: tryPlan(
-        { ...protocol, roles },
-        changed,
-        moved.filter(({ moves }) => moves?.length !== 0),
-      ),
-    };
+    const remaining = moved.filter(({ moves }) => moves?.length !== 0);
+    const trial = tryPlan({ ...protocol, roles }, changed, remaining);
+    const useless = trial.components
+      .filter(({ partitioning }) => Object.keys(partitioning?.replication?.handlers ?? {}).some(isHot))
+      .map(({ name }) => name);
+    if (!isLegal(trial) || useless.length === 0) return { changed, trial };
+    const keyed = remaining.map((one) =>
+      useless.includes(one.name) ? { ...one, forbidsReplication: true as const } : one,
+    );
+    return { changed, trial: tryPlan({ ...protocol, roles }, changed, keyed) };
   };
   let blockers: readonly Blocker[] = [];
   let unblocked: Trial;

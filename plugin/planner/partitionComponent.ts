@@ -58,7 +58,10 @@ export function partitionComponent(
   const refusals: (readonly Diagnostic[])[] = [];
   for (const rule of partitioningRules.filter((candidate) => candidate.concerns(step))) {
     const verdict = rule.decide(step);
-    if (verdict.kind === "proved") return { partitioning: verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
+    if (verdict.kind === "proved") {
+      if (request.forbidsReplication && verdict.outcome.replication !== undefined) continue;
+      return { partitioning: verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
+    }
     // The refusal of a rule that nearly holds is more useful than that of an earlier, stricter rule.
     if (verdict.nearMiss === true) refusals.unshift(verdict.refusals);
     else refusals.push(verdict.refusals);

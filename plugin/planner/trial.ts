@@ -15,6 +15,8 @@ export interface ComponentRequest {
   /** A column or `from.id`. If it is absent, the compiler chooses the key. */
   readonly by?: string;
   readonly into?: number;
+  /** No plan file has this option. See `RequestedComponent`. */
+  readonly forbidsReplication?: true;
 }
 
 export interface Trial {
@@ -45,13 +47,14 @@ export function isLegal({ refusals }: Trial): boolean {
 /** Converts requests to the form in which the frontend reads them. Every request is located at the role's name. */
 export function toRequestedPlan(role: Role, requests: readonly ComponentRequest[]): RequestedPlan {
   const span: Span = { ...role.nameSpan };
-  const components = requests.map(({ name, moves, hold, by, into }): RequestedComponent => ({
+  const components = requests.map(({ name, moves, hold, by, into, forbidsReplication }): RequestedComponent => ({
     name,
     nameSpan: span,
     moves: moves?.map((text) => ({ text, span })),
     hold: hold && span,
     by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
     into: into === undefined ? undefined : { partitions: into, span },
+    forbidsReplication,
   }));
   return { role: role.name, span, components };
 }

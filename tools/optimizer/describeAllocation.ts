@@ -56,11 +56,13 @@ function peakWithoutOverhead({ processes }: Allocation): number {
   return Math.max(...processes.map(({ microseconds, overhead }) => microseconds - overhead));
 }
 
-/** Prints the routing key of a component's busiest handler, or else of any. */
+/** Prints the routing key of a component's busiest handler, followed by the different keys of its other handlers. */
 function keyText(component: Component | undefined, handler: string | undefined): string {
   const keys = Object.entries(component?.partitioning?.keys ?? {}).filter(([, key]) => key.length > 0);
   const names = [handler, ...(component?.forwards ?? []).flatMap((one) => (one.handler === handler ? [one.name] : []))];
-  return printKey((keys.find(([name]) => names.includes(name)) ?? keys[0])?.[1] ?? []);
+  const busiest = keys.find(([name]) => names.includes(name)) ?? keys[0];
+  const others = keys.filter(([name]) => component?.handlers.includes(name));
+  return [...new Set([busiest, ...others].map((entry) => printKey(entry?.[1] ?? [])))].join(" or ");
 }
 
 /** Returns the requests of a choice, with its numbers of partitions. */

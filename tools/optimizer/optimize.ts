@@ -46,7 +46,7 @@ const MOST_CAVEATS = 10;
 /** A candidate relieves its role if the role keeps at most this share of its work. */
 const RELIEF = 0.95;
 /** A smaller speedup is not worth a machine and a hop. */
-const LEAST_SPEEDUP = 1.05;
+const LEAST_SPEEDUP = TOLERANCE ** 2;
 /** With more partitions than this, the few keys of generated clients load them unevenly. */
 const EVEN_PARTITIONS = 16;
 /** Without a budget, the curve extends to this many machines for each node, and to no fewer than `least`. */
@@ -137,15 +137,26 @@ export async function optimize(request: Request): Promise<Optimized> {
   // Other budgets are only priced, so they are scaled to agree with the replay of the chosen plan.
   const speedupOf = ({ peak }: Allocation): number => (original.peak / found.peak) * (priced.peak / peak);
   const last = curve.at(-1) ?? priced;
-  const worthwhile = (priced.peak * Math.min(1, winner.peak / found.peak)) / TOLERANCE ** 2;
+  const worthwhile = (priced.peak * Math.min(1, winner.peak / found.peak)) / LEAST_SPEEDUP;
   const larger =
     last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
   if (Math.max(best.machines, larger?.machines ?? 0) > FITTED_MACHINES)
     caveats.push(
       `Figures for more than ${String(FITTED_MACHINES)} machines are extrapolated, and their range does not cover that error.`,
     );
+  if (best.range[0] < 1) caveats.push("The range includes a slowdown, so measure this plan with riven bench first.");
+  if (
+    existing !== undefined &&
+    routedCalls(existing, profiled).length === 0 &&
+    routedCalls(winner, profiled).length > 0
+  )
+    caveats.push(
+      "Unlike the existing plan, this plan needs clients that can route. If they cannot, pass --one-address.",
+    );
   if (profile.hasGeneratedClients && winner.processes.some(({ partitions }) => partitions > EVEN_PARTITIONS))
-    caveats.push("The few keys of the generated clients load this many partitions unevenly. Real keys may need fewer.");
+    caveats.push(
+      "The few keys of the generated clients cannot load this many partitions evenly. Describe the real keys.",
+    );
   const suggestions = suggest({ roles, best: priced, bottleneck, speedup: speedupOf(priced), budget, conditions, fix });
   const prediction: Prediction = {
     nodes,
@@ -180,22 +191,24 @@ function preferred(original: Measured, plans: readonly Measured[]): Measured {
   return rank(helping, ({ peak }) => peak)[0] ?? original;
 }
 
-function violationOf(
-  { machines, choices }: Allocation,
-  budget: number,
-  roles: readonly ProfiledRole[],
-): string | undefined {
-  if (machines > budget)
-    return `The existing plan needs ${String(machines)} machines, and the budget is ${String(budget)}.`;
-  const routed = roles.flatMap((one, i) => {
-    const entries = entriesOf(one);
-    return (choices[i]?.option.trial.components ?? [])
-      .filter(({ name, partitioning }) => name !== "main" || (partitioning?.partitions ?? 1) > 1)
+function violationOf(existing: Allocation, budget: number, roles: readonly ProfiledRole[]): string | undefined {
+  if (existing.machines > budget)
+    return `The existing plan needs ${String(existing.machines)} machines, and the budget is ${String(budget)}.`;
+  const routed = roles.some(({ oneAddress }) => oneAddress) ? routedCalls(existing, roles) : [];
+  if (routed.length === 0) return undefined;
+  return `The existing plan violates --one-address, because clients must route their calls to ${routed.join(", ")}.`;
+}
+
+/** Lists the handlers that clients call, and that a plan moves or partitions. */
+function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): readonly string[] {
+  return roles.flatMap((one, i) => {
+    const entries = entriesOf({ ...one, oneAddress: true });
+    const { option, partitions = [] } = choices[i] ?? {};
+    return (option?.trial.components ?? [])
+      .filter(({ name }, j) => name !== "main" || partitions[j] !== 1)
       .flatMap(({ handlers }) => handlers.filter((name) => entries.includes(name)))
       .map((name) => `${one.role.name}.${name}`);
   });
-  if (routed.length === 0) return undefined;
-  return `The existing plan violates --one-address, because clients must route their calls to ${routed.join(", ")}.`;
 }
 
 type Measure = (name: string, allocation: Allocation, build: () => CompileResult) => Promise<Measured>;
@@ -329,13 +342,18 @@ function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Pre
   });
 }
 
-function* caveatsOf(roles: readonly SearchedRole[], { problem }: Profile): Generator<string> {
+function* caveatsOf(
+  roles: readonly SearchedRole[],
+  { problem, coversPeriod, hasGeneratedClients }: Profile,
+): Generator<string> {
   const idle = roles.flatMap(({ role, profile }) =>
     role.handlers
       .filter(({ name, trigger }) => trigger.kind !== "recover" && !profile.ran.includes(name))
       .map(({ name }) => `${role.name}.${name}`),
   );
   if (idle.length > 0) yield `These handlers never ran, and count as free: ${idle.join(", ")}.`;
+  if (!coversPeriod && !hasGeneratedClients)
+    yield "The profile saw fewer than 100 operations of each client. If the driver's mix depends on `n`, pass --clients 6.";
   if (problem !== undefined) yield `The profile includes failures. The first: ${problem}`;
   for (const { role, isTruncated } of roles) {
     if (isTruncated) yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;

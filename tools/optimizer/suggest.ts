@@ -14,8 +14,8 @@ import {
 } from "../../plugin/internal.ts";
 import { contains, type Protocol } from "../../plugin/model/index.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
-import { busiestPartition, total } from "./price.ts";
-import { handlerProfile, skewOf } from "./profile.ts";
+import { busiestPartition, type ComponentLoad, total } from "./price.ts";
+import { handlerProfile, heatOf, HOT, skewOf } from "./profile.ts";
 import { entriesOf, optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 const SHOWN = 3;
@@ -66,7 +66,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   const allocateWith = (own: readonly RoleOption[]): Allocation =>
     allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)[0] ?? best;
   // While more machines relieve the bottleneck, only a small change to the protocol is worth suggesting.
-  const mostBlockers = busiestOf(best).load.isDivisible ? 1 : MOST_BLOCKERS;
+  const mostBlockers = scales(busiestOf(best).load) ? 1 : MOST_BLOCKERS;
   const gainOf = ({ peak }: Allocation): number => best.peak / peak;
   const blocked = hypothesesOf(searched, chosen.option)
     .map((hypothesis) => ({ ...hypothesis, allocation: allocateWith([...searched.options, hypothesis.option]) }))
@@ -79,6 +79,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
         searched.role,
         one.requests,
         mostBlockers,
+        heatOf(searched.profile).handler,
         beforeTrial,
       );
       // Only the legal plan shows the state that the partitions would still replicate, and its coordinator.
@@ -103,7 +104,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   return blocked
     .filter((one, i) => sizeOf(one) === fewest && ids.indexOf(ids[i] ?? "") === i)
     .slice(0, fewest === 1 ? SHOWN : 1)
-    .map(({ enables, fixable, blockers, hasMore, allocation }): Suggestion => {
+    .map(({ enables, fixable, partitions, blockers, hasMore, allocation }): Suggestion => {
       const fixed =
         blockers.length > 1
           ? undefined
@@ -119,7 +120,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
         blockers:
           fixed && exact
             ? [describeBlocker({ kind: "expression", refusal: fixed.refusal })]
-            : blockers.map(describeBlocker),
+            : blockers.map((blocker) => describeBlocker(blocker, partitions === undefined)),
         hasMore,
         speedup: speedup * gainOf(exact ?? allocation),
         fix: exact === undefined ? null : (fixed?.title ?? null),
@@ -133,6 +134,11 @@ export function busiestOf({ processes }: Allocation): Process {
   return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
 }
 
+/** Tests whether partitions relieve a component. They do not if a hot handler must run on all of them. */
+function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
+  return isDivisible && (coordinator?.rounds ?? 0) <= HOT;
+}
+
 /** Lists the partitionings of the whole role and of the chosen plan's busiest component, and the refused candidates. */
 function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypothesis[] {
   const { protocol, role, profile, calibration, options, candidates } = searched;
@@ -143,12 +149,15 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
     ({ trial, loads }): readonly Hypothesis[] => {
       const workOf = (load: (typeof loads)[number]): number => busiestPartition(load, 1, calibration).microseconds;
       const [busiest] = loads
-        .filter(({ name, isDivisible }) => !isDivisible && !entryComponents(trial).includes(name))
+        .filter((load) => !scales(load) && !entryComponents(trial).includes(load.name))
         .sort((a, b) => workOf(b) - workOf(a));
       if (busiest === undefined) return [];
-      const { name, tasks } = busiest;
+      const { name, tasks, isDivisible } = busiest;
+      const whole = trial.requests.map((one) =>
+        one.name === name ? { name, ...(one.moves && { moves: one.moves }) } : one,
+      );
       const partitioned = (key: Pick<ComponentRequest, "by">): readonly ComponentRequest[] =>
-        trial.requests.map((request) => (request.name === name ? { ...request, ...key, into: 2 } : request));
+        whole.map((request) => (request.name === name ? { ...request, ...key, into: 2 } : request));
       const columns = tasks
         .flatMap(({ handler }) =>
           Object.keys(handlerProfile(profile, handler)?.columns ?? {}).map((by) => ({
@@ -160,10 +169,10 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
         .map(({ by }) => by);
       return [
         {
-          enables: `partitioning \`${loads.length === 1 ? role.name : `${role.name}.${name}`}\``,
+          enables: `partitioning \`${trial.requests.length === 1 ? role.name : `${role.name}.${name}`}\``,
           requests: partitioned({}),
           fixable: [...new Set(columns)].map((by) => partitioned({ by })).slice(0, FIXES_TRIED),
-          option: optionOf(searched, trial, name),
+          option: optionOf(searched, isDivisible ? tryPlan(protocol, role, whole) : trial, name),
           partitions: name,
         },
       ];
@@ -203,7 +212,13 @@ function identify(blocker: Blocker): string {
   return blocker.kind === "field" ? blocker.field : `${file}:${String(start)}`;
 }
 
-function describeBlocker(blocker: Blocker): Suggestion["blockers"][number] {
+/** @param isMove The help of a refused move tells the author to edit a plan, which a suggestion does not have. */
+function describeBlocker(blocker: Blocker, isMove = false): Suggestion["blockers"][number] {
   const { code, message, span } = blocker.refusal;
-  return { field: blocker.kind === "field" ? blocker.field : null, code, message, help: helpOf(blocker.refusal), span };
+  const field = blocker.kind === "field" ? blocker.field : null;
+  const help =
+    isMove && field !== null
+      ? `stop sharing \`${field}\` between the code that moves and the code that stays.`
+      : helpOf(blocker.refusal);
+  return { field, code, message, help, span };
 }

@@ -23,20 +23,20 @@ export const FIXED_PRICES: Prices = {
 
 export const CALIBRATION = { message: 1, flush: 20, prices: FIXED_PRICES };
 
+/** Replaces the timed runs by one that affords a number of commands. */
+export function untimed(commands: number): Parameters<typeof takeProfile>[2] {
+  return () => ({ commands, totalMicroseconds: 1, of: () => new Map(), rangeOf: () => [0.9, 1.1] });
+}
+
 /** An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. */
 export function fixedProfile(
   system: SystemDefinition,
   extra: { readonly [handler: string]: number } = {},
   variants: readonly Variant[] = [],
 ): Profile {
-  const untimed = takeProfile(deploy(system, { clients: 16 }), variants, (_, commands) => ({
-    commands,
-    totalMicroseconds: 1,
-    of: () => new Map(),
-    rangeOf: () => [0.9, 1.1],
-  }));
+  const counted = takeProfile(deploy(system, { clients: 16 }), variants, untimed(3000));
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
-  const roles = mapValues(untimed.roles, (role) => ({
+  const roles = mapValues(counted.roles, (role) => ({
     ...role,
     handlers: mapValues(role.handlers, (handler, name) => ({
       ...handler,
@@ -46,7 +46,7 @@ export function fixedProfile(
         sum(Object.values(handler.operations)) / 5,
     })),
   }));
-  return { ...untimed, roles, calibration: CALIBRATION, hasGeneratedClients: system.generated !== undefined };
+  return { ...counted, roles, calibration: CALIBRATION, hasGeneratedClients: system.generated !== undefined };
 }
 
 function mapValues<T>(

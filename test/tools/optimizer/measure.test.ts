@@ -5,7 +5,8 @@ import paxos from "../../../samples/paxos/bench.ts";
 import rewrittenPaxos from "../../../samples/paxos/rewritten/index.ts";
 import voting from "../../../samples/voting/run.ts";
 import { record, replay } from "../../../tools/optimizer/measure/recordAndReplay.ts";
-import { fixedProfile } from "./fixedProfile.ts";
+import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
+import { fixedProfile, untimed } from "./fixedProfile.ts";
 
 it("counts the activations, messages and hops of a command, and the same ones every time", () => {
   const profile = fixedProfile(voting);
@@ -79,4 +80,43 @@ it("reports a workload in which nothing completes, with the first failure", () =
   expect(() => fixedProfile(broken)).toThrow(
     "No command completed. The first problem: Server.work threw: Error: out of order",
   );
+});
+
+@Role()
+class Store {
+  @On() read(m: { id: string; key: string; n: number }, from: Ref<Client>): void {
+    from.done({ id: m.id });
+  }
+
+  @On() write(m: { id: string; n: number }, from: Ref<Client>): void {
+    from.done({ id: m.id });
+  }
+}
+
+class PeriodicDriver extends Client {
+  private readonly store = peer(() => Store);
+
+  request(n: number): string {
+    const id = String(n);
+    if (n % 100 >= 80) this.store.write({ id, n });
+    else this.store.read({ id, n, key: n % 100 >= 40 ? "hot" : id });
+    return id;
+  }
+
+  done(m: { id: string }): string {
+    return m.id;
+  }
+}
+
+it.each([16, 64])("sees the mix and the hot key of %i clients that choose by n % 100", (clients) => {
+  const periodic = system({ name: "periodic", roles: [instances(Store, 1)], clients: { driver: PeriodicDriver } });
+  const { roles, coversPeriod } = takeProfile(deploy(periodic, { clients }), [], untimed(10_000));
+  const { read, write } = roles["Store"]?.handlers ?? {};
+  expect([coversPeriod, write?.activations]).toEqual([true, expect.closeTo(0.2, 1)]);
+  expect(read?.columns["key"]).toEqual([["hot", expect.closeTo(0.5, 1)]]);
+  expect(read?.columns["n"]).toEqual([]);
+});
+
+it("reports a profile that is too short to see every remainder", () => {
+  expect(takeProfile(deploy(voting, { clients: 64 }), [], untimed(3000)).coversPeriod).toBe(false);
 });

@@ -55,8 +55,12 @@ describe("voting", () => {
   });
 
   it("marks figures beyond the systems to which the prices were fitted", async () => {
-    const caveatsFor = async (machines: number) => (await plan({ machines })).prediction.caveats;
+    const caveatsFor = async (machines: number) => (await plan({ machines, existing: undefined })).prediction.caveats;
     expect([await caveatsFor(8), await caveatsFor(30)]).toEqual([[], [expect.stringContaining("extrapolated")]]);
+  });
+
+  it("warns if clients must route for the new plan, but not for the existing one", async () => {
+    expect((await plan({ machines: 8 })).prediction.caveats).toEqual([expect.stringContaining("--one-address")]);
   });
 
   it("predicts less with few commands in flight, because batches are smaller", async () => {

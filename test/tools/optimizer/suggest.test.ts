@@ -35,10 +35,12 @@ it("names the smallest set of blockers if removing one enables nothing", async (
   ]);
 });
 
-it("does not suggest a partitioning whose coordinator would cancel the gain", async () => {
+it("counts a setting as a blocker if its coordinator would cancel the gain", async () => {
   const module = (await import(join(folderOf("frequent-setting"), "protocol.ts"))) as object;
   const { prediction } = await plannerFor(openFolder(folderOf("frequent-setting")), { module })({ machines: 4 });
-  expect(prediction.suggestions.filter(({ enables }) => enables.startsWith("partitioning"))).toEqual([]);
+  expect(prediction.suggestions.map(({ blockers }) => blockers.map(({ field }) => field).sort())).toEqual([
+    ["step", "writes"],
+  ]);
 });
 
 it("applies a quick fix in memory, and plans again", async () => {
@@ -56,4 +58,12 @@ it("lists the first blockers, the most used first, if there are too many to list
   const plan = plannerFor(openFolder(folderOf("many-blockers")), { module }, { put: 50 });
   const [first] = (await plan({ machines: 4 })).prediction.suggestions;
   expect([first?.blockers.length, first?.hasMore, first?.blockers[0]?.field]).toEqual([6, true, "c"]);
+});
+
+it("names the field whose replication makes a legal partitioning useless", async () => {
+  const module = (await import(join(folderOf("versioned-store"), "protocol.ts"))) as object;
+  const { prediction } = await plannerFor(openFolder(folderOf("versioned-store")), { module })({ machines: 30 });
+  expect(prediction.suggestions).toMatchObject([
+    { enables: "partitioning `Primary`", blockers: [{ field: "version" }] },
+  ]);
 });

@@ -14,6 +14,9 @@ export interface RenderOptions {
 /** The most unused moves that are shown for a role. `--json` lists all of them. */
 const ALTERNATIVES = 3;
 
+const UPPER_BOUND =
+  '"Up to" assumes that the blocking state is removed or gets the key. Replicating it behind a coordinator gains less.';
+
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
   const { best, existing, nodes, curve, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
@@ -32,7 +35,9 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
       ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
     ].join("\n"),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
-    [methodOf(prediction), ...caveats].map((line) => colours.dim(wrap(line))).join("\n"),
+    [methodOf(prediction), ...(suggestions.some(({ fix }) => fix === null) ? [UPPER_BOUND] : []), ...caveats]
+      .map((line) => colours.dim(wrap(line)))
+      .join("\n"),
   ];
   return sections.filter((section) => section !== "").join("\n\n");
 }

@@ -63,6 +63,8 @@ export interface Profile {
   readonly totalMicroseconds: number;
   readonly calibration: Calibration;
   readonly hasGeneratedClients: boolean;
+  /** False if the commands were too expensive, or the clients too many, to count 100 different operation numbers. */
+  readonly coversPeriod: boolean;
   /** The first failed activation or undeliverable message, if there was one. */
   readonly problem?: string | undefined;
 }

@@ -12,6 +12,12 @@ export const WINDOWS = 6;
 /** The windows before this one are warm-up: the compiler optimizes the code, and the first timeouts have not expired. */
 export const FIRST_MEASURED = 3;
 
+/**
+ * Drivers often choose an operation by `n % 100`. If the clients ran in step, a window would see only a few remainders. The
+ * warm-up therefore spreads the clients over this many operation numbers, if it is long enough.
+ */
+export const PERIOD = 100;
+
 export interface Load {
   readonly commands: number;
   /** An upper limit. A short run has fewer in flight, so that a command takes a small part of a virtual second. */
@@ -34,6 +40,8 @@ export interface RunSummary {
   readonly hops: number;
   /** The first failed activation or undeliverable message, if there was one. */
   readonly problem: string | undefined;
+  /** False if the run was too short to spread the clients over a `PERIOD`. */
+  readonly coversPeriod: boolean;
 }
 
 /** The workload stopped completing commands. */
@@ -56,6 +64,8 @@ const MOST_QUEUED = 2_000_000;
 interface Client {
   readonly station: Station;
   issued: number;
+  /** The turns that the client skips before its first operation. */
+  delay: number;
   readonly pending: Map<string, { readonly time: number; readonly round: number }>;
 }
 
@@ -88,6 +98,10 @@ class SteadyRun {
 
   run(): RunSummary {
     const { commands } = this.#load;
+    const clients = this.#clients.length;
+    const coversPeriod = commands >= PERIOD * clients;
+    if (coversPeriod)
+      for (const [i, client] of this.#clients.entries()) client.delay = Math.floor((PERIOD * i) / clients);
     for (let barren = 0; this.#now < SETTLE_MILLISECONDS; barren++) {
       this.#runRound();
       this.#wait(barren);
@@ -112,7 +126,7 @@ class SteadyRun {
       before = this.#completed;
       window++;
     }
-    return { hops: this.#hops / this.#completed, problem: this.#problem };
+    return { hops: this.#hops / this.#completed, problem: this.#problem, coversPeriod };
   }
 
   #create(deployment: Deployment, instance: DeployedInstance) {
@@ -136,18 +150,25 @@ class SteadyRun {
         this.#inFlight--;
       },
     });
-    if (station.host.issuesOperations) this.#clients.push({ station, issued: 0, pending });
+    if (station.host.issuesOperations) this.#clients.push({ station, issued: 0, delay: 0, pending });
     return { station, probe };
   }
 
   /** Lets the clients take turns until `target` commands are in flight. */
   #issue(target: number): void {
     for (let missing = target - this.#inFlight; missing > 0; missing--) {
-      const client = this.#clients[this.#turn++ % this.#clients.length];
+      const client = this.#nextClient();
       const id = client?.station.host.request(client.issued++);
       if (client === undefined || id === undefined || client.pending.has(id)) continue;
       client.pending.set(id, { time: this.#now, round: this.#round });
       this.#inFlight++;
+    }
+  }
+
+  #nextClient(): Client | undefined {
+    for (;;) {
+      const client = this.#clients[this.#turn++ % this.#clients.length];
+      if (client === undefined || client.delay-- <= 0) return client;
     }
   }
 

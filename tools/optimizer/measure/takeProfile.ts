@@ -9,18 +9,22 @@ import {
 import { median } from "../../bench/statistics.ts";
 import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
-import { FIRST_MEASURED, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
+import { FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
 const TIMED_COMMANDS = [360, 3000, 30_000];
 const BUDGET_MICROSECONDS = 2e6;
 /** These lengths are fixed, so that the counts do not vary with the speed of the machine. */
-const COUNTED_COMMANDS = { usual: 3000, expensive: 600 };
+const COUNTED_COMMANDS = [600, 3000, 6400];
 /** Nodes whose times are this close count as equally busy, so that noise does not choose among them. */
 const EQUALLY_BUSY = 0.8;
 /** Rarer values are assumed to spread evenly. */
 const HOT_SHARE = 0.005;
+/** A column drifts if this share of its messages have values that occur in only a part of the run. */
+const DRIFT = 0.1;
+/** A value of a drifting column is hot only above this many occurrences per command, which no operation number reaches. */
+const HOT_WHILE_DRIFTING = 1.25 / PERIOD;
 const DEEPEST_COLUMN = 3;
 
 /** @param time Times a run. Tests supply fixed times. */
@@ -35,11 +39,8 @@ export function takeProfile(
     if (affordable >= 2 * timed.commands) timed = time(deployment, affordable, variants);
   }
   const counter = new Counter(variants);
-  const load = {
-    commands: timed.commands < COUNTED_COMMANDS.usual ? COUNTED_COMMANDS.expensive : COUNTED_COMMANDS.usual,
-    inFlight: Infinity,
-  };
-  const { hops, problem } = steadyRun(deployment, load, counter);
+  const commands = COUNTED_COMMANDS.findLast((one, i) => i === 0 || one <= timed.commands) ?? 0;
+  const { hops, problem, coversPeriod } = steadyRun(deployment, { commands, inFlight: Infinity }, counter);
   const roles = [...deployment.roles.values()]
     .filter(({ external }) => !external)
     .map(({ name }): readonly [string, RoleProfile] => {
@@ -51,7 +52,7 @@ export function takeProfile(
       const ran = [...(counter.ran.get(name) ?? [])];
       return [name, { node: busiest.id, nodes: instances.length, handlers, ran, range: timed.rangeOf(busiest) }];
     });
-  return { roles: Object.fromEntries(roles), hops, totalMicroseconds: timed.totalMicroseconds, problem };
+  return { roles: Object.fromEntries(roles), hops, totalMicroseconds: timed.totalMicroseconds, problem, coversPeriod };
 }
 
 interface Timed {
@@ -113,6 +114,9 @@ function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]
 
 type Value = HotValue[0];
 
+/** The count of each value of a column, and the first and the last window in which the value occurred. */
+type Occurrences = Map<Value, { count: number; readonly first: number; last: number }>;
+
 class HandlerCounts {
   readonly totals = { activations: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
   readonly senders = new Map<string, Set<string>>();
@@ -120,8 +124,7 @@ class HandlerCounts {
   readonly copies = new Map<string, readonly Copy[]>();
   readonly operations = new Map<string, number>();
   readonly paths = new Map<string, number>();
-  /** The occurrences of each value of each column, and the first and the last window in which it occurred. */
-  readonly columns = new Map<string, Map<Value, { count: number; readonly first: number; last: number }>>();
+  readonly columns = new Map<string, Occurrences>();
 }
 
 /** Counts what each handler of each instance does in the measured windows. */
@@ -231,17 +234,21 @@ class Counter implements Probe {
           effects: JSON.parse(effects) as string[],
           activations: per(count),
         })),
-        // A sequence number is frequent for a moment, but spreads evenly over a long run.
-        columns: record(counts.columns, (values) =>
-          [...values]
-            .filter(([, { first, last }]) => first === FIRST_MEASURED && last === WINDOWS - 1)
-            .map(([value, { count }]): HotValue => [value, count / keyed])
-            .filter(([, share]) => share >= HOT_SHARE)
-            .sort((a, b) => b[1] - a[1]),
-        ),
+        columns: record(counts.columns, (values) => findHotValues(values, keyed, this.#commands)),
       };
     });
   }
+}
+
+/** Lists the values that stay frequent. A sequence number is frequent for a while, but spreads evenly over a long run. */
+function findHotValues(values: Occurrences, messages: number, commands: number): readonly HotValue[] {
+  const lasting = [...values].filter(([, { first, last }]) => first === FIRST_MEASURED && last === WINDOWS - 1);
+  const drifts = sum(lasting.map(([, { count }]) => count)) < messages * (1 - DRIFT);
+  const least = drifts ? Math.max(messages, commands) * HOT_WHILE_DRIFTING : messages * HOT_SHARE;
+  return lasting
+    .filter(([, { count }]) => count >= least)
+    .map(([value, { count }]): HotValue => [value, count / messages])
+    .sort((a, b) => b[1] - a[1]);
 }
 
 /** Keeps the pairs of columns that are equal in this message too. */

@@ -43,6 +43,12 @@ export interface Condition {
   readonly span: Span;
 }
 
+/** A loop over a collection, or a per-element callback. */
+export interface Loop {
+  readonly variable: Extract<Term, { readonly kind: "element" }>;
+  readonly span: Span;
+}
+
 interface EffectBase {
   /** The index among the handler's effects, by which regions and plans refer to the effect. */
   readonly id: number;
@@ -50,6 +56,8 @@ interface EffectBase {
   readonly span: Span;
   /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
   readonly iterations?: readonly number[];
+  /** Those of them that run over a collection, including configuration, which has no guard. @defaultValue none */
+  readonly loops?: readonly Loop[];
   readonly guard: readonly Condition[];
   /** Every cell that the guard and the operands of this effect observe. */
   readonly reads: readonly Access[];

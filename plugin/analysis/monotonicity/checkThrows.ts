@@ -29,7 +29,7 @@ function dependsOnState(
   const guard = site.guard ?? [];
   const isOnState = (site.causes?.some(readsState) ?? reads.length > 0) || guard.some(({ term }) => readsState(term));
   if (!isOnState || site.unless === undefined) return isOnState;
-  const present = guard.flatMap((condition) => guardsOf(condition, component.monotoneState.meaning));
+  const present = guard.flatMap((condition) => guardsOf(view.handler, condition, component.monotoneState.meaning));
   const observedAfter = (cell: Cell): number => {
     const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
     return here?.after ?? view.after(cell);

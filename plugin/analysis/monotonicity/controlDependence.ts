@@ -3,7 +3,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView, mayChange } from "./component.ts";
-import { countOf, increasesByOne } from "./counting.ts";
+import { countOf, increasesByOne, mayMatchInitially } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
@@ -63,8 +63,9 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
     const wasTested = (write: ClassifiedWrite): boolean =>
       write === mark || !mayChange(component, write, cell) || tested.some((one) => mayChange(component, write, one));
     const isOfElement = ({ formula, readsState }: Guard): boolean =>
-      readsState ||
-      termsIn(formula).every((term) => isOfKey(item.handler.handler, term, cell.keys, mark.effect.iterations));
+      (readsState ? cellsTested(formula, monotoneState.meaning).flatMap(({ keys }) => keys) : termsIn(formula)).every(
+        (term) => isOfKey(item.handler.handler, term, cell.keys, mark.effect.iterations),
+      );
     const isRepeated =
       mark.effect.operation === "add" &&
       component.writes.every(wasTested) &&
@@ -77,7 +78,9 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
       ) &&
       guards.every((one) => impliedBy([one], writtenGuards(mark)) || isOfElement(one));
     if (!isRepeated) return done(notMonotone(item, guard));
-    once ??= exact.length > 0 ? { keys: cell.keys.slice(0, -1), mark } : undefined;
+    // Each size of the element's own set is seen once. A new element need not change the size of any other.
+    const set = { field: cell.field, keys: cell.keys.slice(0, -1) };
+    once ??= exact.length > 0 && tested.every((one) => isSamePlace(one, set)) ? { keys: set.keys, mark } : undefined;
     const keys = once?.keys;
     if (
       keys === undefined ||
@@ -91,6 +94,12 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
     once ??= countOf(component, item, guards, first);
     if (once === undefined || others.length > 0 || monotone.length > 0 || !increasesByOne(component, item, first))
       return done(notMonotone(item, first));
+    const accompanies = (write: ClassifiedWrite): boolean =>
+      impliedBy(
+        write.guards.filter((guard) => !isEnsured(component, write, guard)),
+        writtenGuards(item),
+      );
+    if (mayMatchInitially(component, item, first, accompanies)) return done(notMonotone(item, first));
   }
   return done();
 }

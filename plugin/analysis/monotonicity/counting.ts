@@ -2,9 +2,11 @@
  * Exact thresholds such as `size === n`. They are safe only if no value is skipped and exactly one activation observes
  * each value.
  */
+import type { WriteEffect } from "../../model/effect.ts";
 import { subterms, type Term } from "../../model/term.ts";
 import { mayChange, type ComponentView } from "./component.ts";
 import type { ClassifiedWrite } from "./joins.ts";
+import { initialValuesAt } from "./terms/initialValues.ts";
 import { initiallyPresent, locationOf, sameLocation } from "./terms/locations.ts";
 import { isMarkFor, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
@@ -38,6 +40,33 @@ export function increasesByOne(component: ComponentView, item: EffectView, { for
             own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
         )
     : writes.every(isCountOfOne) && own.length <= 1 && own.every(isTestedEachTime);
+}
+
+/**
+ * Tests whether a threshold may match the initial value. That value lasts only until the first step, so a handler that
+ * tests it without a step of its own races with that step.
+ *
+ * @param accompanies Tests whether a write happens whenever the effect does.
+ */
+export function mayMatchInitially(
+  component: ComponentView,
+  { handler }: EffectView,
+  { formula }: Guard,
+  accompanies: (write: ClassifiedWrite) => boolean,
+): boolean {
+  const { size, is } = exactSize(formula, component.monotoneState) ?? {};
+  if (size?.kind !== "read" || is === undefined) return true;
+  const { field, keys, aspect } = size.cell;
+  const here = locationOf(component.role, size.cell);
+  const isStep = ({ id, cell }: WriteEffect): boolean =>
+    id < handler.after(size.cell) &&
+    isSamePlace({ field: cell.field, keys: aspect === "size" ? cell.keys.slice(0, -1) : cell.keys }, { field, keys });
+  if (component.writes.some((write) => write.handler === handler && isStep(write.effect) && accompanies(write)))
+    return false;
+  if (aspect === "size") return !isAboveInitialSize(component, [...here, "*"], is);
+  const differs = (start: Term): boolean =>
+    start.kind === "literal" && is.kind === "literal" && start.value !== is.value;
+  return keys.length > 0 || !initialValuesAt(component.role, here).every(differs);
 }
 
 function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {

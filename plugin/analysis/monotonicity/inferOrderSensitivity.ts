@@ -20,6 +20,7 @@ import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts"
 import { findParkings } from "./parking.ts";
 import { findConflictingMarks, type Rule } from "./rules.ts";
 import { controlDependenceOf } from "./controlDependence.ts";
+import { exposeLoops } from "./substitution/exposeLoops.ts";
 import { substituteReads } from "./substitution/substituteReads.ts";
 import { normaliseDuplicateTests } from "./substitution/duplicateTests.ts";
 
@@ -36,7 +37,7 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
   if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
   const written = exactly(role);
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
-  const exact = substituteReads(viewComponent(normaliseDuplicateTests(written), input.forwarded, {}));
+  const exact = substituteReads(viewComponent(exposeLoops(normaliseDuplicateTests(written)), input.forwarded, {}));
   const plain = analyse(exact, input.forwarded, {});
   if (plain.blockers.length === 0) return plain;
   const blocked = new Set(plain.blockers.map(({ handler }) => handler));

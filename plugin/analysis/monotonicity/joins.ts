@@ -95,7 +95,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
     if (value === undefined) return mayCreate ? noJoin("overwrites") : is({ kind: "nothing" });
     const amount = addedTo(value, cell);
     // `n = ok ? n + 1 : n` is equivalent to `if (ok) n = n + 1`.
-    const chosen = tests.map((formula) => guardOf(formula, span));
+    const chosen = tests.map((formula) => guardOf(handler.handler, formula, span));
     if (amount !== undefined && !isWriteBack)
       return count(amount, defaultsIn(value, [{ stored: cell }]), [...own, ...chosen]);
     const maximum = isIfAbsent || isWriteBack ? undefined : writtenMaximum(role, view, value, chosen);
@@ -113,7 +113,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
     }
     const others = tests.filter((test) => !isAbsenceOf(test, cell));
     const ifAbsent = isIfAbsent || isWriteBack || others.length < tests.length;
-    const guards = [...own, ...others.map((formula) => guardOf(formula, span))];
+    const guards = [...own, ...others.map((formula) => guardOf(handler.handler, formula, span))];
     const elements = elementsOf(value);
     if (elements !== undefined) {
       if (!ifAbsent) return noJoin("overwrites");

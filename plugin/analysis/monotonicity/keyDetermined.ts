@@ -1,5 +1,5 @@
 import { comprehensionOf } from "../../model/comprehension.ts";
-import type { Handler } from "../../model/protocol.ts";
+import { mayBeMissing, type Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
@@ -140,6 +140,8 @@ function isDetermined(
   );
   return (
     ignoresOrder &&
+    // The columns of an object do not tell whether it is missing, null or has none of them.
+    !mayBeMissing(handler, path) &&
     inside.length > 0 &&
     inside.every((column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined)
   );

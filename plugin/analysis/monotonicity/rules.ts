@@ -27,7 +27,7 @@ export function cellsOfRule({ monotoneState }: ComponentView, { control }: Rule)
 
 /**
  * Gives canonical names to a rule's keys: first its fire-once keys, then the keys of the tested cells in order of
- * location.
+ * location. The variables of the loops around the effect follow, numbered from the innermost.
  */
 function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
   const cells = cellsOfRule(component, rule).toSorted((a, b) => {
@@ -36,7 +36,13 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
   });
   const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
   const distinct = keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
-  return bindKeys(rule.handler.handler, distinct).filter(({ term }) => !isFixed(term));
+  return (rule.effect.loops ?? []).reduce(
+    (known, { variable }, i, all) => [
+      ...known,
+      { term: variable, name: `loop${String(all.length - i)}(${nameTerm(variable.of, known)})` },
+    ],
+    bindKeys(rule.handler.handler, distinct).filter(({ term }) => !isFixed(term)),
+  );
 }
 
 /** A canonical form of a rule, comparable across handlers. */
@@ -69,9 +75,14 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
     [...terms, ...keySets.flat(), ...replied].flatMap(columnsIn),
     keySets,
   );
+  // The loops that the mark does not share decide how often the effect happens.
+  const shared = (once?.mark ?? rule).effect.loops ?? [];
+  const repeats = (effect.loops ?? [])
+    .filter(({ variable }) => !shared.some((loop) => sameTerm(loop.variable, variable)))
+    .map(({ variable }) => nameTerm(variable, bindings));
   return {
-    effect: `${nameEffect(rule, bindings)} once(${key.join(",")})${assumed}`,
-    conditions: conditions.map(({ formula }) => nameFormula(formula, bindings)),
+    effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${assumed}`,
+    conditions: conditions.map(({ formula, ofLoop }) => `${ofLoop ? "turn of " : ""}${nameFormula(formula, bindings)}`),
     facts: put.map((write) => nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings)),
   };
 }
@@ -96,9 +107,8 @@ function nameEffect({ effect }: EffectView, bindings: readonly Binding[]): strin
       return `${effect.operation} ${effect.cell.field} ${terms.join(" ")}`;
     case "send": {
       const { destination } = effect;
-      const to = destination.kind === "reply" ? "sender" : `${destination.kind} ${destination.field}`;
-      const others = destination.kind === "all" && destination.others ? "others" : "";
-      return `send ${effect.roles.join("|")}.${effect.message} ${to}${others} ${terms.join(" ")}`;
+      const to = destination.kind === "reply" ? nameTerm({ kind: "sender" }, bindings) : destination.field;
+      return `send ${effect.roles.join("|")}.${effect.message} ${to} ${terms.join(" ")}`;
     }
     case "append":
       return `append ${effect.journal} ${terms.join(" ")}`;
@@ -221,9 +231,9 @@ export function findConflictingMarks(
     const [left, right] = [group(a), group(b)];
     // Marks that guard only their own insertion are plain additions.
     if (left.length === 1 && right.length === 1 && [a, b].every(({ update }) => update.kind === "element")) return true;
-    const covers = (some: readonly RuleName[], others: readonly RuleName[]): boolean =>
-      some.every((one) => others.some((other) => isSameRule(one, other)));
-    return left.length === right.length && covers(left, right) && covers(right, left);
+    const count = (one: RuleName, among: readonly RuleName[]): number =>
+      among.filter((other) => isSameRule(one, other)).length;
+    return left.length === right.length && [...left, ...right].every((one) => count(one, left) === count(one, right));
   };
   return marks.flatMap((mark, i) => {
     const here = locationOf(component.role, mark.effect.cell);

@@ -6,7 +6,7 @@ import type { Span } from "../../model/span.ts";
 import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
-import { nameCell, readsState } from "./terms/normaliseTerms.ts";
+import { nameCell, readsState, type Binding } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { cellsTested } from "./monotoneGuards.ts";
 
@@ -16,6 +16,7 @@ export interface Guard {
   /** Equal for equal formulas of one handler. */
   readonly name: string;
   readonly readsState: boolean;
+  readonly ofLoop?: true;
 }
 
 export interface EffectView {
@@ -72,7 +73,7 @@ export function viewHandler(
       })
       .join(),
   );
-  const plainGuards = memoise((condition: Condition) => guardsOf(condition, meaning));
+  const plainGuards = memoise((condition: Condition) => guardsOf(handler, condition, meaning));
   const storedIn = memoise((term) => termsWithin(term).filter((one) => written.has(one)));
   /**
    * Splits a condition of an effect, in which the values that are stored whenever it is tested count as reads. A value
@@ -85,7 +86,7 @@ export function viewHandler(
       return isBefore && !isAmong(condition, one.by.guard) ? [[term, one] as const] : [];
     });
     if (stored.length === 0) return plainGuards(condition);
-    return guardsOf({ ...condition, term: asStored(condition.term, new Map(stored)) }, meaning);
+    return guardsOf(handler, { ...condition, term: asStored(condition.term, new Map(stored)) }, meaning);
   };
   const effects: EffectView[] = [];
   const view: HandlerView = { handler, forwarded, effects, after, parking };
@@ -110,15 +111,23 @@ export function viewHandler(
  * Splits a condition into guards. A loop's guard gets a distinct name, because entering a loop over a list differs from
  * testing that the list exists.
  */
-export function guardsOf(condition: Condition, meaning: CellMeaning): readonly Guard[] {
+export function guardsOf(handler: Handler, condition: Condition, meaning: CellMeaning): readonly Guard[] {
   return conjuncts(condition, meaning)
-    .map((formula) => guardOf(formula, condition.span))
-    .map((guard) => (condition.ofLoop === true ? { ...guard, name: `turn of ${guard.name}` } : guard));
+    .map((formula) => guardOf(handler, formula, condition.span))
+    .map((guard) => (condition.ofLoop === true ? { ...guard, name: `turn of ${guard.name}`, ofLoop: true } : guard));
 }
 
-export function guardOf(formula: Formula, span: Span): Guard {
-  return { formula, span, name: nameFormula(formula, []), readsState: termsIn(formula).some(readsState) };
+export function guardOf(handler: Handler, formula: Formula, span: Span): Guard {
+  const name = nameFormula(formula, loopVariablesOf(handler));
+  return { formula, span, name, readsState: termsIn(formula).some(readsState) };
 }
+
+/** Names each loop's variable apart. Two loops over one collection are at different elements, so their tests differ. */
+const loopVariablesOf = memoise(({ body }: Handler): readonly Binding[] =>
+  [...new Map(body?.effects.flatMap(({ loops = [] }) => loops.map(({ variable }) => [variable.loop, variable])))].map(
+    ([loop, term]) => ({ term, name: `variable ${String(loop)}` }),
+  ),
+);
 
 const namePlace = memoise((cell: Cell) => nameCell({ ...cell, aspect: "value" }));
 

@@ -249,8 +249,12 @@ function translateEffect(effect: Effect, view: View, isInside: (span: Span) => b
   const guard = effect.guard
     .filter(({ span }) => isInside(span))
     .map((condition): Condition => ({ ...condition, term: view.term(condition.term) }));
+  const loops = effect.loops
+    ?.filter(({ span }) => isInside(span))
+    .map(({ variable, span }) => ({ variable: { ...variable, of: view.term(variable.of) }, span }));
   const mapped = {
     ...mapEffect(effect, view.term, view.cell),
+    ...(loops && { loops }),
     guard,
     reads: effect.reads.filter(view.isHere).map(view.access),
   };

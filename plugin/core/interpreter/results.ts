@@ -6,6 +6,7 @@ import {
   type Effect,
   type HandlerBody,
   type InertStatement,
+  type Loop,
   type OpaqueConstruct,
   type UntrackedWrite,
 } from "../../model/effect.ts";
@@ -54,11 +55,13 @@ export function resultsOf(run: Activation, replies = false): Analysed {
       const name = action.kind === "send" ? `${action.roles.join("|")}.${action.message}` : "";
       ordinals.set(name, (ordinals.get(name) ?? 0) + 1);
       const numbered = action.kind === "send" ? { ...action, ordinal: ordinals.get(name) ?? 1 } : action;
+      const loops = event.guard.conjuncts.flatMap(loopOf);
       effects.push({
         ...numbered,
         id,
         span,
         ...iterationsOf(event.scope),
+        ...(loops.length > 0 && { loops }),
         guard,
         reads: [...cells].flatMap((cell) => accesses.get(cell) ?? []),
       });
@@ -179,6 +182,10 @@ function conditionsOf({ term, negated, span, ofLoop, iteration }: Conjunct): rea
     ...(element === undefined || fixed ? [] : [{ term: element.of, negated: false, ofLoop: true, span } as const]),
     ...(stopped === undefined ? [] : [{ term: stopped, negated: true, span }]),
   ];
+}
+
+function loopOf({ iteration, span }: Conjunct): readonly Loop[] {
+  return iteration?.element === undefined ? [] : [{ variable: iteration.element, span }];
 }
 
 function operandsOf(action: Action): readonly Term[] {

@@ -32,8 +32,14 @@
  * conditions true, then runs the loop again, and an effect that fires once per member is a function of that member. The order
  * of the iterations decides only the order of messages that leave one activation, which the network does not keep.
  *
- * A handler may return early for an element that is already in a set. The activation that added the element tested the same
- * conditions, and so did every later write that could make them true, so the skipped code would have had no effect.
+ * A loop over peers or other configuration is a loop like any other. It may be empty, and if it encloses the mark, the peer that
+ * receives the send must be a function of the mark's key. Handlers that share a mark send the same messages equally often, and
+ * reply to the same part of its key. A test of an entry's value is a test of its presence only if the entry cannot hold null or
+ * undefined. An exact threshold must not match the initial value, which would race with the first update.
+ *
+ * A handler may return early for an element that is already in a set, if the element determines the cells that it tests. The
+ * activation that added the element tested the same conditions, and so did every later write that could make them true, so the
+ * skipped code would have had no effect. The early return replaces a mark only for an exact threshold on the size of that set.
  *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
  * instant at which the message was finally handled.

@@ -221,8 +221,8 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [true, false],
     expected: [
-      "not-of-key in h1: this.seen.add(from.id) / this.ready.size === this.over.size && !this.seen.has(from.id)",
-      "not-of-key in h1: this.only.take({ id: 'x' }) / this.ready.size === this.over.size && !this.seen.has(from.id)",
+      "not-monotone in h1: this.ready.size === this.over.size && !this.seen.has(from.id) / this.seen.add(from.id)",
+      "not-monotone in h1: this.ready.size === this.over.size && !this.seen.has(from.id) / this.only.take({ id: 'x' })",
     ],
   },
   {

@@ -59,7 +59,9 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
     });
     const test = (term: Term): Term => {
       if (term.kind !== "read") return keepsTests(term) ? mapSubterms(term, test) : value(term);
-      if (settled.get(term.cell)?.entry.keys.length !== term.cell.keys.length) return value(term);
+      const isEntry = settled.get(term.cell)?.entry.keys.length === term.cell.keys.length;
+      const isOfValue = term.cell.aspect === "value" && component.monotoneState.meaning.mayHoldNothing(term.cell);
+      if (!isEntry || isOfValue) return value(term);
       const mapped = mapSubterms(term, value);
       return mapped.kind === "read" && mapped !== term ? alias(term.cell, mapped.cell) : term;
     };

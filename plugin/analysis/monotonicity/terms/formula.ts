@@ -32,6 +32,8 @@ export interface CellMeaning {
   truth(cell: Cell): "present" | "absent" | undefined;
   /** Returns what equality with a constant implies about the mark, or undefined if the two are not equivalent. */
   equality(cell: Cell, value: Term): "present" | "absent" | undefined;
+  /** Tests whether a cell may be written, or exist as an entry, and yet hold null or undefined. */
+  mayHoldNothing(cell: Cell): boolean;
 }
 
 const COMPARISONS: { readonly [operator: string]: Comparison } = {
@@ -159,8 +161,14 @@ function readTest(term: Extract<Term, { kind: "read" }>, negated: boolean, meani
   if (cell.aspect === "size")
     return test({ kind: "compare", left: term, is: negated ? "<=" : ">", right: { kind: "literal", value: 0 } });
   const means = cell.aspect === "value" ? meaning.truth(cell) : undefined;
-  if (means === undefined) return test({ kind: "truth", term, negated });
-  return marked(cell, means, negated);
+  const plain = test({ kind: "truth", term, negated });
+  if (means === undefined) return plain;
+  return meaning.mayHoldNothing(cell) ? presentAnd(cell, plain, negated) : marked(cell, means, negated);
+}
+
+/** Builds the formula for a test of a value that implies that its cell is present, but does not follow from that. */
+function presentAnd(cell: Cell, plain: Formula, negated: boolean): Formula {
+  return { kind: negated ? "or" : "and", of: [test({ kind: "present", cell, negated }), plain] };
 }
 
 /** Builds the formula for a test that implies that a cell's mark is present or absent. */
@@ -195,9 +203,9 @@ function compare(given: Omit<Extract<Test, { kind: "compare" }>, "kind">, meanin
     return test({ kind: "compare", left, is: ">", right });
   if (left.cell.aspect !== "value") return plain;
   if (right.kind === "literal" && right.value === undefined) {
-    return writtenKey(left.cell.keys.at(-1) ?? right) === undefined && left.cell.keys.length > 0
-      ? test({ kind: "present", cell: left.cell, negated: is === "===" })
-      : plain;
+    const [{ cell }, negated] = [left, is === "==="];
+    if (writtenKey(cell.keys.at(-1) ?? right) !== undefined) return plain;
+    return meaning.mayHoldNothing(cell) ? presentAnd(cell, plain, negated) : test({ kind: "present", cell, negated });
   }
   const means = meaning.equality(left.cell, right);
   return means === undefined ? plain : marked(left.cell, means, is === "!==");

@@ -1,7 +1,9 @@
 /** A location is the path of a cell with its keys abstracted, such as `votes[*][*]` or `entries[*].done`. */
 import { lookUp } from "../../../model/lookUp.ts";
 import type { Exact } from "../../../model/exact.ts";
-import { findStateField, type Role, type Shape } from "../../../model/protocol.ts";
+import { comprehensionOf } from "../../../model/comprehension.ts";
+import { primitiveOfTerm } from "../../dependencies/primitives.ts";
+import { findStateField, mayBeMissing, type Handler, type Role, type Shape } from "../../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { initialValuesAt } from "./initialValues.ts";
 import type { CellMeaning } from "./formula.ts";
@@ -69,11 +71,13 @@ type Literal = Extract<Term, { kind: "literal" }>;
  * and a truthiness or equality test may reveal which.
  */
 export function meaningOf(role: Exact<Role>): CellMeaning {
-  const writes = role.handlers.flatMap(({ body }) =>
-    (body?.effects ?? []).flatMap((effect) => {
+  const writes = role.handlers.flatMap((handler) =>
+    (handler.body?.effects ?? []).flatMap((effect) => {
       if (effect.kind !== "write" || effect.operation === "add") return [];
       const { operation, cell, value } = effect;
-      return [{ operation, at: locationOf(role, cell), value: value === undefined ? undefined : simplify(value) }];
+      return [
+        { handler, operation, at: locationOf(role, cell), value: value === undefined ? undefined : simplify(value) },
+      ];
     }),
   );
   const markOf = (cell: Cell): Mark | undefined => {
@@ -95,6 +99,20 @@ export function meaningOf(role: Exact<Role>): CellMeaning {
     return isKnown ? { mark, before: before as readonly Literal[], isOptional } : undefined;
   };
   return {
+    mayHoldNothing(cell) {
+      const shape = shapeAt(role, cell);
+      if (shape !== undefined && shape.kind !== "opaque" && shape.optional !== true) return false;
+      const here = locationOf(role, cell);
+      // A property that starts without a value is absent, whereas an entry is not.
+      const isEntry = here.at(-1) === "*";
+      if (isEntry && !initialValuesAt(role, here).every((value) => isSomething(undefined, value))) return true;
+      return writes.some(
+        ({ handler, at, value }) =>
+          value !== undefined &&
+          (isEntry ? isInside(here, at) : sameLocation(here, at)) &&
+          !valuesAt(value, here.slice(at.length)).every((part) => part !== undefined && isSomething(handler, part)),
+      );
+    },
     truth(cell) {
       const shape = shapeAt(role, cell);
       if (shape === undefined || shape.kind === "opaque") return undefined;
@@ -122,6 +140,22 @@ export function meaningOf(role: Exact<Role>): CellMeaning {
       return isOther || (before.length > 0 && before.every((one) => sameTerm(one, value))) ? "absent" : undefined;
     },
   };
+}
+
+/** Tests whether the structure of a term proves that it is neither null nor undefined. */
+function isSomething(handler: Handler | undefined, term: Term): boolean {
+  if (term.kind === "record" || comprehensionOf(term) !== undefined) return true;
+  if (term.kind === "payload" && !mayBeMissing(handler, term.path)) {
+    // A column of type `unknown` is not optional either, but it has no known structure.
+    const columns = handler?.payload?.columns ?? [];
+    return columns.some(
+      ({ path, keyable, collection }) =>
+        isInside(path, term.path) && (path.length > term.path.length || keyable || collection !== undefined),
+    );
+  }
+  if (term.kind === "pure" && term.name === "??") return term.args.some((one) => isSomething(handler, one));
+  if (term.kind === "pure" && term.name === "?:") return term.args.slice(1).every((one) => isSomething(handler, one));
+  return primitiveOfTerm(handler, term) !== "unknown";
 }
 
 interface Mark {

@@ -159,7 +159,9 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
         return `${one.name}(${one.args.map(name).join(",")})`;
       case "record": {
         // Property order matters, because a receiver can observe it by iterating.
-        const fields = Object.entries(one.fields).map(([field, value]) => `${field}:${name(value)}`);
+        const fields = Object.entries(one.fields).map(
+          ([field, value]) => `${/^\w+$/.test(field) ? field : JSON.stringify(field)}:${name(value)}`,
+        );
         return `{${[...one.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
       }
       case "opaque":

@@ -59,6 +59,9 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a new element, then the size": {
     body: `private readonly voters = new Set<string>(); @On() h(${M}) { if (this.voters.has(from.id)) return; this.voters.add(from.id); if (this.voters.size === this.others.size) this.only.take({ id: "all" }); }`,
   },
+  "a send to each peer that has voted, once for each": {
+    body: `private readonly voters = new Set<string>(); private readonly told = new Set<string>(); @On() h(${M}) { this.voters.add(from.id); for (const p of this.others) if (this.voters.has(p.id) && !this.told.has(p.id)) { this.told.add(p.id); p.take({ id: "you" }); } }`,
+  },
   everyone: {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if ([...this.others].every((p) => v.has(p.id)) && !this.done.has(m.id)) { ${DECIDE} } }`,
   },

@@ -161,6 +161,6 @@ test("treats `in` on an unknown object as a plain truthiness test", () => {
     args: [read("state", "value"), read("bag", "order")],
     injective: false,
   };
-  const meaning = { truth: () => undefined, equality: () => undefined };
+  const meaning = { truth: () => undefined, equality: () => undefined, mayHoldNothing: () => false };
   expect(formulaOf(term, false, meaning)).toEqual({ kind: "test", test: { kind: "truth", term, negated: false } });
 });

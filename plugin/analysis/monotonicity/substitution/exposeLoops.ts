@@ -1,0 +1,37 @@
+/**
+ * The model leaves two things about loops over configuration implicit, which decide whether an effect is a function of its key:
+ *
+ * - Such a loop has no guard, although it may be empty.
+ * - A send to each peer has no destination, although a mark inside the loop lets only one of them receive it.
+ */
+import type { Condition, Effect, SendEffect } from "../../../model/effect.ts";
+import type { Exact } from "../../../model/exact.ts";
+import type { Role } from "../../../model/protocol.ts";
+import type { Term } from "../../../model/term.ts";
+
+/** Gives every loop a guard, and every send to peers the variable of its loop as the destination. */
+export function exposeLoops(role: Exact<Role>): Exact<Role> {
+  const handlers = role.handlers.map((handler) => {
+    const { body } = handler;
+    return body === undefined ? handler : { ...handler, body: { ...body, effects: body.effects.map(exposeIn) } };
+  });
+  return { ...role, handlers } as Exact<Role>;
+}
+
+function exposeIn(effect: Effect): Effect {
+  if (effect.loops === undefined) return effect;
+  const turns = effect.loops
+    .filter(({ variable }) => !effect.guard.some(({ term, ofLoop }) => ofLoop === true && term === variable.of))
+    .map(({ variable, span }): Condition => ({ term: variable.of, negated: false, ofLoop: true, span }));
+  const guarded = { ...effect, guard: [...effect.guard, ...turns] };
+  if (guarded.kind !== "send" || guarded.destination.kind !== "all") return guarded;
+  const { field } = guarded.destination;
+  return { ...guarded, destination: { kind: "one", field, id: peerOf(guarded, field) } };
+}
+
+/** Returns the variable of the loop over a `peers` field, or an unknown value unless there is exactly one such loop. */
+function peerOf({ id, loops = [], span }: SendEffect, field: string): Term {
+  const [peer, other] = loops.filter(({ variable: { of } }) => of.kind === "configuration" && of.field === field);
+  if (peer !== undefined && other === undefined) return peer.variable;
+  return { kind: "opaque", id: -1 - id, inputs: [], why: "one of several loops over the same peers", span };
+}

@@ -15,7 +15,7 @@ export function exposeLoops(role: Exact<Role>): Exact<Role> {
     const { body } = handler;
     return body === undefined ? handler : { ...handler, body: { ...body, effects: body.effects.map(exposeIn) } };
   });
-  return { ...role, handlers } as Exact<Role>;
+  return { ...role, handlers };
 }
 
 function exposeIn(effect: Effect): Effect {

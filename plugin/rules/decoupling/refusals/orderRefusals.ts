@@ -164,9 +164,8 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "not-of-key": {
       const handler = findHandler(split.receiver.role, blocker.handler);
-      const value =
-        describeValue(handler, [blocker.term]) ??
-        (blocker.term.kind === "element" ? "the iteration of a loop" : "a computed value");
+      const isPeer = blocker.in === "destination" && blocker.term.kind === "element";
+      const value = describeValue(handler, [blocker.term]) ?? (isPeer ? "the iteration of a loop" : "a computed value");
       const key = describeValue(handler, blocker.key);
       const segment = blocker.key
         .flatMap((one) => compoundOf(handler, one)?.segments ?? [])

@@ -108,7 +108,7 @@ function compareReads(
     isUnspecified,
   );
   if (difference !== undefined || fragments.length > 1) return difference;
-  return firstDifference(lastReads(accesses), lastReads(original.accesses), isUnspecified);
+  return lastReadDifference(accesses, original.accesses, isUnspecified);
 }
 
 /**
@@ -128,7 +128,7 @@ function comparePartitionReads(
     const difference =
       firstVersionDifference(accesses.filter(isReplica), original.accesses.filter(isReplica), isUnspecified) ??
       firstDifference(readsBeforeChanges(own), readsBeforeChanges(original.accesses), isUnspecified) ??
-      firstDifference(lastReads(own), lastReads(original.accesses), isUnspecified);
+      lastReadDifference(own, original.accesses, isUnspecified);
     if (difference !== undefined) return difference;
   }
   return undefined;
@@ -196,8 +196,36 @@ function readsBeforeChanges(accesses: readonly Access[]): Observed {
   return observed;
 }
 
-function lastReads(accesses: readonly Access[]): Observed {
-  return new Map(accesses.filter(({ kind }) => kind === "read").map(({ cell, value }) => [cell.name, value]));
+/**
+ * Compares the last reads of a cell if equally many changes follow them. A forward may carry an operand that the original never evaluates, as in
+ * an empty loop, so that one system's last read precedes a write and the other's follows it.
+ */
+function lastReadDifference(
+  rewritten: readonly Access[],
+  original: readonly Access[],
+  isUnspecified: IsUnspecified,
+): Difference | undefined {
+  const [observed, expected] = [lastReads(rewritten), lastReads(original)];
+  const comparable = [...expected].filter(([cell, { later }]) => observed.get(cell)?.later === later);
+  const valuesOf = (reads: Iterable<readonly [string, LastRead]>): Observed =>
+    new Map([...reads].map(([cell, { value }]) => [cell, value]));
+  return firstDifference(valuesOf(observed), valuesOf(comparable), isUnspecified);
+}
+
+interface LastRead {
+  readonly value: string;
+  /** The number of the activation's changes to the cell after the read. */
+  readonly later: number;
+}
+
+function lastReads(accesses: readonly Access[]): ReadonlyMap<string, LastRead> {
+  const reads = new Map<string, LastRead>();
+  const changes = new Map<string, number>();
+  for (const { cell, kind, value } of accesses.toReversed()) {
+    if (kind !== "read") changes.set(cell.name, (changes.get(cell.name) ?? 0) + 1);
+    else if (!reads.has(cell.name)) reads.set(cell.name, { value, later: changesAround(cell, changes) });
+  }
+  return new Map([...reads].reverse());
 }
 
 /** Tests whether the activation has written this cell or one of its containers. */

@@ -144,6 +144,8 @@ export async function optimize(request: Request): Promise<Optimized> {
     caveats.push(
       `Figures for more than ${String(FITTED_MACHINES)} machines are extrapolated, and their range does not cover that error.`,
     );
+  if (budget === nodes && larger === undefined)
+    caveats.push("The budget leaves no machine for a rewrite. Raise it to see what prevents one.");
   if (best.range[0] < 1) caveats.push("The range includes a slowdown, so measure this plan with riven bench first.");
   if (
     existing !== undefined &&

@@ -274,10 +274,10 @@ function inHost(messages: number, bytes: number, calibration: Calibration): numb
 }
 
 /** Returns a component's most frequent routing key, if it alone is more than half the fair share of a partition. */
-export function hotKeyOf({ tasks }: ComponentLoad, partitions: number): HotValue | undefined {
+export function hotKeyOf({ tasks, isDivisible }: ComponentLoad, partitions: number): HotValue | undefined {
   const [busiest] = tasks.toSorted((a, b) => b.microseconds - a.microseconds);
   const hottest = busiest?.spread.kind === "keys" ? busiest.spread.hot[0] : undefined;
-  return hottest !== undefined && partitions > 1 && hottest[1] > 0.5 / partitions ? hottest : undefined;
+  return hottest !== undefined && isDivisible && hottest[1] > 0.5 / partitions ? hottest : undefined;
 }
 
 /** Returns the microseconds that the transport spends on messages in large batches. */

@@ -1,5 +1,6 @@
 import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
 import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
+import type { SystemDefinition } from "../../../runtime/index.ts";
 import paxos from "../../../samples/paxos/bench.ts";
 import twopc from "../../../samples/twopc/bench.ts";
 import voting from "../../../samples/voting/run.ts";
@@ -159,4 +160,11 @@ it("bounds the search for a role whose handlers can be divided in thousands of w
   expect(trials).toBeLessThan(2000);
   expect(prediction.best.machines).toBe(4);
   expect(prediction.caveats).toContainEqual(expect.stringContaining("too many legal plans"));
+});
+
+it("reports a key that is too hot for any partitioning to help", async () => {
+  const folder = "test/fixtures/optimizer/constant-key";
+  const { default: system } = (await import(`../../../${folder}/run.ts`)) as { default: SystemDefinition };
+  const { best } = (await plannerFor(openFolder(folder), system)({ machines: 4 })).prediction;
+  expect(best.components).toMatchObject([{ partitions: 1, hotKey: { value: "only", share: 1 } }]);
 });

@@ -59,6 +59,8 @@ export interface Declarations {
   readonly trustedResult: (call: Span) => Schema;
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
+  /** The files that the file of every role loads, directly or not. */
+  readonly loaded: ReadonlySet<string>;
   /** The variables that the modules export. */
   readonly exports: readonly Slot[];
   /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
@@ -329,7 +331,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
       return call(run, inline, callee, receiver, args);
     },
   };
-  return Object.assign(world, { loading: initializeModules(world, span) });
+  return Object.assign(world, { loading: initializeModules(world, declarations.loaded, span) });
 }
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */

@@ -31,7 +31,8 @@ export type Handle =
   /** `of` is the `peers` object that the node is a member of. */
   | { readonly kind: "member"; readonly role: string; readonly of: HeapObject }
   | { readonly kind: "only"; readonly role: string }
-  | { readonly kind: "sender"; readonly roles: readonly string[] }
+  /** `isKept` is set for the sender of any activation, as opposed to that of the running one. */
+  | { readonly kind: "sender"; readonly roles: readonly string[]; readonly isKept?: true }
   | { readonly kind: "self" | "journal" | "timers" }
   | { readonly kind: "timer"; readonly name: string; readonly of: HeapObject };
 
@@ -286,6 +287,11 @@ export function holdsCode({ bits, objects }: Type): boolean {
   const isCode = ({ kind, flags, properties }: HeapObject): boolean =>
     kind === "function" || kind === "accessor" || (flags.has("hidden") && properties.has("constructor"));
   return bits === 0 && objects.every(isCode);
+}
+
+/** Tests for the sender of the running activation. */
+export function isSender({ handle }: HeapObject): boolean {
+  return handle?.kind === "sender" && handle.isKept !== true;
 }
 
 export function isNode({ handle }: HeapObject): boolean {

@@ -74,6 +74,8 @@ export class Terms {
   scope: Iteration | undefined;
   /** The code for which new terms are created. */
   span: Span;
+  /** Returns the operands of the running instruction, unless that only directs the control flow. */
+  operands: (() => readonly Term[]) | undefined;
   readonly #interned = new Map<string, Term>();
   readonly #facts = new Map<Term, Facts>();
   readonly #pending = new Set<Term>();
@@ -154,9 +156,12 @@ export class Terms {
     return this.#register({ kind: "element", loop, of });
   }
 
-  /** Returns a new term for a deterministic function of `inputs` that terms cannot express. */
+  /**
+   * Returns a new term for a deterministic function that terms cannot express. It depends on `inputs` and, because such a
+   * list is easily too short, on all operands of the running instruction.
+   */
   opaque(why: string, inputs: readonly Term[]): Term {
-    const leaves = this.leaves(inputs, (term) => !this.#pending.has(term));
+    const leaves = this.leaves([...inputs, ...(this.operands?.() ?? [])], (term) => !this.#pending.has(term));
     return this.#register({ kind: "opaque", id: this.#facts.size, inputs: leaves, why, span: this.span });
   }
 

@@ -46,6 +46,8 @@ interface Generic {
   takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
   witness: Event | undefined;
+  /** The top-level code that has started it. Each declaration of a module must create objects of its own. */
+  readonly loading: Span | undefined;
 }
 
 interface Calls {
@@ -121,6 +123,7 @@ function callGeneric(
     known !== undefined &&
     (known.isRunning ||
       (known.witness !== undefined &&
+        known.loading === run.heap.loading &&
         run.events.includes(known.witness) &&
         [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
   const generic: Generic = isValid
@@ -137,6 +140,7 @@ function callGeneric(
         mayThrow: false,
         takesInput: false,
         witness: undefined,
+        loading: run.heap.loading,
       };
   generics.set(closure, generic);
   const inputs = operands.map((operand) => peek(run, operand));

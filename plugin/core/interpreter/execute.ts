@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
-import { isWritten, type HeapObject } from "../domain/heap.ts";
+import { isSender, isWritten, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
 import {
@@ -19,7 +19,7 @@ import {
 } from "../ir/ir.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
-import { block, branch, isReachable } from "../memory/branches.ts";
+import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, gettersOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding } from "../memory/publish.ts";
@@ -166,6 +166,25 @@ function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction
     : values.map((value) => peek(run, value));
 }
 
+/**
+ * Returns a function that describes the operands of an instruction when it is first called, because few instructions need that.
+ * It omits the objects of the state, whose content only a read can supply.
+ */
+function contentOfOperands(run: Activation, frame: Frame, instruction: Instruction): () => readonly Term[] {
+  const { guard } = run;
+  let known: readonly Term[] | undefined;
+  const describe = (): readonly Term[] =>
+    operandsOf(instruction)
+      .flatMap((temp) => (temp === undefined ? [] : [use(run, frame, temp)]))
+      .flatMap((value) => (value.kind === "data" && value.place !== undefined ? [] : [peek(run, value)]));
+  return () => {
+    if (known !== undefined) return known;
+    // A description may create opaque terms itself.
+    known = [];
+    return (known = withGuard(run, guard, () => run.probe(describe)));
+  };
+}
+
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
@@ -179,7 +198,10 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
     run.giveUp("more code than the analysis can follow");
     return run.exit(undefined, run.never, run.span);
   }
+  const { operands } = run.terms;
+  run.terms.operands = regionsOf(instruction).length > 0 ? undefined : contentOfOperands(run, frame, instruction);
   const value = evaluate(run, frame, instruction);
+  run.terms.operands = operands;
   if (value === undefined || !("to" in instruction) || !run.reachable) return;
   // Without any value, no execution gets here. A later pass may find one.
   if (bitsOf(value) === 0) run.reachable = false;
@@ -380,7 +402,7 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
   define(run, prototype, run.constant("constructor"), constructs, true);
   if (base === undefined || constructs.kind !== "local" || prototype.kind !== "local") return;
   const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
-  constructs.object.prototype = library?.callee?.kind === "library" ? "Function" : base;
+  constructs.object.prototype = base;
   prototype.object.prototype =
     library?.callee?.kind === "library" ? library.callee.name : load(run, base, run.constant("prototype"));
 }
@@ -482,12 +504,10 @@ function snapshot(run: Activation, value: Value): Snapshot {
     (object) => Boolean(locals.add(object)),
     () => undefined,
   );
-  const isSender =
-    value.kind === "data" && value.bits === 0 && value.objects.every(({ handle }) => handle?.kind === "sender");
   return {
     term: facts.node === undefined ? term : idOf(run, term),
     value: facts,
-    isSender,
+    isSender: value.kind === "data" && value.bits === 0 && value.objects.every(isSender),
     getters: gettersOf(run, value),
     locals,
   };

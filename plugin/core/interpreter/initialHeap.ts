@@ -5,20 +5,20 @@ import type { Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { isUnstable } from "../domain/terms.ts";
-import { primitive, UNDEFINED, union } from "../domain/types.ts";
+import { pointerTo, primitive, UNDEFINED, union } from "../domain/types.ts";
 import { isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
-import { publish } from "../memory/publish.ts";
+import { escape, publish } from "../memory/publish.ts";
 import { finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
-import { describeLoading, type Loading } from "./loading.ts";
+import { describeLoading, distrustOptionalModules, type Loading } from "./loading.ts";
 import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
@@ -30,8 +30,24 @@ function untilStable<T>({ heap }: World, execute: () => T): T {
   }
 }
 
-/** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
-export function initializeModules(world: World, span: Span): Loading {
+/**
+ * The analysis does not follow what code takes from an object that it no longer describes, or does by calling it. All that such
+ * an object reaches is therefore unknown too, whatever the reason.
+ */
+function spreadEscapes(run: Activation): void {
+  for (const object of [...run.heap.all()]) {
+    if (object.escape === undefined || object.kind === "foreign" || object.origin !== run.phase || finished.has(object))
+      continue;
+    escape(run, [run.data(run.undefined.term, pointerTo(object))], [], { ...object.escape, keepsClasses: true });
+  }
+}
+
+/**
+ * Evaluates the top level of each module. Afterwards every global variable refers to the heap only.
+ *
+ * @param loaded The files that every process loads.
+ */
+export function initializeModules(world: World, loaded: ReadonlySet<string>, span: Span): Loading {
   const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
@@ -44,10 +60,12 @@ export function initializeModules(world: World, span: Span): Loading {
       // A module that throws stops the process, so the rest may assume that it did not.
       [own.exits, own.reachable] = [[], true];
     }
+    world.heap.loading = undefined;
+    distrustOptionalModules(own, loaded);
+    spreadEscapes(own);
     return own;
   });
-  world.heap.loading = undefined;
-  const loading = describeLoading(run.events, completed);
+  const loading = describeLoading(run, completed);
   world.decorators = finishDecorators(run);
   for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
   finish(run);
@@ -81,6 +99,7 @@ function finish(run: Activation): void {
   }
   // Settling a variable can publish a closure that the loop above has already passed.
   if (own.some((object) => capturedBy(object).some(({ settled }) => settled !== true))) return finish(run);
+  spreadEscapes(run);
   for (const object of own) {
     finished.add(object);
     if (object.escape === undefined) object.written.clear();
@@ -154,7 +173,9 @@ export function constructRole(
       reported: false,
     });
     own.role = { target: target.objects[0], class: world.globals.get(role.slot)?.value ?? rest };
-    return { run: own, result: construct(own, inline, own.role.class, args, target) };
+    const constructed = construct(own, inline, own.role.class, args, target);
+    spreadEscapes(own);
+    return { run: own, result: constructed };
   });
   const self = resolve(run, result);
   const initial = new Map(

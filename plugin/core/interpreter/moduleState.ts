@@ -44,8 +44,16 @@ export function callExports(
     size = objects.size;
     const known = [...objects];
     for (const object of known) {
-      if (object.callee?.kind !== "closure") continue;
-      const { closure } = object.callee;
+      const { callee } = object;
+      // The library changes only its arguments, and a `pure` function nothing.
+      if (callee === undefined || callee.kind === "library" || callee.kind === "trusted") continue;
+      if (callee.kind !== "closure") {
+        const cause = { why: "a resolver that the application can call", span: world.terms.span, reported: false };
+        for (const one of reachable([object]))
+          world.heap.markEscaped(one, { ...cause, span: one.createdAt ?? cause.span });
+        continue;
+      }
+      const { closure } = callee;
       const code = closure.code();
       // No caller can run a constructor on an object that already exists.
       const hasReceiver = (code.self ?? object.self) !== undefined && code.kind !== "base" && code.kind !== "derived";

@@ -274,6 +274,8 @@ export class Activation {
   #inexactAt = 0;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
+  /** For each part of the modules' top level, the parts whose variables and objects it has used. */
+  readonly uses = new Map<Span, Set<Span>>();
   /** The objects that a constructor has created. */
   readonly created: Local[] = [];
   readonly undefined: Data;
@@ -290,6 +292,7 @@ export class Activation {
     this.heap = world.heap;
     this.terms = world.terms;
     this.terms.scope = undefined;
+    this.terms.operands = undefined;
     this.terms.span = span;
     this.context = `${instance.key} ${name}`;
     this.undefined = this.constant(undefined);
@@ -503,14 +506,22 @@ export class Activation {
     if (this.#probes) return;
     subject.read = this.world.clock;
     this.onRead?.(subject);
+    this.noteUse("site" in subject ? subject.site : subject);
+  }
+
+  /** Notes that the running top-level code has used a variable or an object. */
+  noteUse({ createdAt }: Binding | HeapObject): void {
+    const { loading } = this.heap;
+    if (loading === undefined || createdAt === undefined) return;
+    this.uses.set(loading, (this.uses.get(loading) ?? new Set<Span>()).add(createdAt));
   }
 
   /** Inspects values without leaving any sign of it. */
   probe<T>(inspect: () => T): T {
-    const { length } = this.events;
+    const [{ length }, probes] = [this.events, this.#probes];
     this.#probes = true;
     const result = inspect();
-    this.#probes = false;
+    this.#probes = probes;
     this.events.length = length;
     return result;
   }

@@ -3,12 +3,13 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { narrowed } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
-import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, type Type } from "../domain/types.ts";
+import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, type Data, type Reference, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { branch } from "./branches.ts";
 import { resolve } from "./locals.ts";
 import { peek } from "./observe.ts";
+import { inspect, useEscaped } from "./state.ts";
 
 export type Case = (Data | Reference) & Pick<Value, "site">;
 
@@ -22,7 +23,7 @@ export function dispatch(run: Activation, given: Value, operation: (one: Case) =
   const visit = (one: Value): Value => {
     const site = value.site === undefined ? {} : { site: value.site };
     if (one.kind === "local") return operation({ ...one, ...site });
-    if (one.kind === "data") return split(run, { ...one, ...site }, operation);
+    if (one.kind === "data") return split(run, orUnknown(run, { ...one, ...site }), operation);
     if (one.size === 0) return split(run, flatten(run.terms, one), operation);
     return branch(
       run,
@@ -33,6 +34,21 @@ export function dispatch(run: Activation, given: Value, operation: (one: Case) =
     );
   };
   return visit(value);
+}
+
+/**
+ * The description of an escaped object proves nothing, not even that an operation throws or finds nothing. A role's handler
+ * that uses one is opaque. Other code continues, also with the alternative that the object is any value. Calls check their callees.
+ */
+function orUnknown(run: Activation, value: Data): Data {
+  const escaped = value.objects.find(
+    ({ escape, kind }) => escape !== undefined && kind !== "foreign" && kind !== "function",
+  );
+  if (escaped?.escape === undefined) return value;
+  if (run.phase !== "handler" || run.coverage !== undefined)
+    return { ...value, ...union(value, useEscaped(run, escaped.escape)) };
+  inspect(run, [escaped], undefined);
+  return value;
 }
 
 function split(run: Activation, value: Data, operation: (one: Case) => Value): Value {

@@ -69,9 +69,12 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
       ? termsWithin(value.term).filter((one) => one.kind === "opaque" && one.inputs === undefined)
       : [];
     const isDrawn = unknown.some((one) => "input" in one);
-    if (isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one)) walk.draw();
-    else if (isDrawn || (unknown.length > 0 && value.objects.length === 0)) return unstable(run);
-    return visitData(walk, value, path);
+    const isNoted = isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one);
+    if (isNoted) walk.draw?.();
+    const type = visitData(walk, value, path);
+    // A foreign value has a more specific reason of its own.
+    const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
+    return isKnown ? type : union(unstable(run), { bits: 0, objects: type.objects });
   }
   if (value.size === 0)
     return leavesOf(run.terms, value)
@@ -85,8 +88,17 @@ function unstable(run: Activation): Type {
   return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
 }
 
-function visitData({ run, mode, loops = [], draw }: Walk, value: Data, path: readonly Term[] | undefined): Type {
-  const type = { bits: value.bits, objects: value.objects };
+/** Any activation may find what the heap holds, and its own sender may be another node. */
+function keptInHeap({ heap }: Activation, object: HeapObject): HeapObject {
+  const { handle, id, origin } = object;
+  if (handle?.kind !== "sender" || handle.isKept === true) return object;
+  return heap.object(`${String(id)} kept`, "handle", origin, (one) => (one.handle = { ...handle, isKept: true }));
+}
+
+function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): Type {
+  const { run, mode, loops = [], draw } = walk;
+  const isKept = mode === "store" || walk.loops !== undefined;
+  const type = { bits: value.bits, objects: isKept ? value.objects.map((one) => keptInHeap(run, one)) : value.objects };
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
@@ -147,7 +159,12 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     site.callee = { kind: "closure", closure: object.closure };
     run.published.add(site);
   }
-  if (object.kind === "iterator") markUnstable(run, [site]);
+  if (object.cursor !== undefined) {
+    markUnstable(run, [site]);
+    // Whoever holds an iterator can obtain the content of its collection.
+    for (const source of visit(walk, object.cursor.source, undefined).objects)
+      run.heap.add(site, undefined, union(run.heap.lookup(source, undefined), source.keys));
+  }
   const prototype = typeof object.prototype === "object" ? typeOfPrototype(walk, object.prototype) : object.prototype;
   const before = site.prototype;
   site.prototype =

@@ -180,6 +180,7 @@ export function inspect(
   span = run.span,
 ): readonly HeapObject[] {
   for (const object of objects) {
+    run.noteUse(object);
     const { drawn } = object;
     if (
       run.phase === "handler" &&

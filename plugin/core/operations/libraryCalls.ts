@@ -258,7 +258,7 @@ function freeze(run: Activation, value: Value): Value {
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
       if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");
-      else if (object.kind === "bytes") run.mayThrow("freezing a typed array throws");
+      else if (!["map", "set", "function"].includes(object.kind)) run.mayThrow("freezing throws for some objects");
     }
   }
   return value;

@@ -7,6 +7,7 @@ import {
   type Handle,
   type HeapObject,
   type ObjectKind,
+  isSender,
 } from "../domain/heap.ts";
 import { NUMBER, pointerTo, primitive, STRING, union } from "../domain/types.ts";
 import type { Data, Local, Value } from "../domain/values.ts";
@@ -168,7 +169,7 @@ export function handleMember(
       return text(
         handle.kind === "only"
           ? terms.configuration(homeOf(object).field, ".id")
-          : handle.kind === "sender"
+          : isSender(object)
             ? terms.named("sender")
             : idOf(run, term),
       );

@@ -108,7 +108,7 @@ export function unary(run: Activation, operator: UnaryOperator, value: Value): D
     // The heap represents every value of the library as a function.
     const objects = objectsOf(run, value);
     if (objects.some(isNamespaceObject)) {
-      const isOnly = bitsOf(value) === types.FUNCTION && objects.every(isNamespaceObject);
+      const isOnly = bitsOf(value) === types.FUNCTION && objects.every(isKnownObject);
       return isOnly ? run.constant("object") : run.giveUp("`typeof` on a value that may be a namespace of the library");
     }
     const names = [...TYPEOF].filter(([, bits]) => (bitsOf(value) & bits) !== 0).map(([name]) => name);
@@ -146,6 +146,12 @@ export function unary(run: Activation, operator: UnaryOperator, value: Value): D
 function isNamespaceObject({ callee }: HeapObject): boolean {
   const isNamespace = callee?.kind === "library" && callee.row.class === "namespace";
   return isNamespace && typeof Reflect.get(globalThis, callee.name) !== "function";
+}
+
+/** The other namespaces include the classes of packages. */
+function isKnownObject({ callee }: HeapObject): boolean {
+  if (callee?.kind !== "library" || callee.row.class !== "namespace") return false;
+  return callee.name.endsWith("#") || typeof Reflect.get(globalThis, callee.name) === "object";
 }
 
 export function binary(run: Activation, operator: BinaryOperator, left: Value, right: Value): Data {

@@ -118,6 +118,9 @@ export function callPure(
   const result =
     original === undefined ? finish(run, results, own) : run.data(own, cloneOf(run, summarise(run, original)));
   if (row.changes === true) {
+    // The heap does not relate a part to its whole, which matters only if the two outlive their activation.
+    if (run.phase !== "handler" && !isPrimitive(result))
+      return unanalysed(run, `\`${short}\` outside a handler`, operands);
     for (const part of objectsOf(run, result)) run.heap.markWritten(part, undefined);
     dispatch(run, required(run, receiver), (one) => changeInstance(run, one, term), true);
   }

@@ -3,7 +3,7 @@ import type { Destination } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { reachable, type Handle, type HeapObject } from "../domain/heap.ts";
+import { isSender, reachable, type Handle, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Local, type Value } from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
@@ -50,7 +50,11 @@ function targetOf(
   object: HeapObject,
   handle: Handle,
 ): { readonly destination: Destination; readonly roles: readonly string[] } | undefined {
-  if (handle.kind === "sender") return { destination: { kind: "reply" }, roles: handle.roles };
+  if (handle.kind === "sender") {
+    if (isSender(object)) return { destination: { kind: "reply" }, roles: handle.roles };
+    run.inexact("a message to a sender that may be that of another activation");
+    return { destination: { kind: "one", field: homeOf(object).field, id: idOf(run, term) }, roles: handle.roles };
+  }
   if (handle.kind === "only")
     return { destination: { kind: "only", field: homeOf(object).field }, roles: [handle.role] };
   if (handle.kind !== "member") return undefined;

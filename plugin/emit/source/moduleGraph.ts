@@ -1,6 +1,6 @@
 /**
  * The top-level code of the project's modules, as a graph of references. Syntax and declared types do not show what code
- * changes, so the graph takes that from the analysis, which has executed the modules.
+ * reads and changes, so the graph takes that from the analysis, which has executed the modules.
  */
 import { ts } from "ts-morph";
 import type { Loading } from "../../core/analyse.ts";
@@ -35,6 +35,8 @@ export class ModuleGraph {
   /** The modules that the analysis has executed, in that order. */
   private readonly order: readonly ts.SourceFile[];
   private readonly changers = new Map<Item, Set<Item>>();
+  /** The items whose variables and objects each item has read while the modules loaded. */
+  private readonly used = new Map<Item, Set<Item>>();
   /** The items whose changes are not all known. */
   private readonly unanalysed: Set<Item>;
   private readonly edges = new Map<Item, readonly Edge[]>();
@@ -43,7 +45,7 @@ export class ModuleGraph {
   constructor(
     private readonly sources: Sources,
     roles: readonly ts.ClassDeclaration[],
-    { changes, unanalysed, modules }: Loading,
+    { changes, uses, unanalysed, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
@@ -64,13 +66,25 @@ export class ModuleGraph {
       ...unanalysed.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile()) && !isInert(item, sources)),
     ]);
+    // The class of a role is no item, so its static members stand for it.
+    const staticsAt = memoise((span: Span) => {
+      const owner = classAt(span);
+      return this.items.filter(({ parent }) => parent === owner);
+    });
     for (const { by, of, isRecord } of changes) {
       const [changer, changed] = [itemAt(by), of && itemAt(of)];
       if (changer === undefined) continue;
       const owner = isRecord && of !== undefined ? classAt(of) : undefined;
       if (changed === undefined && owner !== undefined) this.patches.set(owner, changer);
       if (changed === undefined) this.unanalysed.add(changer);
-      else this.changers.set(changed, (this.changers.get(changed) ?? new Set<Item>()).add(changer));
+      const statics = of === undefined || ts.isPropertyDeclaration(changer) ? [] : staticsAt(of);
+      for (const one of changed === undefined ? statics : [changed]) relate(this.changers, one, changer);
+    }
+    for (const [by, creators] of uses) {
+      const user = itemAt(by);
+      if (user === undefined) continue;
+      for (const one of [...creators].flatMap((of) => itemAt(of) ?? [classAt(of) ?? user, ...staticsAt(of)]))
+        relate(this.used, user, one);
     }
   }
 
@@ -98,6 +112,11 @@ export class ModuleGraph {
     for (const one of found)
       for (const other of [...this.edgesOf(one).map(({ target }) => target), ...this.changersOf(one)]) found.add(other);
     return found;
+  }
+
+  /** Lists the sources of an item and of all that it has read on loading, by whatever path. That may be the class of a role. */
+  readBy(item: Item): ReadonlySet<Item> {
+    return new Set([item, ...(this.used.get(item) ?? [])].flatMap((one) => [...this.sourcesOf(one)]));
   }
 
   /** Tests whether an item runs before another when the modules load. */
@@ -167,6 +186,10 @@ export class ModuleGraph {
       exposes: !(isCalled && isFunctionLiteral(target, this.sources)) && exposes(use, this.sources),
     }));
   }
+}
+
+function relate(relation: Map<Item, Set<Item>>, from: Item, to: Item): void {
+  relation.set(from, (relation.get(from) ?? new Set<Item>()).add(to));
 }
 
 function encloses({ file, start, end }: Range): (node: ts.Node) => boolean {

@@ -84,7 +84,8 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   const missing: Item[] = [];
   const need = (item: Item, cause: Item | undefined): void => {
     if (cause === undefined) return;
-    const isCopyable = scope.files.includes(item.getSourceFile()) && !ts.isClassElement(item);
+    const isCopyable =
+      scope.files.includes(item.getSourceFile()) && !ts.isClassElement(item) && !graph.roleClasses.has(item);
     if (!isCopyable || copied.has(item)) throw cannotCopy(cause, scope.sources);
     missing.push(item);
   };
@@ -100,11 +101,13 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   }
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
   for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {
-    const read = graph.sourcesOf(item);
-    for (const target of graph.items.filter((one) => !copied.has(one))) {
-      const conflicts = (other: Item): boolean => other === item || (read.has(target) && graph.precedes(item, other));
-      if (graph.changersOf(target).some(conflicts)) need(target, item);
-    }
+    const read = graph.readBy(item);
+    const conflicting = graph.items.filter((target) =>
+      graph.changersOf(target).some((other) => other === item || (read.has(target) && graph.precedes(item, other))),
+    );
+    // Imported code would lead to the original of such an object, even if the object is copied.
+    for (const one of new Set([...conflicting, ...read]))
+      if (!copied.has(one) && conflicting.some((target) => graph.sourcesOf(one).has(target))) need(one, item);
   }
   return missing;
 }

@@ -14,14 +14,16 @@ import {
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
+import { evaluationOrder } from "../desugar/modules.ts";
 import type { CachedReadings } from "../incremental/cachedReadings.ts";
 import type { RolePlace } from "../incremental/cachedRoles.ts";
 import type { OpenProject } from "../project/project.ts";
-import { describeRegions } from "../regions/describeRegions.ts";
+import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { isAsk, replyType } from "../syntax/riven/asks.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
@@ -146,12 +148,13 @@ export function analyseClasses(
 
   function declareRole({ name, node, methods, state = [], variants }: Subject): RoleDeclaration {
     const instance = checker.getTypeAtLocation(node.compilerNode);
-    const parameters = (checker.getTypeOfSymbol(instance.symbol).getConstructSignatures()[0]?.parameters ?? []).flatMap(
-      (symbol) => {
-        const declaration = symbol.valueDeclaration;
-        return declaration !== undefined && ts.isParameter(declaration) ? [{ symbol, declaration }] : [];
-      },
-    );
+    const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
+    // The runtime validates the arguments against one signature, which says nothing about the other overloads.
+    const isOverload = signature?.declaration !== undefined && bodyOf(signature.declaration) === undefined;
+    const parameters = (isOverload ? [] : (signature?.parameters ?? [])).flatMap((symbol) => {
+      const declaration = symbol.valueDeclaration;
+      return declaration !== undefined && ts.isParameter(declaration) ? [{ symbol, declaration }] : [];
+    });
     const durable = durableFields(node);
     const listed = parameters.filter(({ declaration }) => declaration.dotDotDotToken === undefined);
     return {
@@ -162,7 +165,7 @@ export function analyseClasses(
         named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
       ),
       state,
-      hasRest: listed.length < parameters.length,
+      hasRest: isOverload || listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {
         const type = memberType(node.compilerNode, field.getName());
         return {
@@ -230,6 +233,11 @@ export function analyseClasses(
         const node = own.get(name);
         return node && desugared.classSlot(node);
       },
+      loaded: loadedByAll(
+        roles.flatMap(({ node, external }) => (external ? [] : [node.getSourceFile().compilerNode])),
+        program,
+        root,
+      ),
       exports: exportsOf(
         desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []),
         checker,
@@ -311,6 +319,13 @@ export function analyseClasses(
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };
+}
+
+/** Lists the paths of the modules that each of these files loads. */
+function loadedByAll(files: readonly ts.SourceFile[], program: ts.Program, root: string): ReadonlySet<string> {
+  const [first = [], ...others] = [...new Set(files)].map((file) => evaluationOrder(program, [file]).files);
+  const common = first.filter((file) => others.every((loaded) => loaded.includes(file)));
+  return new Set(common.map(({ fileName }) => relativePath(root, fileName)));
 }
 
 /** Lists what modules export, also through their namespaces. */

@@ -54,7 +54,7 @@ function nodeOf({ kind, span }: Trace, seen: Observations): ts.Node {
   return ts.findAncestor(found, (node) => (hasSpan(node) ? fits(node) : "quit")) ?? found;
 }
 
-function bodyOf(node: ts.Node): ts.Node | undefined {
+export function bodyOf(node: ts.Node): ts.Node | undefined {
   return ts.isFunctionLike(node) && "body" in node ? node.body : undefined;
 }
 

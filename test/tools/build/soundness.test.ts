@@ -16,6 +16,7 @@ const FIXTURES = join(process.cwd(), "test/fixtures/soundness");
 const CORRECT = new Set([
   "address-that-does-not-parse",
   "bigint-shift-too-large",
+  "change-of-an-object-from-a-recursion",
   "checksum-with-a-table-made-in-a-loop",
   "column-behind-a-flag",
   "column-hoisted-out-of-a-fixed-branch",
@@ -23,6 +24,7 @@ const CORRECT = new Set([
   "configuration-narrowed",
   "constant-after-a-hidden-getter",
   "copy-scales-an-imported-table-again",
+  "date-set-after-its-declaration",
   "element-narrowed",
   "endless-operand-before-an-empty-loop",
   "enum-reads-a-table-before-it-grows",
@@ -70,6 +72,7 @@ const CORRECT = new Set([
   "table-scaled-through-the-third-parameter",
   "throws-arrow-as-a-class",
   "throws-deep-message",
+  "throws-freeze-of-a-float-array",
   "throws-optional-of-a-slice",
   "ticket-closure-in-a-loop",
   "typed-array-in-a-forward",
@@ -80,7 +83,10 @@ const CORRECT = new Set([
 
 /** The plan is safe, but no component can repeat what the modules do while they load. */
 const NOT_EMITTED = new Set([
+  "copy-reads-a-static-that-is-assigned",
+  "copy-reads-a-static-through-this",
   "copy-reads-a-table-before-a-static-block",
+  "copy-reads-a-table-through-a-method",
   "method-of-the-role-replaced-on-load",
   "table-filled-by-a-static-block",
 ]);

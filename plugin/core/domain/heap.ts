@@ -124,6 +124,8 @@ export interface Escape extends OpaqueConstruct {
   readonly keepsClasses?: true;
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
   readonly isCaller?: true;
+  /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
+  readonly isAfterLoading?: true;
 }
 
 export const EVERY_KEY = Symbol("every key");

@@ -36,9 +36,10 @@ function untilStable<T>({ heap }: World, execute: () => T): T {
  */
 function spreadEscapes(run: Activation): void {
   for (const object of [...run.heap.all()]) {
-    if (object.escape === undefined || object.kind === "foreign" || object.origin !== run.phase || finished.has(object))
-      continue;
-    escape(run, [run.data(run.undefined.term, pointerTo(object))], [], { ...object.escape, keepsClasses: true });
+    const { escape: cause, kind, origin } = object;
+    if (cause === undefined || cause.isAfterLoading === true) continue;
+    if (kind !== "foreign" && origin === run.phase && !finished.has(object))
+      escape(run, [run.data(run.undefined.term, pointerTo(object))], [], { ...cause, keepsClasses: true });
   }
 }
 

@@ -32,7 +32,8 @@ export function callExports(
   parametersOf: Parameters,
   isCalledByRoles: (code: Code) => boolean,
 ): void {
-  const objects = new Set(exports.flatMap((slot) => objectsOf(world, slot)));
+  const decorated = [...world.heap.all()].filter(({ escape: cause }) => cause?.isAfterLoading === true);
+  const objects = new Set([...exports.flatMap((slot) => objectsOf(world, slot)), ...decorated]);
   const coverage: Coverage = { reached: new Set(), calls: [] };
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
     coverage.calls.length = 0;

@@ -3,9 +3,9 @@
  * decorator is understood only if it would do the same there: it must not use its class, or anything that changes while the
  * modules load. It may return a new function in place of a method.
  */
-import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
+import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
 import { INERT_DECORATOR } from "../library/decoratorRows.ts";
@@ -184,7 +184,7 @@ export function finishDecorators(run: Activation): World["decorators"] {
   const all = applications.get(run) ?? [];
   const registries = new Set<Local | Binding>(all.flatMap(({ changed }) => changed));
   return all.flatMap(({ span, owners, wraps, problem, read, changed }) => {
-    const cause = (why: string): OpaqueConstruct & { readonly reported: false } => ({ why, span, reported: false });
+    const cause = (why: string): Escape => ({ why, span, reported: false, isAfterLoading: true });
     // Each component applies the decorator again.
     for (const { site } of changed) heap.markEscaped(site, cause("a module object that a decorator changes"));
     const isStale = [...read].some(([subject, version]) => registries.has(subject) || versionOf(subject) !== version);

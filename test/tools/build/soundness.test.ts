@@ -27,6 +27,7 @@ const CORRECT = new Set([
   "date-set-after-its-declaration",
   "element-narrowed",
   "endless-operand-before-an-empty-loop",
+  "enum-of-a-decorated-entity",
   "enum-reads-a-table-before-it-grows",
   "export-throws-for-a-missing-argument",
   "field-after-a-hidden-getter",

@@ -70,7 +70,7 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
       : [];
     const isDrawn = unknown.some((one) => "input" in one);
     const isNoted = isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one);
-    if (isNoted) walk.draw?.();
+    if (isNoted) walk.draw();
     const type = visitData(walk, value, path);
     // A foreign value has a more specific reason of its own.
     const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
@@ -161,7 +161,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   }
   if (object.cursor !== undefined) {
     markUnstable(run, [site]);
-    // Whoever holds an iterator can obtain the content of its collection.
+    // Code that holds an iterator can obtain the content of its collection.
     for (const source of visit(walk, object.cursor.source, undefined).objects)
       run.heap.add(site, undefined, union(run.heap.lookup(source, undefined), source.keys));
   }

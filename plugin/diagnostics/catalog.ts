@@ -1080,7 +1080,7 @@ const entries = {
     severity: "warning",
     group: "plan",
     label: "this plan is not fully verified",
-    help: "give constructor parameters defaults or supply them in `run.ts`, and keep the clock out of handlers.",
+    help: "give constructor parameters defaults or supply them in `run.ts`, and wrap loggers in `sink`.",
   },
   RVN436: {
     name: "verifier-failed",

@@ -33,6 +33,9 @@ export class NotSent extends Error {
 export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
   string];
 
+/** The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class. */
+type Receiver<R> = RoleClass<R> & { readonly name: string };
+
 /** The payload type of a handler. */
 export type PayloadOf<R, H extends keyof R> = R[H] extends () => unknown
   ? undefined
@@ -89,7 +92,7 @@ export interface Client<C> {
    * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
    */
   ask<R extends object, H extends HandlerOf<R>>(
-    role: RoleClass<R>,
+    role: Receiver<R>,
     id: string,
     handler: H,
     payload: PayloadOf<R, H>,
@@ -112,7 +115,7 @@ export interface Client<C> {
    * @throws NotSent or OutcomeUnknown
    */
   call<R extends object, H extends HandlerOf<R>, A extends HandlerOf<C>>(
-    role: RoleClass<R>,
+    role: Receiver<R>,
     id: string,
     handler: H,
     payload: PayloadOf<R, H>,
@@ -125,7 +128,7 @@ export interface Client<C> {
    * @throws NotSent
    */
   send<R extends object, H extends HandlerOf<R>>(
-    role: RoleClass<R>,
+    role: Receiver<R>,
     id: string,
     handler: H,
     payload: PayloadOf<R, H>,

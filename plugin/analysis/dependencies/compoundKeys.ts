@@ -9,7 +9,8 @@
  *   from both ends leaves the string segment. Two strings are ambiguous (`a/b` and `c`, or `a` and `b/c`). 0 and -0
  *   print alike, and are routed alike.
  * - `JSON.stringify([a, b])`, which can be parsed again. It writes Infinity and -Infinity as `null`, so numeric
- *   segments are not recoverable, although their neighbours are.
+ *   segments are not recoverable, although their neighbours are. The same holds for a segment of an unknown type: JSON
+ *   writes each element of an array as exactly one value, or throws.
  * - A call of a function that is declared `injective`.
  *
  * A template may also begin or end with configuration, and configuration may choose between two forms of one key. Both are
@@ -135,10 +136,7 @@ function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Co
     const reason = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
     return { term, type, reason };
   });
-  // JSON may write a value of any other type as anything, or omit it.
-  const isKnown = segments.every(({ type }) => type === "string" || type === "number" || type === "boolean");
-  const checked = isKnown ? segments : segments.map((segment): CompoundSegment => ({ ...segment, reason: "type" }));
-  return { id: `JSON of ${String(args.length)}`, segments: checked, texts: [] };
+  return { id: `JSON of ${String(args.length)}`, segments, texts: [] };
 }
 
 /** Alternating literal texts and values, starting and ending with a text. */

@@ -1,6 +1,6 @@
 /** Calls and `new`, by the kind of the callee. */
 import type { Callee } from "../domain/heap.ts";
-import { ARRAY, NULLISH, primitive } from "../domain/types.ts";
+import { ARRAY, NULLISH, PRIMITIVE, primitive } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
@@ -52,9 +52,11 @@ function eachCallee(
 
 export function call(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given): Value {
   const objects = objectsOf(run, receiver);
-  if (objects.length < 2 || !objects.some(({ flags, kind }) => kind === "array" && flags.has("untyped")))
-    return callOn(run, inline, value, receiver, args);
-  // The kind of any data decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
+  const isAnyData = objects.length > 1 && objects.some(({ flags, kind }) => kind === "array" && flags.has("untyped"));
+  const bits = bitsOf(run.refine(receiver));
+  const isMixed = (bits & ARRAY) !== 0 && (bits & PRIMITIVE & ~NULLISH) !== 0;
+  if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args);
+  // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
   const { discards, awaits } = run;
   return dispatch(run, receiver, (one) => {
     [run.discards, run.awaits] = [discards, awaits];

@@ -168,7 +168,13 @@ const DESCRIBED_TYPES: ReadonlySet<string> = new Set([...CLONED_TYPES, "cycle", 
 const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
 const DATA: Entries = [
-  ...rows("JSON.", "parse", pure(["json", "string", "number", "boolean", "null"])),
+  ...rows(
+    "JSON.",
+    "parse",
+    pure(["json", "string", "number", "boolean", "null"], undefined, {
+      withoutCallback: "parse without a reviver, and convert the properties of the result",
+    }),
+  ),
   ...rows(
     "JSON.",
     "stringify",
@@ -177,6 +183,7 @@ const DATA: Entries = [
       takes(anything, holding(JSON_TYPES, JSON_TYPES), is("undefined", "null"), primitive),
       {
         enumerates: true,
+        withoutCallback: "convert the value to plain data first, and pass no replacer",
         narrow: (_, args) => (args?.[0]?.types.has("undefined") === false ? ["string"] : ["string", "undefined"]),
       },
     ),
@@ -291,15 +298,19 @@ const INSTANCES: Entries = [
 ];
 
 const date = is("Date");
-const takesInstant: Test = (receiver, args) =>
-  args?.length === 1 && takes(anything, is(...NUMERIC_TYPES, "Date"))(receiver, args);
+const takesOne =
+  (...types: readonly string[]): Test =>
+  (receiver, args) =>
+    args?.length === 1 && takes(anything, is(...types))(receiver, args);
+/** Any other value is converted to a text, and parsed. */
+const isInstant = is("number", "boolean", "undefined", "null", "bigint", "Date");
 /** Any other text is read in the local time zone, or may be. */
 const isUniversal = ({ constant }: Operand): boolean =>
   typeof constant?.value === "string" &&
   /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])(?:T[\d:.]+Z)?$/.test(constant.value);
-export const NEW_DATE: PureRow = pure({ instance: "Date" }, always, {
-  applies: takesInstant,
-  zoned: (_, [first] = []) => first?.types.has("string") === true && !isUniversal(first),
+export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_TYPES, "Date"), {
+  applies: takesOne(...PRIMITIVE_TYPES, ...CONTAINERS),
+  zoned: (_, [first] = []) => first !== undefined && !isInstant(first) && !isUniversal(first),
 });
 const DATES: Entries = [
   ...rows(

@@ -101,6 +101,8 @@ export interface PureRow {
   readonly zoned?: Test;
   /** The model that applies instead if an argument is a function, as for `replace`. */
   readonly withCallback?: string;
+  /** What to write in place of a callback that has no model. */
+  readonly withoutCallback?: string;
   /** The name in terms. @defaultValue `.name` for a method or getter, and otherwise the name of the row */
   readonly term?: string;
 }

@@ -86,7 +86,7 @@ const OUTSIDE: Entries = [
 ];
 
 const VALUES: Entries = [
-  ...rows("", "Math JSON Object Map Set RegExp Date console performance crypto crypto#", {
+  ...rows("", "Math JSON Object Function Map Set RegExp Date console performance crypto crypto#", {
     class: "namespace",
   }),
   ...rows("", "Object.prototype Array.prototype", { class: "namespace" }),

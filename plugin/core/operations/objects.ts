@@ -62,7 +62,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".");
   const instead = ALTERNATIVES.get(own);
   const why = name.includes("#")
-    ? `\`${own}\`, whose code is not part of this project. If it is deterministic, without effects and total, wrap it in \`pure\`; wrap a logger or a metric in \`sink\``
+    ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``
     : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
   return run.foreign({ why, span: run.span, reported: false, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
 }

@@ -254,6 +254,9 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   checkKnown(run, type);
   const [only] = type.kind === "data" && type.objects.length === 1 ? type.objects : [];
   if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
+  // A change of a prototype is opaque, so exactly the functions inherit from `Function.prototype`.
+  if (only?.callee?.kind === "library" && only.callee.name === "Function")
+    return equality(run, "===", unary(run, "typeof", value), run.constant("function"));
   for (const { properties } of objectsOf(run, type))
     noteClassTest(run, run.data(run.undefined.term, properties.get("prototype") ?? types.NOTHING));
   // A class may define `Symbol.hasInstance`, which makes it escape.

@@ -60,7 +60,11 @@ export function callPure(
   const conversions = row.compares === true ? [] : contents.map((one) => runConversions(run, one, methods));
   const code = conversions.find((one) => one.code !== undefined)?.code;
   const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
-  if (code !== undefined) return unanalysed(run, `\`${short}\` applied to ${code}`, operands);
+  if (code !== undefined) {
+    const instead = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
+    const fix = instead === undefined ? "" : `; instead, ${instead}`;
+    return unanalysed(run, `\`${short}\` applied to ${code}${fix}`, operands);
+  }
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
   if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
     return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
-import { ancestry, isAbstract, isArrowMember, isBehaviour } from "./ownClasses.ts";
+import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
 
 /** Describes types of one program, and collects the recursive ones. */
 export interface TypeDescriber {
@@ -140,7 +140,7 @@ export function createTypeDescriber(
     if (element !== undefined) return { kind: "array", element: describe(element) };
     const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
     const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
-    const hasMethods = type.getProperties().some(({ flags }) => (flags & ts.SymbolFlags.Method) !== 0);
+    const hasMethods = type.getProperties().some((one) => isMethod(one) || isImplementedByMethod(type, one));
     if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
     if (isClass && isData(type)) return objectOf(type);
     const instances = [...classes.values()].flatMap((node) => {
@@ -151,6 +151,20 @@ export function createTypeDescriber(
       return isAdmitted ? [instanceOf(own)] : [];
     });
     return instances.length === 0 ? opaque(type) : unionOf(instances);
+  }
+
+  /**
+   * Tests for a method that an interface declares as a property, as in `get: (key: string) => Value`. A record of options
+   * has the same form, so only a class that names the interface makes the property a method.
+   */
+  function isImplementedByMethod(type: ts.Type, property: ts.Symbol): boolean {
+    if (property.flags & ts.SymbolFlags.Optional || checker.getTypeOfSymbol(property).getCallSignatures().length === 0)
+      return false;
+    return [...classes.values()].some((node) => {
+      const own = checker.getTypeAtLocation(node);
+      const member = own.getProperty(property.name);
+      return member !== undefined && isMethod(member) && ancestry(own.symbol, checker).has(type.symbol);
+    });
   }
 
   /** Tests for a class without behaviour, whose instances are sent as records. */

@@ -16,6 +16,10 @@ export function ancestry(symbol: ts.Symbol, checker: ts.TypeChecker): ReadonlySe
   return found;
 }
 
+export function isMethod({ flags }: ts.Symbol): boolean {
+  return (flags & ts.SymbolFlags.Method) !== 0;
+}
+
 export function isBehaviour({ flags }: ts.Symbol): boolean {
   return (flags & (ts.SymbolFlags.Method | ts.SymbolFlags.Accessor)) !== 0;
 }

@@ -31,6 +31,10 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
       "Time UTCFullYear UTCMonth UTCDate UTCHours UTCMinutes UTCSeconds UTCMilliseconds",
       (name) => `(($x) => [$x.getTime(), $x.set${name}(@n), $x.getTime()].join())(new Date(@n))`,
     ),
+    ...[
+      "String(new Date(JSON.parse(JSON.stringify(@u) ?? '0')).getTime())",
+      "(($x) => String($x.push(@n)))((@b ? 1 : [@n]) as number[])",
+    ],
     ...["String(Date.parse(@s))", 'String(new Date(@b ? @s : "2001-02-03").getTime())', "typeof randomInt(@i)"],
     ...['@n.toLocaleString("en-US")', '@g.toLocaleString("en")', 'new Intl.NumberFormat("en-US").format(@n)'],
     ...each("get(@s) getAll(@s) has(@s) toString()", (member) => `String(new URLSearchParams(@s).${member})`),
@@ -408,6 +412,7 @@ const booleans: Alternatives = {
       "PATTERN.test(@s)",
       "@=b &&= @b",
       "(@u as unknown) instanceof Map",
+      "((@b ? () => 0 : @u) as unknown) instanceof Function",
       "@c instanceof Gauge",
       '"add" in @c',
       '"history" in @c',

@@ -36,6 +36,7 @@ const PACKAGES = `declare module "pino" {
   export interface Logger { child(fields: object): Logger; info(value: unknown): void }
   export function pino(): Logger;
 }
+declare module "uuid" { export function v4(): string; }
 declare module "@nestjs/common" {
   export class NotFoundException extends Error { constructor(response?: unknown); }
 }`;
@@ -152,6 +153,34 @@ const locked = (wait: string): Service => ({
     });
     this.tails.set(m.k, run); return await run;`,
 });
+
+const adapted = (key: string, clause = "implements Store"): Service => ({
+  top: `export interface Store { add: (key: string, n: number) => Promise<number>; close?: () => void }
+  export class Memory ${clause} {
+    private readonly data = new Map<string, number>();
+    async add(key: string, n: number): Promise<number> { return this.data.set(key, (this.data.get(key) ?? 0) + n).get(key)!; }
+  }`,
+  fields: "constructor(private readonly store: Store) {}",
+  body: `return await this.store.add(${key}, m.n);`,
+});
+
+const queued = (whenFunction: string, whenList = ""): Service => ({
+  fields: "private readonly locks: Record<string, 1 | (() => void) | (() => void)[] | undefined> = {};",
+  body: `const lock = this.locks[m.k];
+    if (lock === undefined) this.locks[m.k] = 1;
+    else if (lock === 1) await new Promise<void>((resolve) => { this.locks[m.k] = resolve; });
+    else if (lock instanceof Function) { lock(); this.locks[${whenFunction}] = []; }
+    else await new Promise<void>((resolve) => { lock.push(resolve); ${whenList} });
+    return 0;`,
+});
+
+const listed = (key: string): Service => ({
+  fields: "private readonly lists = new Map<string, number | string[]>();",
+  body: `const list = this.lists.get(m.k) ?? (m.n > 0 ? [] : 0); this.lists.set(m.k, list);
+    (list as string[]).push("all"); return this.counts.set(${key}, m.n).has(m.k);`,
+});
+
+const EXPIRY = "new Date(JSON.parse(JSON.stringify({ due: [m.n] })).due).getTime() > 0";
 
 const returning = (value: string): Service => ({ body: `${COUNT} return ${value};` });
 
@@ -282,6 +311,30 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     copied("JSON.parse(JSON.stringify", "order.owner"),
     "RVN3",
   ],
+  ["an interface whose methods are properties", adapted("m.k"), adapted('"all"'), "RVN301"],
+  ["the class that implements it", adapted("m.k"), adapted("m.k", ""), "RVN315"],
+  ["a test for a function", queued("m.k"), queued('"all"'), "RVN3"],
+  ["the other branch of that test", queued("m.k"), queued("m.k", 'this.locks["all"] = 1;'), "RVN3"],
+  ["`Function` only in that test", queued("m.k"), returning('new Function("") instanceof Function'), "RVN128"],
+  ["a list that may be a number", listed("m.k"), listed("String((list as string[]).pop())"), "RVN3"],
+  [
+    "a date from parsed data",
+    returning(EXPIRY),
+    { top: "const START = new Date(JSON.parse('[\"2024-01-01T00:00\"]')).getTime();", body: `${COUNT} return START;` },
+    "RVN315",
+  ],
+  [
+    "a segment of any type beside the key",
+    keyed("JSON.stringify([m.k, m.n > 0 ? undefined : JSON.parse(m.k)])"),
+    keyed("JSON.stringify([m.n > 0 ? undefined : JSON.parse(m.k), m.k])"),
+    "RVN3",
+  ],
+  [
+    "a segment of any type, unless it is spread",
+    keyed("JSON.stringify([m.k, m.k.split(',')])"),
+    { body: "this.counts.set(JSON.stringify([...String(m.n).split('1'), m.k, ...m.k.split(',')]), 1); return 0;" },
+    "RVN3",
+  ],
   ["a test for a method", tested("m.k"), tested('"all"'), "RVN3"],
   ["a test under a lock", locked("(this.tails.get(m.k) ?? Promise.resolve())"), locked("Promise.resolve()"), "RVN172"],
 ])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
@@ -303,11 +356,25 @@ it.each([
   ["copied-date", COPIED_DATE],
   ["random-integer", returning("randomInt(1, 7)")],
   ["stored-function", CALLBACK],
+  ["test-for-a-function", queued("m.k")],
+  ["list-or-number", listed("m.k")],
+  ["date-from-parsed-data", returning(EXPIRY)],
+  ["segment-of-any-type", keyed("JSON.stringify([m.k, m.n > 0 ? undefined : [m.n]])")],
 ])("verifies the rewrite of %s", async (name, service) => {
   const fixture = { name, files: filesOf(service) };
   const report = await verifyGenerated(fixture, checkFixture(fixture), 2500);
   expect(report.counterexample).toBeUndefined();
   expect(report.runs).toBeGreaterThan(0);
+});
+
+it.each([
+  ["JSON.parse(m.k, (_, value) => value)", "parse without a reviver"],
+  ["JSON.stringify(m, (_, value) => value)", "pass no replacer"],
+  ["v4()", "`randomUUID`"],
+])("says what to write in place of %s", (value, help) => {
+  const files = filesOf({ ...returning(value), top: 'import { v4 } from "uuid";' });
+  const { diagnostics } = compileProject(openInMemory({ ...files, "packages.d.ts": PACKAGES }));
+  expect(diagnostics.map((one) => one.help)).toEqual([expect.stringContaining(help)]);
 });
 
 it("refuses to pass a function to a role whose rewrite relies on the default", async () => {

@@ -106,3 +106,22 @@ describe.each([embedded, overTls])("a request (%p)", (open) => {
     await expect(late).rejects.toThrow("the deadline of 50 ms passed");
   });
 });
+
+it("types a request to a generic role", async () => {
+  @Role()
+  class Echo<T> {
+    @Ask() echo(m: { value: T }): T {
+      return m.value;
+    }
+  }
+  const handlers = { echo: { payload: { kind: "unknown" }, reply: { kind: "unknown" }, senders: ["Client"] } } as const;
+  const echoing = {
+    definitions: {},
+    roles: { Client: { ...role, external: true, handlers: {} }, Echo: { ...role, handlers } },
+  };
+  const running = await start({
+    system: system({ name: "echo", roles: [instances(Echo, ["echo"])], schema: echoing }),
+  });
+  await expect(running.connect(Client).ask(Echo, "echo", "echo", { value: 1 })).resolves.toBe(1);
+  await running.stop();
+});

@@ -3,7 +3,7 @@
  * its seed, and a handler a function of its inputs.
  */
 import { AssertionError } from "node:assert";
-import { syncBuiltinESMExports } from "node:module";
+import { createRequire, syncBuiltinESMExports } from "node:module";
 import { withMutedSinks } from "../../../decorators/sink.ts";
 import { hostFunctions, type HostFunction } from "./hostTraps.ts";
 
@@ -134,6 +134,7 @@ function createTraps(): readonly Trap[] {
     ...trapFormats(),
     ...exemptConsole(),
     ...exemptStackTraces(),
+    ...muteNestLoggers(),
   ];
 }
 
@@ -151,6 +152,31 @@ function exemptStackTraces(): Trap[] {
     const prepare: unknown = Reflect.get(holder, "prepareStackTrace");
     return typeof prepare === "function" ? [exempt(holder, "prepareStackTrace", prepare as HostCode)] : [];
   });
+}
+
+const NEST_LOGGER = /@nestjs[\\/]common[\\/]services[\\/]logger\.service\.js$/;
+
+/** The `Logger` of NestJS is a sink, but the runtime can wrap it only after the constructor, which may already log. */
+function muteNestLoggers(): Trap[] {
+  const { cache } = createRequire(import.meta.url);
+  return Object.keys(cache)
+    .filter((file) => NEST_LOGGER.test(file))
+    .flatMap(
+      (file) => (cache[file]?.exports as { Logger?: { prototype: object } } | undefined)?.Logger?.prototype ?? [],
+    )
+    .flatMap((holder) =>
+      ["log", "error", "warn", "debug", "verbose", "fatal"]
+        .filter((name) => name in holder)
+        .map((name) => mute(holder, name)),
+    );
+}
+
+function mute(holder: object, name: string): Trap {
+  const muted = new Proxy(Reflect.get(holder, name) as HostCode, {
+    apply: (target, self, args: unknown[]): unknown =>
+      refuse === undefined ? Reflect.apply(target, self, args) : undefined,
+  });
+  return { holder, name, descriptor: constant(muted) };
 }
 
 function exempt(holder: object, name: string, original: HostCode): Trap {

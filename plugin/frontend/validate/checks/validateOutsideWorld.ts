@@ -38,9 +38,19 @@ function checkName(node: Node, { report }: Check): void {
   const restriction = restrictionOn(name);
   const parent = node.getParent();
   const formatsNumbers = name.path.join(".") === "Intl.NumberFormat" && Node.isNewExpression(parent);
-  if (restriction === undefined || (formatsNumbers && namesEnglish(parent))) return;
+  const testsForFunction = name.path.join(".") === "Function" && isTestedClass(node);
+  if (restriction === undefined || testsForFunction || (formatsNumbers && namesEnglish(parent))) return;
   const { code, because, help } = restriction;
   report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
+}
+
+function isTestedClass(node: Node): boolean {
+  const parent = node.getParent();
+  return (
+    Node.isBinaryExpression(parent) &&
+    parent.getOperatorToken().getKind() === SyntaxKind.InstanceOfKeyword &&
+    parent.getRight() === node
+  );
 }
 
 function namesEnglish(node: NewExpression | CallExpression): boolean {

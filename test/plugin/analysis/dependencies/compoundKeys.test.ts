@@ -122,9 +122,9 @@ describe("compoundOf", () => {
     ],
     [
       ["string", "bigint"],
-      ["type", "type"],
+      [undefined, "type"],
     ],
-  ])("classifies JSON segments by the types of all segments: %j", (types, reasons) => {
+  ])("classifies each JSON segment by its own type: %j", (types, reasons) => {
     const json = pure("JSON.stringify", [pure("array", [column("c0"), column("c1")])]);
     expect(compoundOf(handlerOf(types), json)?.segments.map(({ reason }) => reason)).toEqual(reasons);
   });

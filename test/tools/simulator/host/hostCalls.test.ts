@@ -1,3 +1,4 @@
+import { Logger } from "@nestjs/common";
 import { spawnSync } from "node:child_process";
 import { randomBytes, randomInt } from "node:crypto";
 import { lookup } from "node:dns";
@@ -67,6 +68,16 @@ it.each(CALLS)("rejects %s by name, even if the error is caught", (call, use) =>
     }
   };
   expect(() => withoutHostCalls(hidden)).toThrow(`${call} was called by a handler`);
+});
+
+it("skips the calls of a NestJS logger that the runtime has not wrapped, and only during a simulation", () => {
+  const log = jest.fn(() => Date.now());
+  Logger.overrideLogger({ log, warn: log, error: log });
+  withHostTraps(() => {
+    withoutHostCalls(() => new Logger("Rooms").log("constructed"));
+    new Logger("Rooms").log("outside");
+  });
+  expect(log.mock.calls).toEqual([["outside", "Rooms"]]);
 });
 
 const HARMLESS = CALLS.filter(([call]) =>

@@ -5,3 +5,14 @@
 export function lookUp<T>(record: { readonly [name: string]: T } | undefined, name: string): T | undefined {
   return record !== undefined && Object.hasOwn(record, name) ? record[name] : undefined;
 }
+
+/** Returns the value of a key in a map, after storing the result of `make` if there is none. */
+export function cached<K, V>(
+  known: { get(key: K): V | undefined; set(key: K, value: V): unknown },
+  key: K,
+  make: () => V,
+): V {
+  const found = known.get(key) ?? make();
+  known.set(key, found);
+  return found;
+}

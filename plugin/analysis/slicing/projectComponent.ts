@@ -8,6 +8,7 @@
  */
 import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
 import type { Access, Condition, Effect, HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
+import { cached } from "../../model/lookUp.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise, termsWithin, type Cell, type Term, mapSubterms } from "../../model/term.ts";
@@ -187,7 +188,7 @@ function forwardedView(
   // A read is identified by the object identity of its cell, so each cell must have exactly one translation.
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
-  const cell = (one: Cell): Cell => memo(cells, one, () => mapCell(one, term));
+  const cell = (one: Cell): Cell => cached(cells, one, () => mapCell(one, term));
   const term = memoise((one): Term => {
     const carried = columns.find(({ term: value }) =>
       value.kind === "read" && one.kind === "read" ? value.cell === one.cell : value === one,
@@ -208,7 +209,7 @@ function forwardedView(
     term,
     cell,
     access: (one) =>
-      memo(accesses, one, () => {
+      cached(accesses, one, () => {
         const translated = cell(one.cell);
         return translated === one.cell ? one : { ...one, cell: translated };
       }),
@@ -224,12 +225,6 @@ function element(loop: number): Term {
 function nodeOf({ region }: PlacedSlice["slice"], name: string): Term {
   const term = region.uses.find((use) => use.name === name)?.term;
   return term?.kind === "element" ? element(term.loop) : forwardedTerm(name, 0);
-}
-
-function memo<T>(known: Map<T, T>, key: T, make: () => T): T {
-  const found = known.get(key) ?? make();
-  known.set(key, found);
-  return found;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Type queries for the values that a forward may carry. They dominate the editor's time, so every result is cached. */
 import { ts } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 
 /** A type without a name in scope is printed as an import, or else by its structure. */
 export const FORMAT: ts.TypeFormatFlags = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType;
@@ -117,10 +118,4 @@ function isRecord(type: ts.Type): boolean {
 function isBuiltIn(declaration: ts.Node): boolean {
   const file = declaration.getSourceFile();
   return file.isDeclarationFile && !ts.isExternalModule(file);
-}
-
-function cached<K, V>(known: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, make: () => V): V {
-  const found = known.get(key) ?? make();
-  known.set(key, found);
-  return found;
 }

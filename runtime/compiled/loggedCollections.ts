@@ -167,7 +167,8 @@ class LoggedArray {
   /** Returns the change for replacing up to `count` elements, unless nothing would change. */
   private splicing(start: number, count: number, inserted: readonly unknown[]): Change | undefined {
     const { array, tracker } = this;
-    if (inserted.length > MAX_SPREAD) leave(tracker);
+    // Beyond the greatest length, the engine throws only after it has stored the elements.
+    if (inserted.length > MAX_SPREAD || array.length + inserted.length > MAX_LENGTH) leave(tracker);
     for (const element of inserted) tracker.noteStored(element);
     const removed = count === 0 ? NO_ELEMENTS : array.slice(start, start + count);
     if (removed.length + inserted.length === 0) return undefined;
@@ -180,6 +181,7 @@ class LoggedArray {
 
 /** Arguments that are spread again take twice as much of the stack. */
 const MAX_SPREAD = 2 ** 14;
+const MAX_LENGTH = 2 ** 32 - 1;
 const NO_ELEMENTS: readonly unknown[] = [];
 
 /** Saves all elements, but reports only those that differ, so that a log record does not repeat the whole array. */

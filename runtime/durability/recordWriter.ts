@@ -310,18 +310,18 @@ export class RecordWriter implements ChangeListener {
     map.forEach((value, key) => this.#pair(key, value));
   }
 
-  /** Omits holes, because one assignment can create billions of them. */
+  /** Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`. */
   #array(array: readonly unknown[]): void {
     if (array === lastRead.batch) return this.#batch(array.length);
     let dense = 0;
     while (dense < array.length && dense in array) dense++;
-    if (dense === array.length) {
+    if (dense === array.length && Object.values(array).length === dense) {
       items.value(CONTAINER.array);
       items.array(array.length);
       for (const element of array) this.#value(element);
       return;
     }
-    const indexes = Object.keys(array).map(Number).filter(Number.isInteger);
+    const indexes = Object.keys(array).flatMap((name) => (String(Number(name)) === name ? [Number(name)] : []));
     items.value(CONTAINER.sparse);
     items.array(1 + 2 * indexes.length);
     items.value(array.length);

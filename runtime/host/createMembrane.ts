@@ -15,6 +15,7 @@ import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import { describeDurableClasses, describeForget } from "../../decorators/markers.ts";
 import { guardAliases } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
+import { OverlappingBytes } from "../durability/overlappingBytes.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
 import { inspectState } from "./inspectState.ts";
@@ -82,11 +83,13 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);
   const held = new HeldState(tracker);
+  const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
   if (options.continuations !== undefined) options.continuations.held = held;
   return {
     ...membrane,
     rollback: () => {
       held.close();
+      overlaps?.rollback();
       membrane.rollback();
     },
     conclude: () => {
@@ -96,6 +99,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
         forgetEntries(forgets, instance, tracker);
         held.close();
       }
+      overlaps?.check();
       guard?.conclude(tracker);
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),

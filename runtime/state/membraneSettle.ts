@@ -38,28 +38,28 @@ function settleOne(container: object, state: Settler, pending: object[]): void {
   if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return;
   // A cycle may have led to the instance, and anchored it, since it was stored.
   if (VIEWED in container || isBound(container)) return;
-  let hasViewAsKey = false;
   if (container instanceof Map) {
     for (const [key, value] of container as Map<CellStep, unknown>) {
-      hasViewAsKey ||= !Object.is(keyOf(key), key);
       const raw = settleValue(value, container, key, state, pending);
       if (raw !== undefined) container.set(key, raw);
     }
+    settleKeys(container);
   } else if (container instanceof Set) {
-    for (const member of container) {
-      hasViewAsKey ||= !Object.is(keyOf(member), member);
-      if (isObject(member)) pending.push(member);
-    }
+    for (const member of container) if (isObject(member)) pending.push(member);
+    settleKeys(container);
   } else {
     for (const key of Object.keys(container)) {
       const raw = settleValue((container as Record<string, unknown>)[key], container, key, state, pending);
       if (raw !== undefined) Reflect.set(container, key, raw);
     }
   }
-  if (hasViewAsKey) settleKeys(container as Map<unknown, unknown> | Set<unknown>);
 }
 
-function settleKeys(collection: Map<unknown, unknown> | Set<unknown>): void {
+/** Replaces the views among the keys of a collection with their raw containers. */
+export function settleKeys(collection: Map<unknown, unknown> | Set<unknown>): void {
+  let hasView = false;
+  for (const key of collection.keys()) hasView ||= !Object.is(keyOf(key), key);
+  if (!hasView) return;
   const entries = [...collection.entries()];
   collection.clear();
   for (const [key, value] of entries) {

@@ -9,7 +9,7 @@ import type { WatchedState } from "./forgetting.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
 import { pathsTo, replaceIn, type Holder } from "./membranePaths.ts";
-import { settle } from "./membraneSettle.ts";
+import { settle, settleKeys } from "./membraneSettle.ts";
 import {
   isImmutable,
   isPlainRecord,
@@ -23,7 +23,7 @@ import {
 import { OpenRecords } from "./openRecords.ts";
 import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObserver.ts";
 import { TrackedArray } from "./trackedArray.ts";
-import type { TrackedCollection } from "./trackedCollection.ts";
+import type { RawCollection, TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
@@ -341,6 +341,8 @@ export class StateTracker implements WatchedState {
     if (isConsole(value)) return value;
     if (isDate(value)) return freezeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
+    // The commit does not settle what lies inside a frozen container or a key.
+    if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
     switch (kind) {
       case "map":
         return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));

@@ -32,15 +32,26 @@ export function walkReferences(
  */
 export function shareContainers(roots: Iterable<unknown>, isHeld: (value: object) => boolean = () => false): boolean {
   const owners = new Map<object, number>();
+  /** The frozen objects that several roots hold, and that hold nothing mutable. No further root searches them. */
+  const constants = new Set<object>();
   let isShared = false;
   for (const [owner, root] of [...roots].entries()) {
     const visit = (value: object): void => {
-      isShared ||= isHeld(value) || (owners.get(value) ?? owner) !== owner;
-      if (!isShared && isMutable(value)) owners.set(value, owner);
+      isShared ||= isHeld(value);
+      if (isShared || constants.has(value)) return;
+      if ((owners.get(value) ?? owner) === owner) owners.set(value, owner);
+      else if (reachesMutable(value)) isShared = true;
+      else constants.add(value);
     };
-    walkReferences(root, visit, { has: () => isShared });
+    walkReferences(root, visit, { has: (value) => isShared || constants.has(value) });
   }
   return isShared;
+}
+
+function reachesMutable(root: object): boolean {
+  let isFound = false;
+  walkReferences(root, (value) => (isFound ||= isMutable(value)), { has: () => isFound });
+  return isFound;
 }
 
 export function isMutable(value: object): boolean {
@@ -48,7 +59,7 @@ export function isMutable(value: object): boolean {
   return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
 }
 
-function childrenOf(value: object): Iterable<unknown> {
+export function childrenOf(value: object): Iterable<unknown> {
   if (ArrayBuffer.isView(value)) return [];
   if (isLattice(value)) return [contentOf(value)];
   if (value instanceof Map) return [...(value as Map<unknown, unknown>)].flat();

@@ -130,6 +130,11 @@ it.each(
       members: "private readonly clients = peers(() => Client); private ids: readonly string[] = [];",
       body: "from.told({ what: this.ids === this.clients.ids }); this.ids = m.n === 0 ? [] : this.clients.ids;",
     },
+    "objects as the members of a Set inside a frozen record": {
+      members: "private frozen: { readonly seen: Set<unknown> } = { seen: new Set() };",
+      body: `from.told({ what: this.frozen.seen.has(this.list) });
+        this.frozen = Object.freeze({ seen: new Set<unknown>([this.list]) });`,
+    },
     "an error that the handler catches": {
       body: "try { this.list.push(m.n); if (m.n > 1) throw new Error(); } catch { this.list.pop(); this.n++; }",
     },

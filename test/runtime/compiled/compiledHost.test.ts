@@ -321,6 +321,57 @@ describe("an object that an activation stores in two fields", () => {
   });
 });
 
+it("does not search a frozen value again for each new entry that holds it", () => {
+  let searches = 0;
+  const rows = new Proxy(Object.freeze([1]), { ownKeys: (target) => (searches++, Reflect.ownKeys(target)) });
+  @Role()
+  class Fanout {
+    @Durable() private readonly sizes: number[] = [];
+    private readonly inboxes: { readonly rows: readonly number[] }[] = [];
+
+    @On() run(): void {
+      for (let n = 0; n < 100; n++) this.inboxes.push({ rows });
+      this.sizes.push(this.inboxes.length);
+    }
+  }
+  hostOf(Fanout, []).deliver("run");
+  // The commit tests once for each entry whether the value is frozen.
+  expect(searches).toBeLessThan(120);
+});
+
+it.each([true, false])("recovers the numbers of a new array that are no indices (compiled: %s)", (isCompiled) => {
+  @Role()
+  class Table {
+    @Durable() row: number[] = [];
+
+    @On() run(): void {
+      const row = [0];
+      for (const at of [-1, 0.5]) property(row as never, at as never).value = 7;
+      this.row = row;
+    }
+  }
+  if (isCompiled) markComponent(Table, {});
+  const records: Uint8Array[] = [];
+  hostOf(Table, [], storingIn(records)).deliver("run");
+  expect({ ...(replayFields(records).get("row") as object) }).toEqual({ 0: 0, "-1": 7, 0.5: 7 });
+});
+
+it("leaves nothing of a push beyond the greatest length of an array", () => {
+  @Role()
+  class Full {
+    readonly list = new Array<number>(2 ** 32 - 1);
+
+    @On() run(): void {
+      (collection(this.list) as number[]).push(1);
+    }
+  }
+  markComponent(Full, {});
+  const { host, deliver } = hostOf(Full, []);
+  expect(host.isCompiled).toBe(true);
+  expect(() => deliver("run")).toThrow();
+  expect(Object.keys(host.describe().fields[0]?.value as object)).toEqual([]);
+});
+
 it("keeps few keys of the insertions that it has rolled back, and still restores the order", () => {
   const members = new Set([-3, -2, -1]);
   const logged = (): Set<number> => collection(members) as Set<number>;

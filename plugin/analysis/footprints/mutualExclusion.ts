@@ -25,7 +25,7 @@ export function isSameCondition(a: Condition, b: Condition): boolean {
 }
 
 /** Compares terms, and identifies each read by the object identity of its cell. */
-function isSameValue(a: Term, b: Term): boolean {
+export function isSameValue(a: Term, b: Term): boolean {
   if (a.kind === "read" && b.kind === "read") return a.cell === b.cell;
   if (a.kind !== "pure" || b.kind !== "pure") return a === b || sameTerm(a, b);
   return (

@@ -67,7 +67,9 @@ function operandsOf(component: ComponentView, effect: Effect): readonly Operand[
   switch (effect.kind) {
     case "write": {
       const update = component.writes.find((write) => write.effect === effect)?.update;
-      const candidates = update?.kind === "max" && effect.value !== undefined ? withoutReads(effect.value) : [];
+      const written = update?.kind === "max" && effect.value !== undefined ? [effect.value] : [];
+      // A lattice receives only the candidate, whereas an assignment also reads the maximum so far.
+      const candidates = effect.operation === "max" ? written : written.flatMap(withoutReads);
       return [
         ...effect.cell.keys.map((term): Operand => ({ in: "key", term })),
         ...candidates.map((term): Operand => ({ in: "value", term: simplify(term) })),

@@ -91,10 +91,10 @@ export function mayChange(component: ComponentView, write: ClassifiedWrite, test
       return sameLocation(at, [...here, "*"]) || isCreatedWith([...here, "*"]);
     case "value":
       // Writing an enclosing object also sets the values inside it.
-      return at.length <= here.length && at.every((part, i) => part === here[i]);
+      return isInside(here, at);
     case "entries":
     case "order":
-      return here.every((part, i) => at[i] === undefined || part === at[i]);
+      return isInside(here, at) || isInside(at, here);
   }
 }
 
@@ -131,6 +131,34 @@ export function isTestedAt(tested: readonly Term[], written: readonly Term[], co
     const other = written[i];
     return other === undefined || sameTerm(key, other) || coversAll(key);
   });
+}
+
+/**
+ * Tests whether a guard of a handler is one of `others`. The same test before and after a write that may change its result
+ * is two guards.
+ */
+export function isSharedGuard(
+  component: ComponentView,
+  handler: HandlerView,
+  guard: Guard,
+  others: readonly Guard[],
+): boolean {
+  const changesBefore = ({ formula }: Guard): string =>
+    cellsTested(formula, component.monotoneState.meaning)
+      .map((cell) => {
+        const seen = handler.after(cell.observed ?? cell);
+        return component.writes.filter(
+          (write) =>
+            write.handler === handler &&
+            write.effect.id < seen &&
+            write.effect.cell.field === cell.field &&
+            (write.update.kind === "delete" || mayChange(component, write, cell)),
+        ).length;
+      })
+      .join();
+  return others.some(
+    (one) => one === guard || (one.name === guard.name && changesBefore(one) === changesBefore(guard)),
+  );
 }
 
 /** Returns the guards of an effect as written, including those that write classification absorbs into a join. */

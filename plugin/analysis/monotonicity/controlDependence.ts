@@ -9,7 +9,7 @@ import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { absentCell, findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
-import { isOfKey, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
+import { isOfKey, nameBy, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { exactSize, isMonotoneGuard, type MonotoneState, cellsTested } from "./monotoneGuards.ts";
 import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
@@ -51,7 +51,7 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
       if (mark === undefined) {
         if (!isWrite(item) || !isDead(component, item, absent)) return done(notMonotone(item, guard));
         filters.push(guard);
-      } else if (once === undefined && isMarkFor(mark, item, withoutTestOf(guards, absent), absent.keys)) {
+      } else if (once === undefined && isMarkFor(component, mark, item, withoutTestOf(guards, absent), absent.keys)) {
         once = { keys: absent.keys, mark };
       } else skipped.push({ guard, cell: absent, mark });
     }
@@ -78,9 +78,10 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
       ) &&
       guards.every((one) => impliedBy([one], writtenGuards(mark)) || isOfElement(one));
     if (!isRepeated) return done(notMonotone(item, guard));
-    // Each size of the element's own set is seen once. A new element need not change the size of any other.
+    // Each size of the element's own set is seen once after an addition. A new element need not change the size of any other.
     const set = { field: cell.field, keys: cell.keys.slice(0, -1) };
-    once ??= exact.length > 0 && tested.every((one) => isSamePlace(one, set)) ? { keys: set.keys, mark } : undefined;
+    const isNewSize = (one: Cell): boolean => isSamePlace(one, set) && mark.effect.id < item.handler.after(one);
+    once ??= exact.length > 0 && tested.every(isNewSize) ? { keys: set.keys, mark } : undefined;
     const keys = once?.keys;
     if (
       keys === undefined ||
@@ -185,13 +186,16 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
     const at = size ? [...locationOf(role, one), "*"] : locationOf(role, one);
     return isDeletion ? isInside(at, here) || isInside(here, at) : sameLocation(at, here);
   };
+  const write = component.writes.find(({ effect }) => effect === item.effect);
   return component.handlers.every(({ effects }) =>
     effects.every((view) => {
       const own = isWrite(view) ? [view.effect.cell] : [];
       const tested = cellsTouched(component, view);
       const found = [
         ...own.filter((one) => touches(one, false)),
-        ...tested.filter((one) => touches(one, one.aspect === "size")),
+        ...tested.filter(
+          (one) => touches(one, one.aspect === "size") || (write !== undefined && mayChange(component, write, one)),
+        ),
         ...tested.filter(
           (one) => (one.aspect === "order" || one.aspect === "entries") && isInside(here, locationOf(role, one)),
         ),
@@ -208,7 +212,15 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
             sameLocation(locationOf(role, absent), locationOf(role, cell)) &&
             absent.keys.every((key, i) => {
               const other = one.keys[positions[i] ?? -1];
-              return other !== undefined && isOfKey(known(view.handler.handler), key, [other], view.effect.iterations);
+              const [marked, at] = [cell.keys[i], written.keys[positions[i] ?? -1]];
+              // Both accesses must derive the tombstone from their key in the same way.
+              return (
+                other !== undefined &&
+                marked !== undefined &&
+                at !== undefined &&
+                isOfKey(known(view.handler.handler), key, [other], view.effect.iterations) &&
+                nameBy(view.handler.handler, key, [other]) === nameBy(item.handler.handler, marked, [at])
+              );
             })
           );
         }),

@@ -118,8 +118,9 @@ export function countOf(
       write.handler === item.handler &&
       isSamePlace(write.effect.cell, cell) &&
       isCountOfOne(write) &&
+      write.effect.id < item.handler.after(cell) &&
       impliedBy(write.guards, item.guards) &&
-      isMarkFor(write, item, others, cell.keys),
+      isMarkFor(component, write, item, others, cell.keys),
   );
   return mark === undefined ? undefined : { keys: cell.keys, mark };
 }

@@ -7,10 +7,10 @@ import { cellsRead, sameTerm, subterms, type Cell, type Term } from "../../model
 import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
-import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt } from "./terms/locations.ts";
+import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt, valuesAt } from "./terms/locations.ts";
 import { defaultsIn, isStoredValue } from "./maximum.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
-import { bindKeys, isOfKey, nameAssumptions } from "./keyDetermined.ts";
+import { isOfKey, nameAssumptions, nameBy } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 import { typeAt, writtenMaximum } from "./writtenMaximum.ts";
@@ -130,10 +130,10 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
       (inheritsEntries(role, location) || initiallyPresent(role, location).some((one) => !sameTerm(one, value)));
     // A copy of a list has the term of the original, so only a write inside it reveals that it is a container.
     const isChangedInside = hasNestedWrites(role, cell);
-    if (!isContainerTerm(value) && !isChangedInside) return is({ kind: "value", value, replacesInitial }, guards);
-    if (ifAbsent) return is({ kind: "create", value }, guards);
-    // Replacing a container discards its contents, so a threshold on them could become false.
-    if (replacesInitial || isChangedInside) return noJoin("overwrites");
+    if (ifAbsent && (isContainerTerm(value) || isChangedInside)) return is({ kind: "create", value }, guards);
+    // Replacing anything but a scalar discards its contents, so a threshold on them could become false.
+    const mayHaveContents = replacesInitial || isChangedInside || isWrittenWithEnclosing(role, cell);
+    if (shape?.kind !== "scalar" && !ifAbsent && mayHaveContents) return noJoin("overwrites");
     return is({ kind: "value", value, replacesInitial }, guards);
   }
 }
@@ -246,6 +246,16 @@ function hasNestedWrites(role: Role, cell: Cell): boolean {
   });
 }
 
+/** Tests whether the write of an enclosing object may give the cell a value. */
+function isWrittenWithEnclosing(role: Role, cell: Cell): boolean {
+  const here = locationOf(role, cell);
+  return writesOf(role).some(({ effect }) => {
+    const at = locationOf(role, effect.cell);
+    if (at.length >= here.length || !isInside(here, at)) return false;
+    return !valuesAt(effect.value && simplify(effect.value), here.slice(at.length)).every(isUndefined);
+  });
+}
+
 function otherWrite(role: Role, effect: WriteEffect): OrderBlocker["other"] {
   const here = locationOf(role, effect.cell);
   const others = writesOf(role).filter((one) => one.effect !== effect);
@@ -283,11 +293,10 @@ export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): r
 
 function nameUpdate({ update, effect, handler }: ClassifiedWrite): string | undefined {
   const { keys } = effect.cell;
-  const bindings = bindKeys(handler.handler, keys).filter(({ term }) => term.kind !== "literal");
   switch (update.kind) {
     case "create":
     case "value":
-      return `value ${nameTerm(update.value, bindings)}${nameAssumptions(handler.handler, [update.value], [keys])}`;
+      return `value ${nameBy(handler.handler, update.value, keys)}${nameAssumptions(handler.handler, [update.value], [keys])}`;
     case "max":
       return `maximum of ${update.of}`;
     case "count":

@@ -81,6 +81,14 @@ export function bindKeys(handler: Handler, keys: readonly Term[]): readonly Bind
   return bindings;
 }
 
+/** Names a term as a function of the keys, so that it is comparable across handlers. */
+export function nameBy(handler: Handler, term: Term, keys: readonly Term[]): string {
+  return nameTerm(
+    term,
+    bindKeys(handler, keys).filter((binding) => binding.term.kind !== "literal"),
+  );
+}
+
 /** Returns the handler as if nothing were known about its messages. */
 export function withoutAssumptions(handler: Handler): Handler {
   return { ...withoutIdentity(handler), determines: [] };

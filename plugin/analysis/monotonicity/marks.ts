@@ -3,13 +3,13 @@
  * once.
  */
 import { type Cell, type Term, termsWithin } from "../../model/term.ts";
-import { writtenGuards, type ComponentView } from "./component.ts";
+import { isSharedGuard, writtenGuards, type ComponentView } from "./component.ts";
 import { termsIn, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
 import { isOfKey } from "./keyDetermined.ts";
-import { impliedBy, type EffectView, type Guard } from "./views.ts";
+import { type EffectView, type Guard } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isMember } from "./terms/ranges.ts";
 
@@ -41,7 +41,7 @@ export function isMarking(write: ClassifiedWrite): boolean {
   });
 }
 
-/** Finds another write of the same activation that makes `cell` present whenever the effect happens. */
+/** Finds another write of the same activation that makes `cell` present after its test, whenever the effect happens. */
 export function findMark(component: ComponentView, item: EffectView, cell: Cell): ClassifiedWrite | undefined {
   return component.writes.find(
     ({ handler, effect, update, guards }) =>
@@ -49,7 +49,8 @@ export function findMark(component: ComponentView, item: EffectView, cell: Cell)
       effect !== item.effect &&
       ["element", "value", "create"].includes(update.kind) &&
       isSamePlace(effect.cell, cell) &&
-      impliedBy(guards, item.guards) &&
+      handler.after(cell) <= effect.id &&
+      guards.every((guard) => isSharedGuard(component, handler, guard, item.guards)) &&
       !isOutdated(handler, cell, effect),
   );
 }
@@ -59,6 +60,7 @@ export function findMark(component: ComponentView, item: EffectView, cell: Cell)
  * or loop that the mark does not share must be a function of the keys.
  */
 export function isMarkFor(
+  component: ComponentView,
   mark: ClassifiedWrite,
   item: EffectView,
   others: readonly Guard[],
@@ -78,7 +80,7 @@ export function isMarkFor(
     !isPerMember &&
     loops.every(({ term }) => isOfMark(term)) &&
     others
-      .filter(({ name }) => !mark.guards.some((guard) => guard.name === name))
+      .filter((guard) => !isSharedGuard(component, item.handler, guard, mark.guards))
       .every(({ formula, readsState: isState }) => !isState && termsIn(formula).every(isOfMark))
   );
 }

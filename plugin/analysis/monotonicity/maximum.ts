@@ -17,6 +17,8 @@ export interface Component {
   readonly isOptional?: boolean;
   /** The value may be null, which a test for undefined treats as present. */
   readonly orNull?: boolean;
+  /** The number of keys of the written cell. An entry with fewer keys may exist while the value is missing. */
+  readonly depth?: number;
 }
 
 type Value = number | undefined;
@@ -29,6 +31,8 @@ interface Assignment {
    * Forces the result of ordering comparisons with a missing value. By default they behave as they do for undefined.
    */
   readonly whenMissing?: boolean;
+  /** The entries around the written cell exist, although the value is missing. */
+  readonly isEnclosed?: boolean;
 }
 
 const MAX_COMPONENTS = 3;
@@ -63,7 +67,7 @@ export function findMaximum(components: readonly Component[], tests: readonly Fo
   if (order === undefined) return undefined;
   const stored = components.map(() => undefined);
   const begin = (
-    more: Pick<Assignment, "whenMissing">,
+    more: Pick<Assignment, "whenMissing" | "isEnclosed">,
   ): readonly { readonly sign: number; readonly isTaken: boolean }[] =>
     vectors.flatMap((defaults) =>
       vectors.map((next) => ({
@@ -72,9 +76,10 @@ export function findMaximum(components: readonly Component[], tests: readonly Fo
       })),
     );
   const starts = begin({});
-  const isUnclear = [true, false].some((whenMissing) =>
-    begin({ whenMissing }).some(({ isTaken }, i) => isTaken !== starts[i]?.isTaken),
-  );
+  const dependsOn = (more: Parameters<typeof begin>[0]): boolean =>
+    begin(more).some(({ isTaken }, i) => isTaken !== starts[i]?.isTaken);
+  if (dependsOn({ isEnclosed: true })) return undefined;
+  const isUnclear = [true, false].some((whenMissing) => dependsOn({ whenMissing }));
   if (isUnclear && components.some(({ isOptional }) => isOptional === true)) return undefined;
   if (starts.every(({ isTaken }) => isTaken)) return { order, first: "anything" };
   if (!starts.some(({ isTaken }) => isTaken)) return { order, first: "nothing" };
@@ -122,10 +127,12 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
     case "present": {
       const [stored] = assignment.stored;
       // The test may concern a component or an object that encloses it.
-      const isOurs = components.some(({ stored: { field, keys } }) => {
+      const own = components.find(({ stored: { field, keys } }) => {
         return field === test.cell.field && sameKeys(keys.slice(0, test.cell.keys.length), test.cell.keys);
       });
-      return isOurs ? (stored !== undefined) !== test.negated : undefined;
+      if (own === undefined) return undefined;
+      const isAround = test.cell.keys.length < (own.depth ?? 0);
+      return (stored !== undefined || (isAround && assignment.isEnclosed === true)) !== test.negated;
     }
     case "compare": {
       const left = valueOf(test.left, components, assignment);

@@ -1,9 +1,17 @@
 /** Derives from a component's writes which of its values are monotone. */
 import type { Role } from "../../model/protocol.ts";
-import type { Cell } from "../../model/term.ts";
+import type { Cell, Term } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
-import { isInside, isOptional, locationOf, valuesAt, sameLocation, shapeAt } from "./terms/locations.ts";
+import {
+  initiallyPresent,
+  isInside,
+  isOptional,
+  locationOf,
+  valuesAt,
+  sameLocation,
+  shapeAt,
+} from "./terms/locations.ts";
 import type { MonotoneState } from "./monotoneGuards.ts";
 
 export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
@@ -34,15 +42,18 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
   };
 }
 
-/** Tests whether a counter starts at zero or above in every object that is created around it. */
+/** Tests whether a counter starts at zero or above, in the initial state and in every object that is created around it. */
 function startsNonNegative(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
   const here = locationOf(role, cell);
-  return writes.every(({ effect, update }) => {
-    const at = locationOf(role, effect.cell);
-    if ((update.kind !== "create" && update.kind !== "value") || update.value.kind !== "record") return true;
-    if (at.length >= here.length || !isInside(here, at)) return true;
-    return valuesAt(update.value, here.slice(at.length)).every(
-      (part) => part?.kind === "literal" && typeof part.value === "number" && part.value >= 0,
-    );
-  });
+  const isCount = (start: Term | undefined): boolean =>
+    start?.kind === "literal" && typeof start.value === "number" && start.value >= 0;
+  return (
+    initiallyPresent(role, here).every(isCount) &&
+    writes.every(({ effect, update }) => {
+      const at = locationOf(role, effect.cell);
+      if ((update.kind !== "create" && update.kind !== "value") || update.value.kind !== "record") return true;
+      if (at.length >= here.length || !isInside(here, at)) return true;
+      return valuesAt(update.value, here.slice(at.length)).every(isCount);
+    })
+  );
 }

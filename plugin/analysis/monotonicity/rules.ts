@@ -30,19 +30,39 @@ export function cellsOfRule({ monotoneState }: ComponentView, { control }: Rule)
  * location. The variables of the loops around the effect follow, numbered from the innermost.
  */
 function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
-  const cells = cellsOfRule(component, rule).toSorted((a, b) => {
-    const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
-    return (left ?? "") < (right ?? "") ? -1 : 1;
-  });
-  const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
-  const distinct = keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
   return (rule.effect.loops ?? []).reduce(
     (known, { variable }, i, all) => [
       ...known,
       { term: variable, name: `loop${String(all.length - i)}(${nameTerm(variable.of, known)})` },
     ],
-    bindKeys(rule.handler.handler, distinct).filter(({ term }) => !isFixed(term)),
+    bindKeys(rule.handler.handler, distinctKeysOf(component, rule)).filter(({ term }) => !isFixed(term)),
   );
+}
+
+/** Lists the keys that vary between activations, in canonical order. */
+function distinctKeysOf(component: ComponentView, rule: Rule): readonly Term[] {
+  const cells = cellsOfRule(component, rule).toSorted((a, b) => {
+    const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
+    return (left ?? "") < (right ?? "") ? -1 : 1;
+  });
+  const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
+  return keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
+}
+
+/**
+ * Names each key that is a function of the others. The bindings hide that function, but `done[k + 1]` and `done[k - 1]` belong
+ * to different rules about `k`.
+ */
+function nameDerivedKeys(component: ComponentView, rule: Rule): readonly string[] {
+  const { handler } = rule.handler;
+  const keys = distinctKeysOf(component, rule);
+  return keys.map((key) => {
+    const others = keys.filter((other) => other !== key);
+    // A loop variable takes every value, unless it is a segment of another key.
+    const isFree = key.kind === "element" && !bindKeys(handler, others).some(({ term }) => sameTerm(term, key));
+    const loops = bindingsOf(component, rule).filter(({ term }) => term.kind === "element" && isFixed(term));
+    return !isFree && isOfKey(handler, key, others) ? nameTerm(key, [...bindKeys(handler, others), ...loops]) : "";
+  });
 }
 
 /** A canonical form of a rule, comparable across handlers. */
@@ -80,8 +100,11 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
   const repeats = (effect.loops ?? [])
     .filter(({ variable }) => !shared.some((loop) => sameTerm(loop.variable, variable)))
     .map(({ variable }) => nameTerm(variable, bindings));
+  const derived = nameDerivedKeys(component, rule).flatMap((name, i) =>
+    name === "" ? [] : [` key${String(i)}=${name}`],
+  );
   return {
-    effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${assumed}`,
+    effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${derived.join("")}${assumed}`,
     conditions: conditions.map(({ formula, ofLoop }) => `${ofLoop ? "turn of " : ""}${nameFormula(formula, bindings)}`),
     facts: put.map((write) => nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings)),
   };
@@ -159,7 +182,9 @@ function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, 
     isTestedAt(keys, write.effect.cell.keys, isInLoop ? () => false : isRanging);
   if (matching.length > 0)
     return matching.every((cell) => covers(cell) && write.handler.after(cell.observed ?? cell) > write.effect.id);
+  // The write may complete the conditions for all keys that it does not determine, but the rule runs for only one of them.
   return (
+    keysOf(component, rule).every((key) => isOfKey(rule.handler.handler, key, write.effect.cell.keys)) &&
     impliedBy(write.guards, writtenGuards(rule)) &&
     nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings) === tested
   );
@@ -220,12 +245,18 @@ export function findConflictingMarks(
     used.some((mark) =>
       sameLocation(locationOf(component.role, mark.effect.cell), locationOf(component.role, write.effect.cell)),
     );
+  // An increment that guards nothing is refused as an untested write.
+  const isCounting = (write: ClassifiedWrite): boolean =>
+    write.update.kind === "count" && rules.some(({ control }) => control.once?.mark === write && !control.blocker);
   const marks = component.writes.filter(
-    (write) => ["element", "value", "create"].includes(write.update.kind) && isMarked(write),
+    (write) => (["element", "value", "create"].includes(write.update.kind) && isMarked(write)) || isCounting(write),
   );
   const group = (mark: ClassifiedWrite): readonly RuleName[] =>
     rules
-      .filter(({ effect, control }) => effect === mark.effect || control.once?.mark.effect === mark.effect)
+      .filter(({ effect, control }) =>
+        // An increment has several spellings, which `findConflicts` compares.
+        effect === mark.effect ? mark.update.kind !== "count" : control.once?.mark.effect === mark.effect,
+      )
       .map((rule) => nameRule(component, rule));
   const agree = (a: ClassifiedWrite, b: ClassifiedWrite): boolean => {
     const [left, right] = [group(a), group(b)];

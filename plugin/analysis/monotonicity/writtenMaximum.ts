@@ -1,7 +1,8 @@
 /** Recognises writes that keep a maximum, through a preceding test or `Math.max`. */
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, type Primitive, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./terms/formula.ts";
+import { isOutdated } from "./isOutdated.ts";
 import { mayBeIncomparable } from "./mayBeIncomparable.ts";
 import { isOfType } from "./terms/isOfType.ts";
 import { leavesOf, type Leaf } from "./terms/leaves.ts";
@@ -69,9 +70,19 @@ export function writtenMaximum(
   const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
   const parts = group
     .flat()
-    .map((part) => ({ ...part, isOptional: isOptional(role, part.stored), orNull: mayBeNull(role, part.stored) }));
+    .map((part) => ({
+      ...part,
+      depth: cell.keys.length,
+      isOptional: isOptional(role, part.stored),
+      orNull: mayBeNull(role, part.stored),
+    }));
   if (own.length === 0 || !parts.every((part) => isOrdered(role, view, part))) return undefined;
   if (parts.length > 1 && !belongTogether(role, parts)) return undefined;
+  // An entry that was absent may since have been created with a value in it.
+  const isStale = (read: Cell): boolean =>
+    isSamePlace(read, { field: cell.field, keys: cell.keys.slice(0, read.keys.length) }) &&
+    isOutdated(view.handler, cell, view.effect, read);
+  if (tested.flatMap(cellsRead).some(isStale)) return undefined;
   const maximum = findMaximum(parts, formulas);
   if (maximum === undefined) return undefined;
   const ordered = maximum.order.flatMap((i) => parts[i] ?? []);

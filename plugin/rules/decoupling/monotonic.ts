@@ -37,6 +37,11 @@
  * reply to the same part of its key. A test of an entry's value is a test of its presence only if the entry cannot hold null or
  * undefined. An exact threshold must not match the initial value, which would race with the first update.
  *
+ * Rules of two handlers are the same only if their keys are the same functions of each other, and the same holds for an entry and
+ * its tombstone. A handler may omit the test of an entry that it has just written only if that entry determines the rule's keys. A
+ * test is repeated by a later one only if no write between them can change it, and a mark is set after its test. A lattice takes no
+ * candidate from the state. Only a scalar may be replaced, because a size or a member of anything else could then disappear.
+ *
  * A handler may return early for an element that is already in a set, if the element determines the cells that it tests. The
  * activation that added the element tested the same conditions, and so did every later write that could make them true, so the
  * skipped code would have had no effect. The early return replaces a mark only for an exact threshold on the size of that set.

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { CONDITIONS, ONCE } from "./conditions.ts";
 import { FIELDS } from "./state.ts";
+import { TOPICS, type Topic } from "./topics.ts";
 import { WRITES } from "./writes.ts";
 
 export interface GeneratedComponent {
@@ -13,15 +14,16 @@ export interface GeneratedComponent {
 
 /** Generates a component that focuses on one or two fields, because independent statements would rarely interact. */
 export function arbitraryComponent(): fc.Arbitrary<GeneratedComponent> {
-  return fc
-    .shuffledSubarray(Object.keys(FIELDS), { minLength: 1, maxLength: 2 })
-    .chain((fields) => bodiesAbout(fields))
-    .chain((bodies) =>
-      fc.record({
-        bodies: fc.constant(bodies),
-        forwarded: fc.array(fc.boolean(), { minLength: bodies.length, maxLength: bodies.length }),
-      }),
-    );
+  const fields = fc.shuffledSubarray(
+    Object.keys(FIELDS).filter((field) => WRITES.some((write) => uses(write, field))),
+    { minLength: 1, maxLength: 2 },
+  );
+  return fc.oneof(fields.chain(bodiesAbout), fc.constantFrom(...TOPICS).chain(nearTwins)).chain((bodies) =>
+    fc.record({
+      bodies: fc.constant(bodies),
+      forwarded: fc.array(fc.boolean(), { minLength: bodies.length, maxLength: bodies.length }),
+    }),
+  );
 }
 
 function bodiesAbout(fields: readonly string[]): fc.Arbitrary<readonly string[]> {
@@ -30,10 +32,17 @@ function bodiesAbout(fields: readonly string[]): fc.Arbitrary<readonly string[]>
   const writes = (least: number): fc.Arbitrary<readonly string[]> =>
     fc.array(write, { minLength: least, maxLength: 2 });
   const once = fc.oneof(
-    { weight: 3, arbitrary: sendOnce(condition) },
+    {
+      weight: 3,
+      arbitrary: fc
+        .record({ ...partsOfSend(condition), style: fc.constantFrom("&&", "return", "nested") })
+        .map(printSend),
+    },
     { weight: 1, arbitrary: sendToMembers(fields, condition) },
   );
-  const always = fc.tuple(condition, content).map(([guard, sent]) => `if (${guard}) ${send(sent)}`);
+  const always = fc
+    .tuple(condition, content)
+    .map(([guard, sent]) => `if (${guard}) ${send(sent.replace("KEY", "m.id"))}`);
   const several = <T>(one: fc.Arbitrary<T>): fc.Arbitrary<readonly T[]> =>
     fc.array(one, { minLength: 1, maxLength: 3 });
   const allTest = fc
@@ -46,12 +55,13 @@ function bodiesAbout(fields: readonly string[]): fc.Arbitrary<readonly string[]>
 }
 
 function mostlyAbout(fields: readonly string[], all: readonly string[]): fc.Arbitrary<string> {
-  const chosen = all.filter((text) => fields.some((field) => new RegExp(`this\\.${field}\\b`).test(text)));
+  const chosen = all.filter((text) => fields.some((field) => uses(text, field)));
   const any = fc.constantFrom(...all);
   if (chosen.length === 0) return any;
   return fc.oneof({ weight: 14, arbitrary: fc.constantFrom(...chosen) }, { weight: 1, arbitrary: any });
 }
 
+const DERIVED_KEYS = ["`x:${m.id}`", "`y:${m.id}`", "m.id.toUpperCase()"];
 const key = fc.oneof(
   { weight: 8, arbitrary: fc.constant("m.id") },
   {
@@ -62,11 +72,13 @@ const key = fc.oneof(
       "JSON.stringify([m.id, m.client])",
       "`${m.n}/${m.id}`",
       "m.id + m.client",
+      "from.id",
+      ...DERIVED_KEYS,
     ),
   },
 );
 const content = fc.oneof(
-  { weight: 8, arbitrary: fc.constantFrom("m.id", "'x'") },
+  { weight: 8, arbitrary: fc.constantFrom("m.id", "KEY", "'x'") },
   {
     weight: 1,
     arbitrary: fc.constantFrom("m.client", "String(this.names.get(m.id))", "String(this.entries.get(m.id)?.n)"),
@@ -77,28 +89,86 @@ function send(sent: string): string {
   return `this.only.take({ id: ${sent} });`;
 }
 
-/** Generates a fire-once send in one of three equivalent styles. */
-function sendOnce(condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
+/** The parts of a fire-once send. */
+interface OnceSend {
+  readonly conditions: readonly string[];
+  readonly once: (typeof ONCE)[number];
+  readonly key: string;
+  readonly content: string;
+  /** The statement that sends the message `M`. */
+  readonly delivery: string;
+  /** The head of a loop around the test. */
+  readonly loop: string;
+  readonly style: "&&" | "return" | "nested" | "mark first" | "test again";
+}
+
+function partsOfSend(condition: fc.Arbitrary<string>): {
+  readonly [Part in keyof OnceSend]: fc.Arbitrary<OnceSend[Part]>;
+} {
+  return {
+    conditions: fc.array(condition, { maxLength: 2 }),
+    once: fc.constantFrom(...ONCE),
+    key,
+    content,
+    delivery: mostly(
+      "this.only.take(M);",
+      "from.take(M);",
+      "this.only.take(M); this.only.take(M);",
+      "for (const o of this.others) o.take(M);",
+      "for (const _ of this.ids) this.only.take(M);",
+    ),
+    loop: mostly("", "for (const _ of this.nobody)", "for (const peer of this.others)"),
+    style: fc.constantFrom("&&", "return", "nested", "&&", "return", "nested", "mark first", "test again"),
+  };
+}
+
+function printSend({ conditions, once, key, content, delivery, loop, style }: OnceSend): string {
+  const [test = "", set = ""] = once.map((text) => text.replaceAll("K", key));
+  const all = conditions.length === 0 ? "true" : conditions.join(" && ");
+  const message = `{ id: ${content.replace("KEY", key)} }`;
+  const sent = (loop.includes("peer") ? "peer.take(M);" : delivery).replaceAll("M", message);
+  const body = {
+    "&&": `if (${all} && ${test}) { ${set} ${sent} }`,
+    return: `if (!(${all}) || !(${test})) return; ${sent} ${set}`,
+    nested: `if (${test}) { if (${all}) { ${set} ${sent} } }`,
+    "mark first": `if (${all}) { if (${test}) { ${set} } if (${test}) { ${sent} } }`,
+    "test again": `if (${all} && ${test}) { ${set} if (before) { ${sent} } }`,
+  }[style];
+  return loop === "" ? body : `${loop} { ${body} }`;
+}
+
+/**
+ * Generates handlers that write and then run one fire-once send. Some differ from the others in a single part of it, which the
+ * analysis must notice when it compares their rules.
+ */
+function nearTwins(topic: Topic): fc.Arbitrary<readonly string[]> {
+  const condition = fc.constantFrom(...topic.conditions);
+  const writes = fc.constantFrom(...topic.writes);
+  const isKeyed = topic.conditions.some((text) => text.includes("m.id")) || topic.writes.includes("");
+  const parts = {
+    ...partsOfSend(condition),
+    conditions: fc.tuple(condition),
+    once: fc.constantFrom(...ONCE.filter(([test]) => uses(test, "done") || uses(test, "rec"))),
+    key: isKeyed ? mostly("m.id", "from.id", ...DERIVED_KEYS) : fc.constant("'all'"),
+    content: fc.constantFrom("KEY", "'x'"),
+  };
+  const difference = fc.oneof(
+    fc.constant({}),
+    fc.oneof(...Object.entries(parts).map(([name, part]) => fc.record({ [name]: part as fc.Arbitrary<unknown> }))),
+  );
   return fc
-    .tuple(
-      fc.array(condition, { maxLength: 2 }),
-      fc.constantFrom(...ONCE),
-      key,
-      content,
-      fc.constantFrom("&&", "return", "nested"),
-    )
-    .map(([conditions, [ask, mark], of, sent, style]) => {
-      const [test, set] = [ask, mark].map((text) => text.replaceAll("K", of));
-      const all = conditions.length === 0 ? "true" : conditions.join(" && ");
-      switch (style) {
-        case "return":
-          return `if (!(${all}) || !(${test ?? ""})) return; ${send(sent)} ${set ?? ""}`;
-        case "nested":
-          return `if (${test ?? ""}) { if (${all}) { ${set ?? ""} ${send(sent)} } }`;
-        case "&&":
-          return `if (${all} && ${test ?? ""}) { ${set ?? ""} ${send(sent)} }`;
-      }
-    });
+    .tuple(fc.record(parts), fc.array(fc.tuple(writes, difference), { minLength: 1, maxLength: 3 }))
+    .map(([shared, handlers]) =>
+      handlers.map(([write, changed]) => {
+        const own: OnceSend = { ...shared, ...changed };
+        const before = own.style === "test again" ? [`const before = ${own.conditions[0] ?? "true"};`] : [];
+        return [...before, write, printSend(own)].join("\n");
+      }),
+    );
+}
+
+function mostly(usual: string, ...others: readonly string[]): fc.Arbitrary<string> {
+  return fc.oneof({ weight: 3, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
 }
 
 /** Loops over the members of a collection. */
@@ -114,8 +184,6 @@ const LOOPS = [
 
 /** Generates a send per member of a collection, with the bugs that make it depend on the order. */
 function sendToMembers(fields: readonly string[], condition: fc.Arbitrary<string>): fc.Arbitrary<string> {
-  const mostly = (usual: string, ...others: readonly string[]): fc.Arbitrary<string> =>
-    fc.oneof({ weight: 3, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
   return fc
     .tuple(
       mostlyAbout(fields, LOOPS),
@@ -142,18 +210,27 @@ export function printRoles(components: readonly GeneratedComponent[]): string {
       `@Role() export class ${roleName(i)} {`,
       "  private readonly others = peers(() => Other);",
       "  private readonly only = peer(() => Other);",
+      "  private readonly nobody: string[] = [];",
       "  private get ids() { return this.others.ids; }",
       ...fieldsIn(bodies.join("\n")),
       ...bodies.map((body, h) => `  @On() ${handlerName(h)}(m: ${MESSAGE}, from: Ref<Other>) {\n${body}\n}`),
       "}",
     ].join("\n"),
   );
-  return ["@Role() export class Other { @On() take(m: { id: string }): void {} }", ...classes].join("\n");
+  return [
+    'import { Counter, MaxReg, Tally } from "riven";',
+    "@Role() export class Other { @On() take(m: { id: string }): void {} }",
+    ...classes,
+  ].join("\n");
+}
+
+function uses(code: string, field: string): boolean {
+  return new RegExp(`this\\.${field}\\b`).test(code);
 }
 
 function fieldsIn(code: string): readonly string[] {
   return Object.entries(FIELDS)
-    .filter(([name]) => new RegExp(`this\\.${name}\\b`).test(code))
+    .filter(([name]) => uses(code, name))
     .map(([name, { type, initial }]) => `  private ${name}: ${type} = ${initial};`);
 }
 

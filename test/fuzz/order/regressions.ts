@@ -67,7 +67,7 @@ export const REGRESSIONS: readonly Regression[] = [
   {
     bodies: ["this.off = false; if (this.off) this.only.take({ id: 'x' });", "this.off = false;"],
     forwarded: [false, true],
-    expected: ["not-a-join in h1: this.off = false / this.off = false"],
+    expected: ["not-monotone in h0: this.off / this.only.take({ id: 'x' })"],
   },
   {
     bodies: ["if (this.ready.has(m.id)) this.over.add(m.id); if (!this.over.has(m.id)) this.ready.add(m.id);"],
@@ -259,7 +259,7 @@ export const REGRESSIONS: readonly Regression[] = [
     ],
     forwarded: [true],
     expected: [
-      "not-monotone in h0: !(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined) / this.only.take({ id: String(this.names.get(m.id)) })",
+      "edge-triggered in h0: !(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined) / this.names.set(m.id, 'x')",
       "edge-triggered in h0: !(this.names.has(m.id) && (this.flags.get(m.id) ?? false)) || !(this.names.get(m.id) === undefined) / this.names.set(m.id, 'x')",
       "not-a-join in h0: this.names.set(m.id, 'x') / this.names.set(m.id, 'x')",
     ],

@@ -2,6 +2,7 @@
 import { compileFunction } from "node:vm";
 import fc from "fast-check";
 import ts from "typescript";
+import { Counter, MaxReg, Tally } from "../../../decorators/index.ts";
 import type { OrderSensitivity } from "../../../plugin/analysis/monotonicity/orderBlocker.ts";
 import type { Term } from "../../../plugin/model/term.ts";
 import { handlerName, type GeneratedComponent } from "./components.ts";
@@ -46,6 +47,13 @@ export function twoOrders({ bodies, forwarded }: GeneratedComponent): fc.Arbitra
 type Handler = (this: State, m: Input["m"], from: unknown) => void;
 type State = { [name: string]: unknown };
 
+const initialFields = compileFunction(
+  `return { ${Object.entries(FIELDS)
+    .map(([name, { initial }]) => `${name}: ${initial}`)
+    .join()} };`,
+  ["Counter", "MaxReg", "Tally"],
+) as (...lattices: readonly unknown[]) => State;
+
 /** The ids of the component's peers. */
 const MEMBERS = ["p", "q"];
 
@@ -66,10 +74,14 @@ export function createRunner(
   return (inputs) => {
     const sent: string[] = [];
     const node = (id: string): unknown => ({ id, take: (m: unknown) => sent.push(`${id} ${JSON.stringify(m)}`) });
-    const state: State = { ids: MEMBERS, others: { ids: MEMBERS, size: MEMBERS.length, at: node }, only: node("only") };
-    for (const [name, { initial }] of Object.entries(FIELDS)) {
-      state[name] = (compileFunction(`return ${initial};`) as () => unknown)();
-    }
+    const others = Object.assign(MEMBERS.map(node), { ids: MEMBERS, size: MEMBERS.length, at: node });
+    const state: State = {
+      ids: MEMBERS,
+      nobody: [],
+      others,
+      only: node("only"),
+      ...initialFields(Counter, MaxReg, Tally),
+    };
     const waits = (input: Input): boolean => {
       const park = parks[handlerName(input.handler)];
       return park !== undefined && !hasEntry(state[park.field], valueOf(park.key, input));

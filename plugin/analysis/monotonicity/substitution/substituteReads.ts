@@ -14,8 +14,9 @@ import { mapSubterms, memoise, printCell, termsWithin, type Cell, type Term } fr
 import { mapEffect } from "../../footprints/mapEffect.ts";
 import { termsOf } from "../../footprints/inferFootprints.ts";
 import type { ComponentView } from "../component.ts";
-import { isInside, locationOf, sameLocation, shapeAt } from "../terms/locations.ts";
-import { isSamePlace, readsState } from "../terms/normaliseTerms.ts";
+import { initialValuesAt } from "../terms/initialValues.ts";
+import { isInside, isOptional, locationOf, sameLocation, shapeAt } from "../terms/locations.ts";
+import { isSamePlace, isUndefined, readsState } from "../terms/normaliseTerms.ts";
 import { membersTerm, settledTerm } from "../terms/ranges.ts";
 import type { EffectView, HandlerView } from "../views.ts";
 
@@ -158,6 +159,13 @@ function settledBy(
       sameLocation(locationOf(role, write.cell), location),
   );
   if (!isWrittenOnce || cell.keys.length < depth + Number(cell.aspect === "has")) return [];
+  // A cell that starts without a value exists before its write, so only a test of a named property's value reveals that write.
+  const startsBlank = initialValuesAt(role, location).some(
+    (one) =>
+      isUndefined(one) || (one.kind === "opaque" && isOptional(role, { ...cell, keys: cell.keys.slice(0, depth) })),
+  );
+  const revealsWrite = (entry: Cell): boolean =>
+    !startsBlank || (entry.aspect === "value" && locationOf(role, entry).at(-1) !== "*");
   return guards
     .flatMap(({ formula, span }): readonly (readonly [Cell, Presence])[] => {
       if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return [];
@@ -169,7 +177,7 @@ function settledBy(
           write.effect.id < handler.after(observed),
       );
       const isEntry = isSamePlace(entry, { field: cell.field, keys: cell.keys.slice(0, depth) });
-      return isEntry && !isWrittenBetween ? [[cell, { entry, observed, span }]] : [];
+      return isEntry && !isWrittenBetween && revealsWrite(entry) ? [[cell, { entry, observed, span }]] : [];
     })
     .slice(0, 1);
 }

@@ -1,7 +1,16 @@
 /** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
 import { memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
-import { isFixed, isUndefined, nameTerm, readsState, simplify, type Binding } from "./normaliseTerms.ts";
+import { isSameValue } from "../../footprints/mutualExclusion.ts";
+import {
+  hasAmbiguousVariables,
+  isFixed,
+  isUndefined,
+  nameTerm,
+  readsState,
+  simplify,
+  type Binding,
+} from "./normaliseTerms.ts";
 
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
@@ -103,9 +112,8 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
         });
         const kind = negated ? "and" : "or";
         // `a && b` and `a || b` take this form when their operands are not plain data.
-        const name = nameTerm(first, []);
-        if (name === nameTerm(third, []) || entails(first, third, false)) return both(true, second);
-        if (name === nameTerm(second, []) || entails(first, second, true)) return { kind, of: [of(first), of(third)] };
+        if (isSameValue(first, third) || entails(first, third, false)) return both(true, second);
+        if (isSameValue(first, second) || entails(first, second, true)) return { kind, of: [of(first), of(third)] };
         return { kind, of: [both(true, second), both(false, third)] };
       }
       break;
@@ -114,7 +122,7 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
         return { kind: negated ? "and" : "or", of: term.args.map((part) => of(part)) };
       break;
     case ".some":
-      if (first !== undefined && second !== undefined && !readsState(first)) {
+      if (first !== undefined && second !== undefined && !readsState(first) && !hasAmbiguousVariables(term)) {
         return test({ kind: "each", quantifier: negated ? "every" : "some", over: first, of: of(second) });
       }
       break;
@@ -251,7 +259,8 @@ export function nameFormula(formula: Formula, bindings: readonly Binding[]): str
     case "compare": {
       // Message data may be missing or null. Then `!(n < 3)` differs from `n >= 3`, and `==` from `===`.
       const isOfMessage = [one.left, one.right].some((side) => !readsState(side) && !isFixed(side));
-      const manner = isOfMessage && (one.orMissing ?? one.loose) === true ? "~" : "";
+      const mayBeUnordered = one.orMissing === true && ![one.left, one.right].every(isOrdered);
+      const manner = mayBeUnordered || (isOfMessage && one.loose === true) ? "~" : "";
       return `${name(one.left)}${manner}${one.is}${name(one.right)}`;
     }
     case "each":
@@ -260,3 +269,14 @@ export function nameFormula(formula: Formula, bindings: readonly Binding[]): str
       return `${one.negated ? "not " : ""}${name(one.term)}`;
   }
 }
+
+/** Tests whether a term is state, a constant, or arithmetic on these. A missing cell is the concern of `isMonotoneGuard`. */
+function isOrdered(term: Term): boolean {
+  if (term.kind === "literal") return !Number.isNaN(term.value);
+  if (term.kind !== "pure") return term.kind === "read" || term.kind === "configuration";
+  if (term.name === ".length" || term.name === "sum") return true;
+  if (term.name === "?:") return term.args.slice(1).every(isOrdered);
+  return ARITHMETIC.includes(term.name) && term.args.every(isOrdered);
+}
+
+const ARITHMETIC = ["+", "-", "*", "/", "??", "Math.max", "Math.min", "Math.floor", "Math.ceil"];

@@ -54,9 +54,11 @@ export function sameLocation(a: readonly string[], b: readonly string[]): boolea
   return a.length === b.length && isInside(a, b);
 }
 
-/** Tests whether `inner` equals `outer` or is nested in it. */
+/** Tests whether `inner` equals `outer` or is nested in it. A computed key of a record may name any of its properties. */
 export function isInside(inner: readonly string[], outer: readonly string[]): boolean {
-  return outer.length <= inner.length && outer.every((part, i) => part === inner[i]);
+  return (
+    outer.length <= inner.length && outer.every((part, i) => part === inner[i] || part === "*" || inner[i] === "*")
+  );
 }
 
 /** Lists the initial values of a location that a presence test finds. A property that starts as null or undefined is absent. */
@@ -130,14 +132,18 @@ export function meaningOf(role: Exact<Role>): CellMeaning {
       return isTrue ? "present" : found.isOptional ? undefined : "absent";
     },
     equality(cell, value) {
-      const found = shapeAt(role, cell)?.kind === "scalar" ? markOf(cell) : undefined;
+      const shape = shapeAt(role, cell);
+      if (shape?.kind !== "scalar") return undefined;
+      const found = markOf(cell);
       if (found === undefined || value.kind !== "literal") return undefined;
       const { mark, before, isOptional } = found;
       if (sameTerm(mark, value)) return "present";
       if (isOptional) return undefined;
       // The field's initial value is unknown, but a boolean has only one other value.
-      const isOther = before.length === 0 && typeof mark.value === "boolean" && typeof value.value === "boolean";
-      return isOther || (before.length > 0 && before.every((one) => sameTerm(one, value))) ? "absent" : undefined;
+      const isBoolean = shape.gives === "boolean" && shape.optional !== true;
+      const isOther = before.length === 0 && isBoolean && typeof value.value === "boolean";
+      const unmarked = [...before, ...initialValuesAt(role, locationOf(role, cell))];
+      return isOther || (before.length > 0 && unmarked.every((one) => sameTerm(one, value))) ? "absent" : undefined;
     },
   };
 }

@@ -7,6 +7,7 @@ import {
   sameTerm,
   serialOf,
   subterms,
+  termsWithin,
   type Cell,
   type Term,
 } from "../../../model/term.ts";
@@ -109,6 +110,22 @@ function sizeOf(term: Term): Term | undefined {
   return { kind: "read", cell: { ...loop.of.cell, aspect: "size" } };
 }
 
+/**
+ * Tests whether a quantifier encloses another one over the same collection. A term does not say which of the two binds a
+ * variable, so its name could equal that of a term with the variables swapped.
+ */
+export const hasAmbiguousVariables = memoise((term): boolean => {
+  const listOf = (one: Term): Term | undefined =>
+    one.kind === "pure" && one.name === ".some" ? one.args[0] : undefined;
+  const list = listOf(term);
+  if (list === undefined) return false;
+  const inner = subterms(term)
+    .slice(1)
+    .flatMap((part) => termsWithin(part))
+    .flatMap((one) => listOf(one) ?? []);
+  return inner.some((other) => nameTerm(other, []) === nameTerm(list, []));
+});
+
 const MAX_NAME_LENGTH = 4000;
 
 /** A canonical name that replaces every occurrence of a term. */
@@ -127,7 +144,9 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
     const text = spell(one);
     // Shared subterms can make a name exponentially long. Such a term is equal only to itself.
     const context = [one, ...bindings.map((binding) => binding.term)];
-    return text.length <= MAX_NAME_LENGTH ? text : `term ${context.map(serialOf).join()}`;
+    return text.length <= MAX_NAME_LENGTH && !hasAmbiguousVariables(one)
+      ? text
+      : `term ${context.map(serialOf).join()}`;
   });
   const spell = (one: Term): string => {
     const bound = bindings.find((binding) => sameTerm(binding.term, one));

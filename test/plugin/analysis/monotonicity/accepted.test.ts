@@ -62,6 +62,12 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a send to each peer that has voted, once for each": {
     body: `private readonly voters = new Set<string>(); private readonly told = new Set<string>(); @On() h(${M}) { this.voters.add(from.id); for (const p of this.others) if (this.voters.has(p.id) && !this.told.has(p.id)) { this.told.add(p.id); p.take({ id: "you" }); } }`,
   },
+  "a mark that two handlers derive from their keys in the same way": {
+    body: `private readonly a = new Set<string>(); private readonly b = new Set<string>(); private readonly told = new Set<string>(); private check(k: string) { if (this.a.has(k) && this.b.has(k) && !this.told.has(k + "!")) { this.told.add(k + "!"); this.only.take({ id: k + "!" }); } } @On() h(m: { id: string }) { this.a.add(m.id); this.check(m.id); } @On() g(m: { key: string }) { this.b.add(m.key); this.check(m.key); }`,
+  },
+  "the number of a record's properties, tested after each write": {
+    body: `private readonly parts: { a?: true; b?: true } = {}; private told = false; private check() { if (Object.keys(this.parts).length >= 2 && !this.told) { this.told = true; this.only.take({ id: "both" }); } } @On() h(${M}) { this.parts.a = true; this.check(); } @On() g(${M}) { this.parts.b = true; this.check(); }`,
+  },
   everyone: {
     body: `${VOTES} @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if ([...this.others].every((p) => v.has(p.id)) && !this.done.has(m.id)) { ${DECIDE} } }`,
   },

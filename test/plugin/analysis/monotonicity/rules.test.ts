@@ -25,8 +25,8 @@ describe("handlers that test the same condition", () => {
     // This is safe, but `?.` also tests the outer entry, whose creation binds only one of the two keys.
     "cells tested in another order, with permuted keys, which is not recognised": {
       expected: [
-        "not-of-key in left: this.both.add(m.x) / this.a[m.x]?.[m.y] && this.b[m.y]?.[m.x]",
-        "not-of-key in right: this.both.add(m.x) / this.b[m.y]?.[m.x] && this.a[m.x]?.[m.y]",
+        "edge-triggered in left: this.a[m.x]?.[m.y] && this.b[m.y]?.[m.x] / this.b[m.y] ??= {}",
+        "edge-triggered in right: this.b[m.y]?.[m.x] && this.a[m.x]?.[m.y] / this.a[m.x] ??= {}",
       ],
       body: `private readonly a: Record<string, Record<string, boolean>> = {}; private readonly b: Record<string, Record<string, boolean>> = {}; private readonly both = new Set<string>();
         @On() left(m: { x: string; y: string }) { (this.a[m.x] ??= {})[m.y] = true; if (this.a[m.x]?.[m.y] && this.b[m.y]?.[m.x]) this.both.add(m.x); }

@@ -68,14 +68,12 @@ export function writtenMaximum(
     parts?.every((leaf) => tested.some((term) => readsLeaf(term, leaf))) ? parts : [],
   );
   const own = group[beside.findIndex(({ effect }) => effect === view.effect)] ?? [];
-  const parts = group
-    .flat()
-    .map((part) => ({
-      ...part,
-      depth: cell.keys.length,
-      isOptional: isOptional(role, part.stored),
-      orNull: mayBeNull(role, part.stored),
-    }));
+  const parts = group.flat().map((part) => ({
+    ...part,
+    depth: cell.keys.length,
+    isOptional: isOptional(role, part.stored),
+    orNull: mayBeNull(role, part.stored),
+  }));
   if (own.length === 0 || !parts.every((part) => isOrdered(role, view, part))) return undefined;
   if (parts.length > 1 && !belongTogether(role, parts)) return undefined;
   // An entry that was absent may since have been created with a value in it.

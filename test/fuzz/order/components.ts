@@ -117,7 +117,7 @@ function partsOfSend(condition: fc.Arbitrary<string>): {
       "for (const o of this.others) o.take(M);",
       "for (const _ of this.ids) this.only.take(M);",
     ),
-    loop: mostly("", "for (const _ of this.nobody)", "for (const peer of this.others)"),
+    loop: mostly("", "for (const _ of this.absentees)", "for (const peer of this.others)"),
     style: fc.constantFrom("&&", "return", "nested", "&&", "return", "nested", "mark first", "test again"),
   };
 }
@@ -210,7 +210,7 @@ export function printRoles(components: readonly GeneratedComponent[]): string {
       `@Role() export class ${roleName(i)} {`,
       "  private readonly others = peers(() => Other);",
       "  private readonly only = peer(() => Other);",
-      "  private readonly nobody: string[] = [];",
+      "  private readonly absentees: string[] = [];",
       "  private get ids() { return this.others.ids; }",
       ...fieldsIn(bodies.join("\n")),
       ...bodies.map((body, h) => `  @On() ${handlerName(h)}(m: ${MESSAGE}, from: Ref<Other>) {\n${body}\n}`),

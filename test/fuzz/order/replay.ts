@@ -77,7 +77,7 @@ export function createRunner(
     const others = Object.assign(MEMBERS.map(node), { ids: MEMBERS, size: MEMBERS.length, at: node });
     const state: State = {
       ids: MEMBERS,
-      nobody: [],
+      absentees: [],
       others,
       only: node("only"),
       ...initialFields(Counter, MaxReg, Tally),

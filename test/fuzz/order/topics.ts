@@ -22,7 +22,7 @@ export const TOPICS: readonly Topic[] = [
     writes: [
       "this.ready.add(m.id);",
       "if (m.ok) this.ready.add(m.id);",
-      "for (const _ of this.nobody) this.ready.add(m.id);",
+      "for (const _ of this.absentees) this.ready.add(m.id);",
     ],
     conditions: ["this.ready.size === 0", "this.ready.size === 1", "this.ready.has(m.id)"],
   },

@@ -6,6 +6,8 @@ module.exports = {
   testTimeout: 300_000,
   // A worker with a large heap can need more than the default half second to exit.
   workerGracefulExitTimeout: 10_000,
+  // A worker's heap grows with each file. Once it is half full, compiled code gives its activations to the membrane.
+  workerIdleMemoryLimit: "1GB",
   // In the sandbox, each access to a global calls into Node, which would double the time of a simulation.
   sandboxInjectedGlobals: [
     ...["Array", "Map", "Object", "Proxy", "Set", "WeakMap", "WeakSet"],

@@ -87,6 +87,12 @@ function storingIn(records: Uint8Array[], sync = (done: () => void): void => don
   return { storage: () => ({ recover: () => [...records], append, snapshot: append, sync }) };
 }
 
+// Compiled code consults the heap, which also holds what earlier test files have left in this process.
+const EMPTY_HEAP = { ...v8.getHeapStatistics(), heap_size_limit: 10, used_heap_size: 0, external_memory: 0 };
+const heapStatistics = jest.spyOn(v8, "getHeapStatistics");
+beforeEach(() => void heapStatistics.mockReturnValue(EMPTY_HEAP));
+afterAll(() => heapStatistics.mockRestore());
+
 it("keeps the membrane for an observer, a subclass, and an argument with code that was not compiled", () => {
   class Helper {
     touch(): void {}
@@ -409,18 +415,12 @@ it.each([
   ["used_heap_size", 20],
 ])("gives an activation to the membrane only if %s is high (%i writes)", (measure, writes) => {
   const { host, deliver } = hostAround(() => writeLocally(writes));
-  const heap = { ...v8.getHeapStatistics(), heap_size_limit: 10, used_heap_size: 0, external_memory: 0 };
-  const spy = jest.spyOn(v8, "getHeapStatistics");
-  try {
-    const compiled = [4, 6].map((used) => {
-      spy.mockReturnValue({ ...heap, [measure]: used });
-      deliver("run");
-      return host.isCompiled;
-    });
-    expect(compiled).toEqual([true, false]);
-  } finally {
-    spy.mockRestore();
-  }
+  const compiled = [4, 6].map((used) => {
+    heapStatistics.mockReturnValue({ ...EMPTY_HEAP, [measure]: used });
+    deliver("run");
+    return host.isCompiled;
+  });
+  expect(compiled).toEqual([true, false]);
 });
 
 it.each([true, false])("undoes every write before a stack overflow (compiled: %s)", (isCompiled) => {

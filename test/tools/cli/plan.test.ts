@@ -67,6 +67,14 @@ it("removes its own plan when none helps any longer, so that the build succeeds"
   expect(["riven.plan.ts", "rewritten/store.main.ts"].filter((path) => existsSync(join(cwd, path)))).toEqual([]);
 });
 
+it.each([true, false])("mentions repartitioning only if the state is durable (%s)", async (isDurable) => {
+  const durable = store.replace("import { ", "import { Durable, ").replace("private readonly values", "@Durable() $&");
+  const argv = ["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write"];
+  const { out } = await riven(argv, { cwd: project(isDurable ? durable : store) });
+  expect(out).toContain("wrote riven.plan.ts");
+  expect(out.includes("run riven repartition")).toBe(isDurable);
+});
+
 it("refuses options that would be ignored", async () => {
   expect((await riven(["plan", "samples/voting", "--write"])).err).toContain("--write requires --machines.");
   expect((await riven(["plan", "samples/voting", "--force"])).err).toContain("--force requires --write.");

@@ -35,6 +35,9 @@ interface PlanOptions {
 /** `--check` fails below this share of the best plan's speedup. */
 const GOOD_ENOUGH = 0.85;
 
+const REPARTITION =
+  "The protocol has durable state. If a cluster has stored it with other components or partitions, run riven repartition\nbefore you start the new build.";
+
 export function declarePlan(program: Command, run: Run): void {
   withSharedOptions(program.command("plan"))
     .summary("find the best plan for a number of machines")
@@ -144,6 +147,8 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const violated = violation === undefined || options.check === true ? [] : [violation];
   const prediction = { ...optimized.prediction, caveats: [...broken, ...violated, ...optimized.prediction.caveats] };
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
+  const isChanged = removed !== null || (written !== null && file?.text !== open.plan?.getFullText());
+  const isDurable = protocol.roles.some(({ fields }) => fields.some(({ durable }) => durable));
   requireReplaceable(); // the author may have edited the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
   if (obsolete !== undefined) rmSync(obsolete);
@@ -171,7 +176,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   return {
     diagnostics: [],
     root,
-    text: [renderPrediction(prediction, rendering), ...(closing === undefined ? [] : [closing])].join("\n\n"),
+    text: [
+      renderPrediction(prediction, rendering),
+      ...(isChanged && isDurable ? [REPARTITION] : []),
+      ...(closing === undefined ? [] : [closing]),
+    ].join("\n\n"),
     result: {
       ...prediction,
       plan: keepsExisting ? (open.plan?.getFullText() ?? null) : (file?.text ?? null),

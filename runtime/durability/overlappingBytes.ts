@@ -53,6 +53,8 @@ export class OverlappingBytes {
         "A write to two byte arrays that share memory cannot be logged. Store a copy instead: new Uint8Array(part).",
       );
     this.dependencies.shared = true;
+    // The log still knows an array that has left a durable field, and would not repeat its content if it returned.
+    for (const one of new Set(affected)) bytes.set(one, contentBefore(one, bytes));
   }
 
   rollback(): void {
@@ -79,6 +81,17 @@ function bytesIn(roots: Iterable<unknown>, isSkipped?: (value: object) => boolea
       if (typeof child === "object") reached.add(child);
   }
   return [...reached].filter((value) => value instanceof Uint8Array);
+}
+
+/** Returns the content of an array before the activation. The earliest copy of a byte is the right one. */
+function contentBefore(array: Uint8Array, copies: ReadonlyMap<Uint8Array, Uint8Array>): Uint8Array {
+  const content = new Uint8Array(array);
+  for (const [other, before] of [...copies].reverse()) {
+    if (!overlap(array, other)) continue;
+    const offset = other.byteOffset - array.byteOffset;
+    content.set(before.subarray(Math.max(0, -offset), array.length - offset), Math.max(0, offset));
+  }
+  return content;
 }
 
 function anyOverlap(arrays: Iterable<Uint8Array>): boolean {

@@ -102,7 +102,7 @@ export class ComponentHost {
   /** True if the host restored durable state. */
   readonly recovered: boolean;
   /**
-   * True if a crash loses state, so that the whole node must restart. Constants and one-shot timers count as volatile
+   * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot timers count as volatile
    * state, and so do continuations, and forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
    * they run only when the node starts.
    */
@@ -202,6 +202,7 @@ export class ComponentHost {
         continues ||
         startsContinuations ||
         stateOf(object).some(([name]) => !deployed.durable.includes(name)) ||
+        Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function") ||
         here.some(({ trigger: { kind } }) => kind === "after" || kind === "start" || kind === "recover"));
     const isFirst = instance.partition === 0;
     this.timers = here.flatMap(({ handler, trigger }) =>

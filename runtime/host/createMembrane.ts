@@ -19,7 +19,7 @@ import { OverlappingBytes } from "../durability/overlappingBytes.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { containerOf, forgetEntries } from "../state/forgetting.ts";
 import { inspectState } from "./inspectState.ts";
-import { installField, installLateFields } from "../state/membraneFields.ts";
+import { installDormantField, installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
@@ -40,8 +40,8 @@ export interface MembraneOptions {
 }
 
 /**
- * Wraps the state of a constructed role or component. State is every own property except functions and topology
- * bindings. Afterwards the instance must be accessed only through the membrane.
+ * Wraps the state of a constructed role or component. State is every own property, except for the functions and topology
+ * bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
  *
  * Reading a field that holds an object with hidden content, such as a WeakMap, throws a TypeError, because changes to it
  * could not be undone.
@@ -62,6 +62,11 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     const slot = installField(instance, name, value, tracker);
     durable?.state.adopt(slot);
   }
+  for (const [name, { value, writable, enumerable, configurable }] of Object.entries(
+    Object.getOwnPropertyDescriptors(instance),
+  ))
+    if (writable === true && enumerable === true && configurable === true)
+      installDormantField(instance, name, value, tracker);
   // Durable fields without an initialiser, when a class was compiled without `useDefineForClassFields`.
   for (const name of durable?.state.missing ?? []) {
     if (Object.hasOwn(instance, name))

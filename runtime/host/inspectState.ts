@@ -20,11 +20,11 @@ export function inspectState(instance: object, slots: ReadonlyMap<string, FieldS
   const { constructor } = instance;
   const className = constructor.name;
   const view = Object.create(constructor.prototype as object) as object; // bypasses the late-field prototype
-  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(instance))) {
+  for (const name of Object.getOwnPropertyNames(instance)) {
     const slot = slots.get(name);
-    const held: unknown = property.value;
+    const held: unknown = slot === undefined ? Reflect.get(instance, name) : slot.value;
     const set = (): never => refuse(`${className}.${name} was assigned by an invariant, but invariants are read-only.`);
-    if (slot !== undefined) {
+    if (slot !== undefined && typeof held !== "function") {
       Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(() => copy(slot.value)), set });
     } else if (typeof held === "function") {
       // The closure has captured the real, mutable node.

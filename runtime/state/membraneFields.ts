@@ -35,6 +35,33 @@ class FieldChange implements Change {
 /** Turns a field of `instance` into an accessor. */
 export function installField(instance: object, name: string, value: unknown, tracker: StateTracker): FieldSlot {
   const slot = new FieldSlot(name, value);
+  Object.defineProperty(instance, name, { ...FIELD, ...track(slot, tracker) });
+  return slot;
+}
+
+/**
+ * Watches a field that starts with a function or a binding. Most such fields never change, so one becomes state only when a
+ * handler assigns it.
+ */
+export function installDormantField(instance: object, name: string, value: unknown, tracker: StateTracker): void {
+  let tracked: Accessor | undefined;
+  Object.defineProperty(instance, name, {
+    ...FIELD,
+    get: () => (tracked === undefined ? value : tracked.get()),
+    set: (next: unknown) => (tracked ??= track(new FieldSlot(name, value), tracker)).set(next),
+  });
+}
+
+const FIELD: PropertyDescriptor = { enumerable: true, configurable: false };
+
+interface Accessor {
+  readonly get: () => unknown;
+  readonly set: (next: unknown) => void;
+}
+
+/** Adds a slot to the state, and returns the functions that access it. */
+function track(slot: FieldSlot, tracker: StateTracker): Accessor {
+  const { name } = slot;
   tracker.slots.set(name, slot);
   const { observer, dependencies } = tracker;
   const place = tracker.guard?.field(name);
@@ -48,9 +75,7 @@ export function installField(instance: object, name: string, value: unknown, tra
     if (!tracker.tracksPaths && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };
-  Object.defineProperty(instance, name, {
-    enumerable: true,
-    configurable: false,
+  return {
     get: () => {
       restricted?.read?.();
       dependencies?.touch(slot);
@@ -69,8 +94,7 @@ export function installField(instance: object, name: string, value: unknown, tra
       if (typeof next === "object" && next !== null) dependencies?.noteContainerIn(slot);
       assign(slot, tracker.adopt(next, slot, undefined), tracker);
     },
-  });
-  return slot;
+  };
 }
 
 /** Rejects an assignment to a lattice field, which could break monotonicity. */

@@ -13,46 +13,51 @@ export interface Settler {
 }
 
 /**
- * Replaces the views inside a new container with their raw containers, at any depth. This runs only at commit, so that
- * accesses through the new container are tracked during the activation.
+ * Replaces the views inside new containers with their raw containers, at any depth. This runs only at commit, so that
+ * accesses through a new container are tracked during the activation.
  */
-export function settle(container: object, state: Settler): void {
+export function settle(roots: Iterable<object>, state: Settler): void {
   // The walk is iterative because it must not fail after the activation has succeeded, and new state may be deep or
   // cyclic.
   const pending: object[] = [];
   let seen: Set<object> | undefined;
-  let visits = 0;
-  for (let next: object | undefined = container; next !== undefined; next = pending.pop()) {
-    if (++visits > FEW_CONTAINERS) {
-      if ((seen ??= new Set()).has(next)) continue;
-      seen.add(next);
+  for (const root of roots) {
+    let work = 0;
+    for (let next: object | undefined = root; next !== undefined; next = pending.pop()) {
+      if (seen?.has(next) === true) continue;
+      work += settleOne(next, state, pending);
+      if (work > FEW_ENTRIES) (seen ??= new Set()).add(next);
     }
-    settleOne(next, state, pending);
   }
 }
 
-/** Below this count, visiting a container twice is cheaper than tracking visits. */
-const FEW_CONTAINERS = 64;
+/** While a root has led to fewer entries, visiting a container twice is cheaper than tracking visits. */
+const FEW_ENTRIES = 128;
 
-function settleOne(container: object, state: Settler, pending: object[]): void {
-  if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return;
+/** Returns the number of entries that it has inspected. */
+function settleOne(container: object, state: Settler, pending: object[]): number {
+  if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
-  if (VIEWED in container || isBound(container)) return;
+  if (VIEWED in container || isBound(container)) return 0;
   if (container instanceof Map) {
     for (const [key, value] of container as Map<CellStep, unknown>) {
       const raw = settleValue(value, container, key, state, pending);
       if (raw !== undefined) container.set(key, raw);
     }
     settleKeys(container);
-  } else if (container instanceof Set) {
+    return container.size;
+  }
+  if (container instanceof Set) {
     for (const member of container) if (isObject(member)) pending.push(member);
     settleKeys(container);
-  } else {
-    for (const key of Object.keys(container)) {
-      const raw = settleValue((container as Record<string, unknown>)[key], container, key, state, pending);
-      if (raw !== undefined) Reflect.set(container, key, raw);
-    }
+    return container.size;
   }
+  const keys = Object.keys(container);
+  for (const key of keys) {
+    const raw = settleValue((container as Record<string, unknown>)[key], container, key, state, pending);
+    if (raw !== undefined) Reflect.set(container, key, raw);
+  }
+  return keys.length;
 }
 
 /** Replaces the views among the keys of a collection with their raw containers. */

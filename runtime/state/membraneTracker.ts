@@ -275,7 +275,7 @@ export class StateTracker implements WatchedState {
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0) {
       this.noteNestedAliases();
-      for (const container of this.fresh) settle(container, this);
+      settle(this.fresh, this);
     }
     if (this.storedInstances.length !== 0) this.anchorStored();
     if (this.observer !== undefined) this.noteChangedBytes();
@@ -343,6 +343,7 @@ export class StateTracker implements WatchedState {
     const kind = isInstance(value) ? "record" : kindOf(value);
     // The commit does not settle what lies inside a frozen container or a key.
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
+    else if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;
     switch (kind) {
       case "map":
         return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));

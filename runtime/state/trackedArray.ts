@@ -62,7 +62,11 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     }
     if (property === VIEWED) return raw;
     if (property === "length") this.noteLengthRead();
-    return Reflect.get(raw, property);
+    const value: unknown = Reflect.get(raw, property);
+    // A new array may have brought a named property into the state, such as `row[-1]`.
+    return typeof value === "object" && typeof property === "string" && Object.hasOwn(raw, property)
+      ? tracker.lend(value, raw, property)
+      : value;
   }
 
   has(_target: unknown[], property: string | symbol): boolean {
@@ -88,8 +92,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   set(_target: unknown[], property: string | symbol, value: unknown): boolean {
     if (property === "length") return this.setLength(value);
     const index = indexOf(property);
-    if (index < 0)
-      throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);
+    if (index < 0) refuseName(property);
     const { raw, tracker } = this;
     this.place?.entry(index, false)?.write(raw[index], value);
     const next = tracker.adopt(value, raw, index);
@@ -114,7 +117,8 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const index = indexOf(property);
     if (index >= 0) this.place?.entry(index, false)?.write();
     if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
-    if (index < 0 || !Object.hasOwn(raw, index)) return Reflect.deleteProperty(raw, property);
+    if (property === "length" || !Object.hasOwn(raw, property)) return Reflect.deleteProperty(raw, property);
+    if (index < 0) refuseName(property);
     const change = new RangeChange(raw, index, index + 1);
     if (!Reflect.deleteProperty(raw, property)) return false;
     tracker.changes.push(change);
@@ -150,6 +154,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   }
 }
 Object.assign(TrackedArray.prototype, REFUSING_TRAPS);
+
+function refuseName(property: string | symbol): never {
+  throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);
+}
 
 /** Returns the array index that a property name denotes, or -1. */
 export function indexOf(property: string | symbol): number {

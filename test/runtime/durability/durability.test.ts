@@ -285,11 +285,15 @@ describe("a host", () => {
         // This role has no state.
       }
     }
-    const open = (role: "Vault" | "Idle"): ComponentHost => {
+    @Role()
+    class Phased extends Idle {
+      phase = (): void => undefined;
+    }
+    const open = (role: "Vault" | "Idle" | "Phased"): ComponentHost => {
       const two = deploy(
         system({
           name: "two",
-          roles: [...saving.roles, instances(Idle, 1)],
+          roles: [...saving.roles, instances(Idle, 1), instances(Phased, 1)],
           clients: { driver: class extends Depositor {} },
         }),
       );
@@ -305,5 +309,6 @@ describe("a host", () => {
     };
     expect(() => open("Vault")).toThrow(/Vault\/vault#main\.0 has durable state, and was given no storage/);
     expect(open("Idle").hasVolatileState).toBe(false);
+    expect(open("Phased").hasVolatileState).toBe(true);
   });
 });

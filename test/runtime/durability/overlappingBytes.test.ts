@@ -111,3 +111,18 @@ it("holds a message that reveals an unsynced write through two volatile arrays",
   sync();
   expect(stage.answers.at(-1)).toBe(1);
 });
+
+it.each([false, true])(
+  "logs a write through a part of an array that later returns to a durable field (%s)",
+  (isRead) => {
+    const stage = start(false);
+    stage.ask((node) => {
+      const all = at(durable(node), "all");
+      delete durable(node)["all"];
+      Object.assign(volatile(node), { all, part: all.subarray(1, 3) });
+    });
+    stage.ask((node) => [at(volatile(node), "part").fill(7, 1), isRead && at(volatile(node), "all")]);
+    stage.ask((node) => (durable(node)["all"] = at(volatile(node), "all")));
+    expect([stage.failures, recovered(stage)]).toEqual([[], { all: Uint8Array.of(0, 0, 7, 0) }]);
+  },
+);

@@ -74,6 +74,15 @@ describe("an instance in the state", () => {
     expect(writes.at(-1)).toMatch(/^meters\.a.*\.cents$/);
   });
 
+  it("is rolled back through an arrow member if a handler has stored it inside a frozen container", () => {
+    const node = { meters: [] as readonly Meter[] };
+    const membrane = createMembrane(node, {});
+    run(membrane, "commit", () => (node.meters = Object.freeze([new Meter()])));
+    run(membrane, "commit", () => node.meters[0]?.use(1));
+    run(membrane, "rollback", () => node.meters[0]?.use(2));
+    expect([node.meters[0]?.balance, node.meters[0]?.history.length]).toEqual([1, 1]);
+  });
+
   it("belongs to no node if two nodes have it", () => {
     const meter = new Meter();
     const [first, second] = [watch({ meter }), watch({ meter })];

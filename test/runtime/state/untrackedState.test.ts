@@ -1,0 +1,76 @@
+/** State that starts or arrives without a view must still be rolled back, and must hold back the messages that reveal it. */
+import { BOUND } from "../../../decorators/binding.ts";
+import { createMembrane } from "../../../runtime/host/createMembrane.ts";
+import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
+import { DurableState } from "../../../runtime/durability/durableState.ts";
+import type { StateMembrane } from "../../../runtime/state/membrane.ts";
+import { settle } from "../../../runtime/state/membraneSettle.ts";
+
+function run(membrane: StateMembrane, outcome: "commit" | "rollback", handler: () => unknown): void {
+  membrane.begin();
+  handler();
+  membrane.conclude();
+  membrane[outcome]();
+}
+
+describe.each<[string, () => object]>([
+  ["a function", () => () => undefined],
+  ["a binding", () => ({ [BOUND]: true })],
+])("a field that starts with %s", (_, create) => {
+  it("is no state until a handler assigns it, and is then rolled back", () => {
+    const [first, second] = [create(), create()];
+    const node = { phase: first };
+    const membrane = createMembrane(node, {});
+    expect([...membrane.fields()]).toEqual([]);
+    run(membrane, "rollback", () => (node.phase = second));
+    expect(node.phase).toBe(first);
+    run(membrane, "commit", () => (node.phase = second));
+    run(membrane, "rollback", () => (node.phase = first));
+    expect(node.phase).toBe(second);
+  });
+
+  it("makes its readers depend on the log record of its writer", () => {
+    const node = { phase: create() };
+    const dependencies = new FieldDependencies();
+    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
+    run(membrane, "commit", () => (node.phase = create()));
+    dependencies.advance(7);
+    dependencies.begin();
+    run(membrane, "commit", () => node.phase);
+    expect(dependencies.position).toBe(7);
+  });
+});
+
+describe("a named property that a new array has brought into the state", () => {
+  const start = (): readonly [{ rows: number[][] }, StateMembrane] => {
+    const node = { rows: [] as number[][] };
+    const membrane = createMembrane(node, {});
+    run(membrane, "commit", () => (node.rows = Object.assign([], { [-1]: [0] })));
+    return [node, membrane];
+  };
+
+  it("has a view, whose writes are rolled back", () => {
+    const [node, membrane] = start();
+    run(membrane, "rollback", () => node.rows[-1]?.push(1));
+    expect(node.rows[-1]?.length).toBe(1);
+  });
+
+  it("cannot be deleted", () => {
+    const [node] = start();
+    expect(() => Reflect.deleteProperty(node.rows, -1)).toThrow("cannot have a property -1");
+  });
+});
+
+it("settles a structure that many new entries share in linear time", () => {
+  const steps = (entries: number): number => {
+    let count = 0;
+    const all = Array.from({ length: entries }, () => ({}));
+    const reclaim = (): undefined => void count++;
+    settle(
+      all.map(() => ({ all })),
+      { reclaim, anchorNew: () => undefined },
+    );
+    return count;
+  };
+  expect(steps(1_000)).toBe(2 * steps(500));
+});

@@ -4,7 +4,6 @@ import { createMembrane } from "../../../runtime/host/createMembrane.ts";
 import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
 import { DurableState } from "../../../runtime/durability/durableState.ts";
 import type { StateMembrane } from "../../../runtime/state/membrane.ts";
-import { settle } from "../../../runtime/state/membraneSettle.ts";
 
 function run(membrane: StateMembrane, outcome: "commit" | "rollback", handler: () => unknown): void {
   membrane.begin();
@@ -61,16 +60,14 @@ describe("a named property that a new array has brought into the state", () => {
   });
 });
 
-it("settles a structure that many new entries share in linear time", () => {
-  const steps = (entries: number): number => {
-    let count = 0;
-    const all = Array.from({ length: entries }, () => ({}));
-    const reclaim = (): undefined => void count++;
-    settle(
-      all.map(() => ({ all })),
-      { reclaim, anchorNew: () => undefined },
-    );
-    return count;
-  };
-  expect(steps(1_000)).toBe(2 * steps(500));
+it("inspects a large new structure once, however many new entries share it", () => {
+  let reads = 0;
+  const shared = Array.from({ length: 500 }, () => ({
+    get probe() {
+      return reads++;
+    },
+  }));
+  const node = { entries: new Map<number, object>() };
+  run(createMembrane(node, {}), "commit", () => shared.forEach((_, key) => node.entries.set(key, { shared })));
+  expect(reads).toBe(shared.length);
 });

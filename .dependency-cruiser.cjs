@@ -54,7 +54,16 @@ const layers = {
     "schema",
   ],
   "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter"],
-  "plugin/analysis": ["footprints", "dependencies", "monotonicity", "replication", "keys", "uniqueness", "slicing"],
+  "plugin/analysis": [
+    "footprints",
+    "reordering",
+    "dependencies",
+    "monotonicity",
+    "replication",
+    "keys",
+    "uniqueness",
+    "slicing",
+  ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing", "compiled"],
   runtime: [
@@ -151,6 +160,12 @@ module.exports = {
       "The verifier checks the compiler, so it must not share the compiler's code, even indirectly.",
       { path: "^tools/(verify|simulator)/" },
       { path: "^plugin/", reachable: true },
+    ),
+    forbid(
+      "proof-and-trials-are-independent",
+      "The trials of reordering check the proof of monotonicity. The layers already keep them from importing it.",
+      { path: "^plugin/analysis/monotonicity/" },
+      { path: "^plugin/analysis/reordering/" },
     ),
     ...Object.entries(entries).map(([product, files]) =>
       forbid(

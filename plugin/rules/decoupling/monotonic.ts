@@ -10,6 +10,8 @@
  *   destination or the key of a write. An effect that such a condition guards fires once per key and is a function of
  *   that key. Every handler that can make the condition true also tests it, or else the testing handler has no other
  *   effect and is parked until the entry exists. An effect that C2 forwards to a third component counts as its own.
+ * - Executing that code on a few messages in several orders reveals no difference (`analysis/reordering`). This follows from
+ *   the previous condition, and guards against a fault in its proof.
  * - No output of C2 leads to a message for another component that follows the same handlers in order.
  * - A forwarded fragment cannot throw, unless it is its whole handler. It writes nothing durable, because a log is
  *   ordered.
@@ -75,13 +77,14 @@
  */
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
+import { findDivergence } from "../../analysis/reordering/findDivergence.ts";
 import { names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { wakesOf, resolveParking, uniqueKeysOf } from "./parking.ts";
-import { refuseOrders } from "./refusals/orderRefusals.ts";
+import { refuseDivergence, refuseOrders } from "./refusals/orderRefusals.ts";
 import { statefulFragments, type DecouplingStep, type DecouplingRule } from "../rule.ts";
 import type { Split } from "../split.ts";
 import { prepareForwards } from "./splitCode.ts";
@@ -114,7 +117,8 @@ export const monotonic: DecouplingRule = {
       const key = unique.get(handler.name)?.key;
       return key === undefined ? handler : { ...handler, identifiedBy: key };
     });
-    const { blockers, parks, facts } = inferOrderSensitivity({ ...split.receiver.role, handlers }, { forwarded });
+    const receiver = { ...split.receiver.role, handlers };
+    const { blockers, parks, facts } = inferOrderSensitivity(receiver, { forwarded });
     const identities = [...unique.values()].map(
       ({ field }) => `\`${field}\` ensures that no two activations forward the same key`,
     );
@@ -123,6 +127,8 @@ export const monotonic: DecouplingRule = {
     const sensitive = [...blockers, ...parked.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
+    const divergence = findDivergence(receiver, { forwarded, parks });
+    if (divergence !== undefined) return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)] };
     return {
       kind: "proved",
       proof: prove(step, split, [...new Set(identities), ...facts]),

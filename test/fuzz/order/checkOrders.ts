@@ -1,9 +1,10 @@
 /**
  * Checks the monotonicity analysis by execution. Each generated component that it accepts runs on the same inputs in
- * different orders, and must send the same messages.
+ * different orders, and must send the same messages. The compiler's own trials must agree.
  */
 import fc from "fast-check";
 import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
+import { findDivergence } from "../../../plugin/analysis/reordering/findDivergence.ts";
 import { readSource, roleOf } from "../../support/protocolInMemory.ts";
 import { handlerName, arbitraryComponent, printRoles, roleName, type GeneratedComponent } from "./components.ts";
 import { createRunner, twoOrders, type Input } from "./replay.ts";
@@ -32,7 +33,8 @@ export function checkComponents(components: readonly GeneratedComponent[], seed:
   let [accepted, sending] = [0, 0];
   for (const [i, component] of components.entries()) {
     const forwarded = component.forwarded.flatMap((is, h) => (is ? [handlerName(h)] : []));
-    const { blockers, parks } = inferOrderSensitivity(roleOf(protocol, roleName(i)), { forwarded });
+    const role = roleOf(protocol, roleName(i));
+    const { blockers, parks } = inferOrderSensitivity(role, { forwarded });
     if (blockers.length > 0) continue;
     accepted += 1;
     const run = createRunner(component, parks);
@@ -49,6 +51,8 @@ export function checkComponents(components: readonly GeneratedComponent[], seed:
     const [orders] = outcome.counterexample ?? [];
     if (orders !== undefined)
       wrong.push([...describe(component), `  ${print(orders.one)}`, `  ${print(orders.other)}`].join("\n"));
+    else if (findDivergence(role, { forwarded, parks }) !== undefined)
+      wrong.push([...describe(component), "  only the compiler's trials find a difference"].join("\n"));
   }
   return { components: components.length, accepted, sending, wrong };
 }

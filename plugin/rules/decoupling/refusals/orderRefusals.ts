@@ -1,6 +1,7 @@
 /** Explains why a component cannot tolerate forwards that are reordered or duplicated. */
 import type { OrderBlocker, RepeatedKey } from "../../../analysis/monotonicity/orderBlocker.ts";
 import { names } from "../../../analysis/quote.ts";
+import type { Divergence } from "../../../analysis/reordering/findDivergence.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -85,11 +86,38 @@ function isQuery({ receiver }: Split, { kind, handler, span }: OrderBlocker): bo
   return effects.every((effect) => effect.kind !== "write");
 }
 
+/** Reports a difference that execution has found although the proof has not. */
+export function refuseDivergence(step: DecouplingStep, split: Split, divergence: Divergence): Diagnostic {
+  const { handler, span } = divergence;
+  if (divergence.kind === "too-large")
+    return refuse(step, split, { kind: "opaque", handler, span, why: "a computation of this size", other: undefined });
+  const print = (order: readonly string[]): string => order.map((one) => `\`${originalOf(split, one)}\``).join(", ");
+  return report(
+    step,
+    split,
+    { handler, span, other: undefined },
+    {
+      code: "RVN225",
+      summary: "the order of arrival is observable",
+      label: "this output depends on the order or repetition of messages",
+      note: `for some messages, \`${step.component}\` produces this output when it runs ${print(divergence.more)}, but not as often when it runs ${print(divergence.fewer)}.`,
+      help: "test the same condition after every update, and compute the output from the key of its mark",
+    },
+  );
+}
+
 function refuse(step: DecouplingStep, split: Split, blocker: OrderBlocker): Diagnostic {
+  return report(step, split, blocker, reasonOf(step, split, blocker, originalOf(split, blocker.handler)));
+}
+
+function report(
+  step: DecouplingStep,
+  split: Split,
+  { handler, span, other }: Pick<OrderBlocker, "handler" | "span" | "other">,
+  { code, summary, label, otherLabel, note, help }: Reason,
+): Diagnostic {
   const { component, hold } = step;
-  const { span, other } = blocker;
-  const name = originalOf(split, blocker.handler);
-  const { code, summary, label, otherLabel, note, help } = reasonOf(step, split, blocker, name);
+  const name = originalOf(split, handler);
   const moved = split.slices[0]?.fragment;
   const alternative = hold === undefined && code !== "RVN203" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
   return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), span, {

@@ -2,6 +2,7 @@
 import type { Exact } from "../../../../../plugin/model/exact.ts";
 import { inferOrderSensitivity } from "../../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { OrderSensitivity } from "../../../../../plugin/analysis/monotonicity/orderBlocker.ts";
+import { findDivergence } from "../../../../../plugin/analysis/reordering/findDivergence.ts";
 import type { Protocol, Role } from "../../../../../plugin/model/protocol.ts";
 import { readSource, roleOf, textAt } from "../../../../support/protocolInMemory.ts";
 
@@ -43,10 +44,18 @@ ${body}
 `;
 }
 
-/** Analyses a component in which every handler not named in `direct` receives at-least-once forwards. */
+/**
+ * Analyses a component in which every handler not named in `direct` receives at-least-once forwards.
+ *
+ * @throws Error if the analysis accepts the component, but execution finds a difference between two orders.
+ */
 export function sensitivityOf({ role }: Component, direct: readonly string[] = []): OrderSensitivity {
   const forwarded = role.handlers.map(({ name }) => name).filter((name) => !direct.includes(name));
-  return inferOrderSensitivity(role, { forwarded });
+  const sensitivity = inferOrderSensitivity(role, { forwarded });
+  const { blockers, parks } = sensitivity;
+  const divergence = blockers.length === 0 ? findDivergence(role, { forwarded, parks }) : undefined;
+  if (divergence !== undefined) throw new Error(`The proof and the trials disagree: ${JSON.stringify(divergence)}`);
+  return sensitivity;
 }
 
 /** Formats each blocker as its kind, its handler and the source text of its spans. */

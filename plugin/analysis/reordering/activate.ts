@@ -1,0 +1,222 @@
+/** Executes the effects of one handler on a concrete state. */
+import { compareOrdered, type Ordered } from "../../../decorators/maxReg.ts";
+import type { LoopVariable } from "../../model/comprehension.ts";
+import type { Access, Condition, Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
+import type { Shape } from "../../model/protocol.ts";
+import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { evaluate, iterate, type Scope } from "./evaluate.ts";
+import {
+  containerOf,
+  elementsOf,
+  get,
+  has,
+  isContainer,
+  isMissing,
+  isSame,
+  print,
+  withEntry,
+  withoutEntry,
+  type Container,
+  type Value,
+} from "./values.ts";
+import { partOf } from "./world.ts";
+
+/** A message or a record of a journal. */
+export interface Output {
+  readonly text: string;
+  readonly effect: Effect;
+}
+
+export interface Outcome {
+  readonly state: Container;
+  readonly outputs: readonly Output[];
+}
+
+/** An effect, or a loop with the steps of its body. `last` is the id of the step's last effect. */
+type Step = { readonly last: number } & (
+  | { readonly effect: Effect }
+  | { readonly iteration: number; readonly variable: LoopVariable | undefined; readonly body: readonly Step[] }
+);
+
+/** The states that the handler, or one iteration of a loop, has passed through. */
+interface Frame {
+  readonly iteration: number | undefined;
+  readonly states: { readonly last: number; readonly state: Container }[];
+}
+
+/** The rounds of a loop that has no collection. Its condition is a guard of its effects. */
+const ROUNDS = 2;
+
+const programOf = memoise((body: HandlerBody) => ({
+  steps: stepsOf(body.effects, 0),
+  reads: new Map<Cell, Access>(body.reads.map((read) => [read.cell, read])),
+  // A site does not say in which iteration it lies.
+  throws: body.throws.filter((site) =>
+    termsOfSite(site).every((term) => termsWithin(term).every(({ kind }) => kind !== "element")),
+  ),
+}));
+
+function termsOfSite({ guard = [], causes = [], unless }: ThrowSite): readonly Term[] {
+  return [...guard.map(({ term }) => term), ...causes, ...(unless === undefined ? [] : [unless])];
+}
+
+function stepsOf(effects: readonly Effect[], depth: number): readonly Step[] {
+  return effects.flatMap((effect, i): readonly Step[] => {
+    const { id, iterations = [], loops = [] } = effect;
+    const iteration = iterations[depth];
+    if (iteration === undefined) return [{ last: id, effect }];
+    if (effects[i - 1]?.iterations?.[depth] === iteration) return [];
+    const end = effects.findIndex((other, j) => j > i && other.iterations?.[depth] !== iteration);
+    const inside = effects.slice(i, end < 0 ? undefined : end);
+    const outer = iterations[depth - 1] ?? -1;
+    const variable = loops.find(({ variable: { loop } }) => outer < loop && loop < iteration)?.variable;
+    return [{ last: inside.at(-1)?.id ?? id, iteration, variable, body: stepsOf(inside, depth + 1) }];
+  });
+}
+
+/**
+ * Runs an activation, which has no effect if it throws.
+ *
+ * @param shape The shape of the state, a record of all fields.
+ */
+export function activate(
+  body: HandlerBody,
+  before: Container,
+  shape: Shape,
+  context: Pick<Scope, "world" | "message" | "meter">,
+): Outcome {
+  const { steps, reads, throws } = programOf(body);
+  const outputs: Output[] = [];
+  const frames: Frame[] = [];
+  let state = before;
+  let hasThrown = false;
+  const stateAt = (cell: Cell): Container => {
+    const { after, iterations = [] } = reads.get(cell) ?? {};
+    if (after === undefined) return state;
+    const frame = frames.findLast(({ iteration }) => iteration === undefined || iterations.includes(iteration));
+    return frame?.states.findLast(({ last }) => last < after)?.state ?? state;
+  };
+  const { world, message, meter } = context;
+  const scope: Scope = { world, message, meter, variables: new Map(), rounds: [], stateAt };
+  const perform = (effect: Effect): void => {
+    if (!holds(effect.guard, scope)) return;
+    if (effect.kind !== "write") outputs.push({ effect, text: describeOutput(effect, scope) });
+    else {
+      const keys = [effect.cell.field, ...effect.cell.keys.map((key) => evaluate(key, scope))];
+      const next = write(state, shape, keys, effect, scope);
+      if (next === undefined) hasThrown = true;
+      else state = next;
+    }
+  };
+  const run = (all: readonly Step[], iteration: number | undefined): void => {
+    const states = [{ last: -1, state }];
+    frames.push({ iteration, states });
+    for (const step of all) {
+      if ("effect" in step) perform(step.effect);
+      else if (step.variable !== undefined) iterate(step.variable, scope, () => run(step.body, step.iteration));
+      else
+        for (let round = 0; round < ROUNDS && meter.steps < meter.limit; round++) {
+          scope.rounds.push(round);
+          run(step.body, step.iteration);
+          scope.rounds.pop();
+        }
+      states.push({ last: step.last, state });
+    }
+    if (iteration === undefined) hasThrown ||= throws.some((site) => isThrown(site, scope));
+    frames.pop();
+  };
+  run(steps, undefined);
+  return hasThrown ? { state: before, outputs: [] } : { state, outputs };
+}
+
+function holds(guard: readonly Condition[], scope: Scope): boolean {
+  return guard.every(({ term, negated }) => Boolean(evaluate(term, scope)) !== negated);
+}
+
+function isThrown({ guard = [], causes = [], unless, span }: ThrowSite, scope: Scope): boolean {
+  if (!holds(guard, scope)) return false;
+  if (unless !== undefined) return isMissing(evaluate(unless, scope));
+  const values = causes.map((cause) => evaluate(cause, scope));
+  return scope.world.happens(`throw at ${String(span.start)}`, values);
+}
+
+function describeOutput(effect: Exclude<Effect, WriteEffect>, scope: Scope): string {
+  const printed = (term: Term | undefined): string => (term === undefined ? "" : print(evaluate(term, scope)));
+  switch (effect.kind) {
+    case "send":
+      return `${effect.message}(${printed(effect.payload)}) to ${effect.roles.join("|")} ${receiverOf(effect, scope)}`;
+    case "append":
+      return `${effect.journal}.append(${printed(effect.value)})`;
+    case "timer":
+      return `${effect.timer}.${effect.operation}(${printed(effect.key)})`;
+  }
+}
+
+function receiverOf({ destination, loops = [], span }: SendEffect, scope: Scope): string {
+  switch (destination.kind) {
+    case "reply":
+      return print(scope.message.sender);
+    case "one":
+      return print(evaluate(destination.id, scope));
+    case "only":
+      return "";
+    case "all": {
+      const peers = loops
+        .filter(({ variable: { of } }) => of.kind === "configuration" && of.field === destination.field)
+        .map(({ variable }) => evaluate(variable, scope));
+      // The model does not say which of several loops over the same peers yields the receiver.
+      return print(peers.length === 1 ? peers[0] : scope.world.apply(`peer at ${String(span.start)}`, peers, "string"));
+    }
+  }
+}
+
+/** Returns the container after a write at `keys` inside it, or undefined if the write throws. */
+function write(
+  around: Container,
+  shape: Shape,
+  [key, ...rest]: readonly Value[],
+  effect: WriteEffect,
+  scope: Scope,
+): Container | undefined {
+  const old = get(around, key);
+  const part = partOf(shape, String(isContainer(key) ? "" : key));
+  const lattice = "lattice" in shape ? shape.lattice : undefined;
+  if (rest.length > 0) {
+    const inner = old ?? (lattice === "Tally" ? containerOf("set", []) : undefined);
+    const next = isContainer(inner) ? write(inner, part, rest, effect, scope) : undefined;
+    return next && withEntry(around, key, next);
+  }
+  const given = effect.value && evaluate(effect.value, scope);
+  const store = (value: Value, at = key): Container => withEntry(around, at, scope.world.conform(value, part));
+  switch (effect.operation) {
+    case "add":
+      return withEntry(around, key, true);
+    case "set":
+      // The value may be an earlier version of the object that is there.
+      return isContainer(old) && isSame(old, given) ? around : store(given);
+    case "putIfAbsent":
+      return has(around, key) && !isMissing(old) ? around : store(given);
+    case "append":
+      return store(given, around.entries.size);
+    case "increment":
+      return withEntry(around, key, (old as number) + (given as number));
+    case "max": {
+      const candidate = scope.world.conform(given, part);
+      const isLarger =
+        lattice === "Counter"
+          ? Number(candidate) > Number(old ?? 0)
+          : compareOrdered(orderedOf(old), orderedOf(candidate)) < 0;
+      return isLarger ? store(candidate) : around;
+    }
+    case "delete":
+      return withoutEntry(around, key);
+    case "clear":
+      return isContainer(old) ? withEntry(around, key, { ...old, entries: new Map() }) : undefined;
+  }
+}
+
+function orderedOf(value: Value): Ordered {
+  const scalar = (one: Value): number | string =>
+    typeof one === "number" || typeof one === "string" ? one : print(one);
+  return isContainer(value) ? elementsOf(value).map(scalar) : scalar(value);
+}

@@ -1,0 +1,180 @@
+/** Evaluates terms in one activation. */
+import { comprehensionOf, type Comprehension, type Item, type LoopVariable } from "../../model/comprehension.ts";
+import { memoise, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { isForwardedValue } from "../footprints/forwardedValue.ts";
+import { operationOf, type Pure } from "./operations.ts";
+import {
+  containerOf,
+  elementsOf,
+  get,
+  has,
+  isContainer,
+  isMissing,
+  listOf,
+  type Container,
+  type Value,
+} from "./values.ts";
+import type { World } from "./world.ts";
+
+export interface Message {
+  /** Distinguishes activations with equal messages. A repeated forward has the same number. */
+  readonly number: number;
+  readonly payload: Value;
+  readonly sender: string;
+}
+
+export interface Scope {
+  readonly world: World;
+  readonly message: Message;
+  /** The values of the loop variables, by loop. */
+  readonly variables: Map<number, Value>;
+  /** The positions of the current iterations in their loops. */
+  readonly rounds: number[];
+  /** Returns the state at the moment when the handler read this cell. */
+  readonly stateAt: (cell: Cell) => Container;
+  /** Counts the work of all trials. */
+  readonly meter: Meter;
+}
+
+export interface Meter {
+  steps: number;
+  /** Beyond this count, every term evaluates to undefined. */
+  limit: number;
+}
+
+export function evaluate(term: Term, scope: Scope): Value {
+  const { world, message, meter } = scope;
+  if (++meter.steps > meter.limit) return undefined;
+  switch (term.kind) {
+    case "literal":
+      return world.literal(term);
+    case "payload":
+      return term.path.reduce(
+        (of, name) => (isContainer(of) || isMissing(of) ? get(of, name) : world.apply(`.${name}`, [of])),
+        message.payload,
+      );
+    case "sender":
+      return message.sender;
+    case "timerKey":
+    case "self":
+      return world.apply(term.kind, [], "string");
+    case "configuration":
+      return world.setting(term.path, term.gives);
+    case "element":
+      // A variable of a finished loop, in a value that the loop has computed, stands for all its iterations.
+      return scope.variables.has(term.loop) ? scope.variables.get(term.loop) : evaluate(term.of, scope);
+    case "read":
+      return read(term.cell, scope);
+    case "record": {
+      const spread = term.spreads.map((one) => evaluate(one, scope));
+      return containerOf("record", [
+        ...spread.flatMap((one, i): readonly (readonly [Value, Value])[] =>
+          isContainer(one) ? [...one.entries] : [[`...${String(i)}`, one]],
+        ),
+        ...Object.entries(term.fields).map(([name, one]) => [name, evaluate(one, scope)] as const),
+      ]);
+    }
+    case "opaque": {
+      const inputs = inputsOf(term).map((input) => evaluate(input, scope));
+      const name = `opaque ${String(term.id)} at ${String(term.span.start)}`;
+      return world.apply(name, [...inputs, ...scope.rounds]);
+    }
+    case "pure":
+      return apply(term, scope);
+  }
+}
+
+/** Lists the inputs of an opaque term. They may include further opaque terms, and through a loop the term itself. */
+const inputsOf = memoise((term): readonly Term[] => {
+  const isInner = ({ kind }: Term): boolean => kind === "opaque" || kind === "pure" || kind === "record";
+  const isLeaf = (one: Term): boolean => !isInner(one) || isForwardedValue(one);
+  return termsWithin(term, (one) => (isLeaf(one) ? [] : subterms(one))).filter(isLeaf);
+});
+
+function read(cell: Cell, scope: Scope): Value {
+  let [around, key]: [Value, Value] = [scope.stateAt(cell), cell.field];
+  for (const term of cell.keys) [around, key] = [get(around, key), evaluate(term, scope)];
+  if (cell.aspect === "has") return has(around, key);
+  const value = get(around, key);
+  if (cell.aspect !== "size") return value;
+  return isContainer(value) ? value.entries.size : 0;
+}
+
+const collectionOf = memoise(comprehensionOf);
+
+function apply(term: Pure, scope: Scope): Value {
+  const [first, second, third] = term.args;
+  if (first !== undefined && second !== undefined) {
+    if (term.name === "&&") return evaluate(first, scope) && evaluate(second, scope);
+    // oxlint-disable-next-line typescript/prefer-nullish-coalescing -- the operator that is being interpreted
+    if (term.name === "||") return evaluate(first, scope) || evaluate(second, scope);
+    if (term.name === "??") return evaluate(first, scope) ?? evaluate(second, scope);
+    if (term.name === "?:" && third !== undefined) return evaluate(evaluate(first, scope) ? second : third, scope);
+    if (term.name === ".some") return some(term, first, second, scope);
+  }
+  const collection = collectionOf(term);
+  if (collection !== undefined) return build(collection, scope);
+  if (isForwardedValue(term))
+    return scope.world.apply(term.name, [scope.message.number, third && evaluate(third, scope)]);
+  const args = term.args.flatMap((arg) => {
+    const [spread] = arg.kind === "pure" && arg.name === "..." ? arg.args : [];
+    return spread === undefined
+      ? [evaluate(arg, scope)]
+      : elementsOf(scope.world.asCollection(evaluate(spread, scope)));
+  });
+  if (term.means !== undefined)
+    return evaluate(term.means, { ...scope, message: { ...scope.message, payload: args[0] } });
+  return operationOf(term)(args, scope.world);
+}
+
+/** Lists the variables in a quantifier's condition that range over its source, outermost first. */
+const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly LoopVariable[] => {
+  const isSource = (of: Term): boolean =>
+    of === source ||
+    (of.kind === "read" && source?.kind === "read" ? of.cell === source.cell : !!source && sameTerm(of, source));
+  return condition
+    .flatMap((one) => termsWithin(one))
+    .filter((one): one is LoopVariable => one.kind === "element" && isSource(one.of))
+    .sort((a, b) => a.loop - b.loop);
+});
+
+function some(term: Pure, source: Term, condition: Term, scope: Scope): boolean {
+  const loop = variablesOf(term).find((one) => !scope.variables.has(one.loop))?.loop ?? -1;
+  let found = false;
+  iterate({ kind: "element", loop, of: source }, scope, () => {
+    found ||= Boolean(evaluate(condition, scope));
+  });
+  return found;
+}
+
+function build({ kind, items }: Comprehension, scope: Scope): Container {
+  const elements: Value[] = [];
+  const add = (item: Item, depth: number): void => {
+    const variable = item.loops[depth];
+    if (variable !== undefined) iterate(variable, scope, () => add(item, depth + 1));
+    else if (item.conditions.every((one) => evaluate(one, scope))) elements.push(evaluate(item.element, scope));
+  };
+  for (const item of items) add(item, 0);
+  if (kind === "array") return listOf(elements);
+  return containerOf(
+    kind,
+    elements.map((one) => (kind === "set" ? [one, true] : [get(one, 0), get(one, 1)])),
+  );
+}
+
+/** Runs `body` for each value of a loop variable. A loop over state yields the keys. */
+export function iterate({ loop, of }: LoopVariable, scope: Scope, body: () => void): void {
+  const { variables, rounds, world } = scope;
+  const source = world.asCollection(evaluate(of, scope));
+  const keys = [...source.entries.keys()];
+  const values = of.kind !== "read" ? elementsOf(source) : source.kind === "array" ? keys.map(Number) : keys;
+  const [wasBound, outer] = [variables.has(loop), variables.get(loop)];
+  for (const [i, value] of values.entries()) {
+    variables.set(loop, value);
+    rounds.push(i);
+    body();
+    rounds.pop();
+  }
+  if (wasBound) variables.set(loop, outer);
+  else variables.delete(loop);
+}

@@ -1,0 +1,89 @@
+/** The meaning of the operators and built-in functions whose laws a proof may use. Any other function is unknown. */
+import { lookUp } from "../../model/lookUp.ts";
+import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
+import { memoise, type Term } from "../../model/term.ts";
+import { elementsOf, get, has, isContainer, isMissing, isSame, listOf, print, scalarOf, type Value } from "./values.ts";
+import type { World } from "./world.ts";
+
+export type Pure = Extract<Term, { readonly kind: "pure" }>;
+type Operation = (args: readonly Value[], world: World) => Value;
+
+/** The operators coerce their operands as JavaScript does, whatever these types say. */
+const BINARY: { readonly [operator: string]: (a: number, b: number) => Value } = {
+  "+": (a, b) => a + b,
+  "-": (a, b) => a - b,
+  "*": (a, b) => a * b,
+  "/": (a, b) => a / b,
+  "%": (a, b) => a % b,
+  "<": (a, b) => a < b,
+  "<=": (a, b) => a <= b,
+  ">": (a, b) => a > b,
+  ">=": (a, b) => a >= b,
+};
+
+const isLooselySame = (a: Value, b: Value): boolean => isSame(a ?? undefined, b ?? undefined);
+const text = (value: Value): string => String(scalarOf(value));
+const size: Operation = ([of], world) => world.asCollection(of).entries.size;
+const includes: Operation = ([of, key], world) =>
+  isContainer(of) && of.kind !== "array" ? has(of, key) : elementsOf(world.asCollection(of)).includes(key);
+const index: Operation = ([of, key], world) => {
+  if (isContainer(of) || isMissing(of)) return get(of, key);
+  const isBeyondEnd = /^\d+$/.test(text(key)) && world.happens("lacks", [of, key]);
+  return isBeyondEnd ? undefined : world.apply(`.${text(key)}`, [of]);
+};
+
+/** By name and number of arguments. */
+const OPERATIONS: { readonly [signature: string]: Operation } = {
+  "=== 2": ([a, b]) => isSame(a, b),
+  "!== 2": ([a, b]) => !isSame(a, b),
+  "== 2": ([a, b]) => isLooselySame(a, b),
+  "!= 2": ([a, b]) => !isLooselySame(a, b),
+  "! 1": ([a]) => !a,
+  "- 1": ([a]) => -Number(scalarOf(a)),
+  "+ 1": ([a]) => Number(scalarOf(a)),
+  "typeof 1": ([a]) => typeof a,
+  "Boolean 1": ([a]) => Boolean(a),
+  "Number 1": ([a]) => Number(scalarOf(a)),
+  "String 1": ([a]) => text(a),
+  "JSON.stringify 1": ([a]) => print(a),
+  "entry 2": listOf,
+  "[] 2": index,
+  ".get 2": index,
+  ".has 2": includes,
+  ".includes 2": includes,
+  ".length 1": size,
+  ".size 1": size,
+  ".join 2": ([of, separator], world) => elementsOf(world.asCollection(of)).map(text).join(text(separator)),
+  "sum 1": ([of], world) =>
+    [...world.asCollection(of).entries.values()]
+      .map(Number)
+      .sort((a, b) => a - b)
+      .reduce((total, one) => total + one, 0),
+};
+
+const MATH: { readonly [name: string]: (...args: number[]) => number } = {
+  "Math.max": Math.max,
+  "Math.min": Math.min,
+  "Math.floor": Math.floor,
+  "Math.ceil": Math.ceil,
+};
+
+/** Returns the function that a term applies to the values of its arguments. */
+export const operationOf = memoise(({ name, args: { length }, injective, gives }: Pure): Operation => {
+  const known = lookUp(OPERATIONS, `${name} ${String(length)}`);
+  if (known !== undefined) return known;
+  const binary = length === 2 ? lookUp(BINARY, name) : undefined;
+  if (binary !== undefined) return ([a, b]) => binary(scalarOf(a) as number, scalarOf(b) as number);
+  const math = lookUp(MATH, name);
+  if (math !== undefined) return (args) => math(...args.map((arg) => Number(scalarOf(arg))));
+  const form = pureForm(name, length);
+  if (form?.kind === "property") return ([of], world) => index([of, form.name], world);
+  if (form?.kind === "template") {
+    const texts = form.texts.map(unescapeTemplate);
+    return (args) => texts.reduce((before, after, i) => before + text(args[i - 1]) + after);
+  }
+  const type = form?.kind === "binary" || name.startsWith("Math.") ? "number" : gives;
+  return injective
+    ? (args, world) => world.applyInjective(name, args, type)
+    : (args, world) => world.apply(name, args, type);
+});

@@ -1,0 +1,79 @@
+/** The concrete values of a trial. They are immutable, so a state is a snapshot and a rollback is free. */
+
+export type Scalar = string | number | boolean | null | undefined;
+
+export interface Container {
+  readonly kind: "array" | "set" | "map" | "record";
+  /** In order of insertion. The keys of arrays and records are strings, and the values of a set are `true`. */
+  readonly entries: ReadonlyMap<Scalar, Value>;
+  /** Shared by all versions of one object. */
+  readonly identity: object;
+}
+
+export type Value = Scalar | Container;
+
+export function isContainer(value: Value): value is Container {
+  return typeof value === "object" && value !== null;
+}
+
+export function isMissing(value: Value): value is null | undefined {
+  return value === undefined || value === null;
+}
+
+export function containerOf(kind: Container["kind"], entries: readonly (readonly [Value, Value])[]): Container {
+  const keyed = new Map(entries.map(([key, value]) => [keyIn(kind, key), value]));
+  return { kind, entries: keyed, identity: keyed };
+}
+
+export function listOf(elements: readonly Value[]): Container {
+  return containerOf(
+    "array",
+    elements.map((element, i) => [i, element]),
+  );
+}
+
+function keyIn(kind: Container["kind"], key: Value): Scalar {
+  return kind === "array" || kind === "record" ? String(scalarOf(key)) : scalarOf(key);
+}
+
+export function get(container: Value, key: Value): Value {
+  return isContainer(container) ? container.entries.get(keyIn(container.kind, key)) : undefined;
+}
+
+export function has(container: Value, key: Value): boolean {
+  return isContainer(container) && container.entries.has(keyIn(container.kind, key));
+}
+
+export function withEntry({ kind, entries, identity }: Container, key: Value, value: Value): Container {
+  return { kind, entries: new Map(entries).set(keyIn(kind, key), value), identity };
+}
+
+export function withoutEntry({ kind, entries, identity }: Container, key: Value): Container {
+  const rest = new Map(entries);
+  rest.delete(keyIn(kind, key));
+  return { kind, entries: rest, identity };
+}
+
+/** Lists what `for … of` yields: the elements of an array or a set, and otherwise pairs. */
+export function elementsOf({ kind, entries }: Container): readonly Value[] {
+  if (kind === "array") return [...entries.values()];
+  return kind === "set" ? [...entries.keys()] : [...entries].map(listOf);
+}
+
+export function isSame(a: Value, b: Value): boolean {
+  return isContainer(a) && isContainer(b) ? a.identity === b.identity : a === b;
+}
+
+export function scalarOf(value: Value): Scalar {
+  return isContainer(value) ? print(value) : value;
+}
+
+/** Prints a value. Two values have the same text only if no receiver can tell them apart. */
+export function print(value: Value): string {
+  if (!isContainer(value)) return typeof value === "string" ? JSON.stringify(value) : String(value);
+  const { kind, entries } = value;
+  if (kind === "array") return `[${[...entries.values()].map(print).join(", ")}]`;
+  if (kind === "set") return `Set {${[...entries.keys()].map(print).join(", ")}}`;
+  const pairs = [...entries].map(([key, one]) => `${print(key)}: ${print(one)}`);
+  return `${kind === "map" ? "Map " : ""}{${pairs.join(", ")}}`;
+}

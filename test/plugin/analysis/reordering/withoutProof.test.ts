@@ -1,0 +1,30 @@
+/** The proof of monotonicity once accepted each of these plans. The trials alone must refuse them. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { checkFixture } from "../../../support/fixtures.ts";
+
+jest.mock("../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts", () => ({
+  inferOrderSensitivity: () => ({ blockers: [], parks: {}, facts: [] }),
+}));
+
+test.each([
+  "commit-votes-and-tells-only-itself",
+  "exact-count-of-voters-behind-message-ids",
+  "first-of-a-row-is-always-kept",
+  "job-goes-to-the-first-ready-worker",
+  "list-replaced-by-a-shorter-setting",
+  "mark-set-before-its-test",
+  "marks-with-two-prefixes",
+  "no-objection-so-far",
+  "parts-of-a-record-counted",
+  "register-counts-forwards",
+  "stored-value-may-be-undefined",
+  "tally-entry-behind-a-tombstone",
+])("%s is refused although the proof accepts everything", (name) => {
+  const folder = join("test/fixtures/soundness", name);
+  const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));
+  const { errors } = checkFixture({ files });
+  expect(errors.map(({ code, label }) => `${code} ${label ?? ""}`)).toEqual([
+    "RVN225 this output depends on the order or repetition of messages",
+  ]);
+});

@@ -128,7 +128,8 @@ export const monotonic: DecouplingRule = {
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
     const divergence = findDivergence(receiver, { forwarded, parks });
-    if (divergence !== undefined) return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)] };
+    if (divergence !== undefined)
+      return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)], nearMiss: true };
     return {
       kind: "proved",
       proof: prove(step, split, [...new Set(identities), ...facts]),

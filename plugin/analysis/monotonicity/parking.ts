@@ -29,6 +29,8 @@ export function findParkings(role: Exact<Role>, forwarded: readonly string[]): {
       const name = nameOfPresence(candidate);
       const cell = { field: candidate.field, keys: [candidate.key] };
       const entry = locationOf(role, cell);
+      // A named property exists before it is set, so the runtime would not wait for it.
+      if (entry.at(-1) !== "*") return false;
       // The handler may find an inherited property, whereas the runtime would wait forever for an own entry.
       if (inheritsEntries(role, entry)) return false;
       // The handler may take an initial entry without a value to be absent, whereas the runtime would not wait for it.

@@ -2,6 +2,7 @@
 import { compareOrdered, type Ordered } from "../../../decorators/maxReg.ts";
 import type { LoopVariable } from "../../model/comprehension.ts";
 import type { Access, Condition, Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Shape } from "../../model/protocol.ts";
 import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { evaluate, iterate, type Scope } from "./evaluate.ts";
@@ -89,7 +90,7 @@ export function activate(
   const outputs: Output[] = [];
   const frames: Frame[] = [];
   let state = before;
-  let hasThrown = false;
+  let hasThrown = false as boolean; // set by the callbacks below
   const stateAt = (cell: Cell): Container => {
     const { after, iterations = [] } = reads.get(cell) ?? {};
     if (after === undefined) return state;
@@ -99,7 +100,6 @@ export function activate(
   const { world, message, meter } = context;
   const scope: Scope = { world, message, meter, variables: new Map(), rounds: [], stateAt };
   const perform = (effect: Effect): void => {
-    if (!holds(effect.guard, scope)) return;
     if (effect.kind !== "write") outputs.push({ effect, text: describeOutput(effect, scope) });
     else {
       const keys = [effect.cell.field, ...effect.cell.keys.map((key) => evaluate(key, scope))];
@@ -111,9 +111,14 @@ export function activate(
   const run = (all: readonly Step[], iteration: number | undefined): void => {
     const states = [{ last: -1, state }];
     frames.push({ iteration, states });
+    // Effects share their conditions, and each read has a fixed moment, so one evaluation serves them all.
+    const tested = new Map<Term, boolean>();
+    const holds = ({ term, negated }: Condition): boolean =>
+      cached(tested, term, () => Boolean(evaluate(term, scope))) !== negated;
     for (const step of all) {
-      if ("effect" in step) perform(step.effect);
-      else if (step.variable !== undefined) iterate(step.variable, scope, () => run(step.body, step.iteration));
+      if ("effect" in step) {
+        if (step.effect.guard.every(holds)) perform(step.effect);
+      } else if (step.variable !== undefined) iterate(step.variable, scope, () => run(step.body, step.iteration));
       else
         for (let round = 0; round < ROUNDS && meter.steps < meter.limit; round++) {
           scope.rounds.push(round);
@@ -122,19 +127,15 @@ export function activate(
         }
       states.push({ last: step.last, state });
     }
-    if (iteration === undefined) hasThrown ||= throws.some((site) => isThrown(site, scope));
+    if (iteration === undefined)
+      hasThrown ||= throws.some((site) => (site.guard ?? []).every(holds) && isThrown(site, scope));
     frames.pop();
   };
   run(steps, undefined);
   return hasThrown ? { state: before, outputs: [] } : { state, outputs };
 }
 
-function holds(guard: readonly Condition[], scope: Scope): boolean {
-  return guard.every(({ term, negated }) => Boolean(evaluate(term, scope)) !== negated);
-}
-
-function isThrown({ guard = [], causes = [], unless, span }: ThrowSite, scope: Scope): boolean {
-  if (!holds(guard, scope)) return false;
+function isThrown({ causes = [], unless, span }: ThrowSite, scope: Scope): boolean {
   if (unless !== undefined) return isMissing(evaluate(unless, scope));
   const values = causes.map((cause) => evaluate(cause, scope));
   return scope.world.happens(`throw at ${String(span.start)}`, values);

@@ -80,7 +80,7 @@ export function evaluate(term: Term, scope: Scope): Value {
       return world.apply(name, [...inputs, ...scope.rounds]);
     }
     case "pure":
-      return apply(term, scope);
+      return applicationOf(term)(scope);
   }
 }
 
@@ -92,40 +92,48 @@ const inputsOf = memoise((term): readonly Term[] => {
 });
 
 function read(cell: Cell, scope: Scope): Value {
-  let [around, key]: [Value, Value] = [scope.stateAt(cell), cell.field];
-  for (const term of cell.keys) [around, key] = [get(around, key), evaluate(term, scope)];
+  let around: Value = scope.stateAt(cell);
+  let key: Value = cell.field;
+  for (const term of cell.keys) {
+    around = get(around, key);
+    key = evaluate(term, scope);
+  }
   if (cell.aspect === "has") return has(around, key);
   const value = get(around, key);
   if (cell.aspect !== "size") return value;
   return isContainer(value) ? value.entries.size : 0;
 }
 
-const collectionOf = memoise(comprehensionOf);
-
-function apply(term: Pure, scope: Scope): Value {
-  const [first, second, third] = term.args;
+/** Parses an application once, because the trials evaluate it thousands of times. */
+const applicationOf = memoise((term: Pure): ((scope: Scope) => Value) => {
+  const { name, args, means } = term;
+  const [first, second, third] = args;
   if (first !== undefined && second !== undefined) {
-    if (term.name === "&&") return evaluate(first, scope) && evaluate(second, scope);
-    // oxlint-disable-next-line typescript/prefer-nullish-coalescing -- the operator that is being interpreted
-    if (term.name === "||") return evaluate(first, scope) || evaluate(second, scope);
-    if (term.name === "??") return evaluate(first, scope) ?? evaluate(second, scope);
-    if (term.name === "?:" && third !== undefined) return evaluate(evaluate(first, scope) ? second : third, scope);
-    if (term.name === ".some") return some(term, first, second, scope);
+    if (name === "&&") return (scope) => evaluate(first, scope) && evaluate(second, scope);
+    if (name === "||") return (scope) => evaluate(first, scope) || evaluate(second, scope);
+    if (name === "??") return (scope) => evaluate(first, scope) ?? evaluate(second, scope);
+    if (name === "?:" && third !== undefined)
+      return (scope) => evaluate(evaluate(first, scope) ? second : third, scope);
+    if (name === ".some") return (scope) => some(term, first, second, scope);
   }
-  const collection = collectionOf(term);
-  if (collection !== undefined) return build(collection, scope);
+  const collection = comprehensionOf(term);
+  if (collection !== undefined) return (scope) => build(collection, scope);
   if (isForwardedValue(term))
-    return scope.world.apply(term.name, [scope.message.number, third && evaluate(third, scope)]);
-  const args = term.args.flatMap((arg) => {
-    const [spread] = arg.kind === "pure" && arg.name === "..." ? arg.args : [];
-    return spread === undefined
-      ? [evaluate(arg, scope)]
-      : elementsOf(scope.world.asCollection(evaluate(spread, scope)));
-  });
-  if (term.means !== undefined)
-    return evaluate(term.means, { ...scope, message: { ...scope.message, payload: args[0] } });
-  return operationOf(term)(args, scope.world);
-}
+    return (scope) => scope.world.apply(name, [scope.message.number, third && evaluate(third, scope)]);
+  if (means !== undefined && first !== undefined)
+    return (scope) => evaluate(means, { ...scope, message: { ...scope.message, payload: evaluate(first, scope) } });
+  const operation = operationOf(term);
+  const spreads = args.map((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args[0] : undefined));
+  return (scope) => {
+    const values: Value[] = [];
+    args.forEach((arg, i) => {
+      const spread = spreads[i];
+      if (spread === undefined) values.push(evaluate(arg, scope));
+      else values.push(...elementsOf(scope.world.asCollection(evaluate(spread, scope))));
+    });
+    return operation(values, scope.world);
+  };
+});
 
 /** Lists the variables in a quantifier's condition that range over its source, outermost first. */
 const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly LoopVariable[] => {

@@ -1,7 +1,7 @@
 /**
  * Tests by execution what `analysis/monotonicity` proves: that a component's outputs are a function of the set of its messages.
  *
- * The proof has many side conditions, and reviews kept finding missing ones. This check has none, and shares no code with the
+ * The proof has many side conditions, and a missing one is easily overlooked. This check has none, and shares no code with the
  * proof, so a wrong acceptance needs a fault in both. Each trial draws a few messages, executes the component's effects on them in
  * several orders with repeated forwards, and compares the outputs. The trials are seeded and bounded by work, not by time, so the
  * verdict is deterministic. They cannot replace the proof: they miss a difference that needs many messages or particular values.

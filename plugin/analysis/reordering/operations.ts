@@ -1,7 +1,7 @@
 /** The meaning of the operators and built-in functions whose laws a proof may use. Any other function is unknown. */
 import { lookUp } from "../../model/lookUp.ts";
 import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
-import { memoise, type Term } from "../../model/term.ts";
+import type { Term } from "../../model/term.ts";
 import { elementsOf, get, has, isContainer, isMissing, isSame, listOf, print, scalarOf, type Value } from "./values.ts";
 import type { World } from "./world.ts";
 
@@ -69,21 +69,22 @@ const MATH: { readonly [name: string]: (...args: number[]) => number } = {
 };
 
 /** Returns the function that a term applies to the values of its arguments. */
-export const operationOf = memoise(({ name, args: { length }, injective, gives }: Pure): Operation => {
+export function operationOf({ name, args, injective, gives }: Pure): Operation {
+  const { length } = args;
   const known = lookUp(OPERATIONS, `${name} ${String(length)}`);
   if (known !== undefined) return known;
   const binary = length === 2 ? lookUp(BINARY, name) : undefined;
   if (binary !== undefined) return ([a, b]) => binary(scalarOf(a) as number, scalarOf(b) as number);
   const math = lookUp(MATH, name);
-  if (math !== undefined) return (args) => math(...args.map((arg) => Number(scalarOf(arg))));
+  if (math !== undefined) return (values) => math(...values.map((value) => Number(scalarOf(value))));
   const form = pureForm(name, length);
   if (form?.kind === "property") return ([of], world) => index([of, form.name], world);
   if (form?.kind === "template") {
     const texts = form.texts.map(unescapeTemplate);
-    return (args) => texts.reduce((before, after, i) => before + text(args[i - 1]) + after);
+    return (values) => texts.reduce((before, after, i) => before + text(values[i - 1]) + after);
   }
   const type = form?.kind === "binary" || name.startsWith("Math.") ? "number" : gives;
   return injective
-    ? (args, world) => world.applyInjective(name, args, type)
-    : (args, world) => world.apply(name, args, type);
-});
+    ? (values, world) => world.applyInjective(name, values, type)
+    : (values, world) => world.apply(name, values, type);
+}

@@ -193,7 +193,7 @@ export class World {
   }
 
   #once(name: string, draw: () => Value): Value {
-    return cached(this.#chosen, name, draw);
+    return this.#chosen.get(name) ?? cached(this.#chosen, name, draw);
   }
 }
 

@@ -2,7 +2,7 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
-import { elementsOf, get, has, isContainer, isMissing, isSame, listOf, print, scalarOf, type Value } from "./values.ts";
+import { elementsOf, get, has, isContainer, isMissing, isSame, listOf, scalarOf, type Value } from "./values.ts";
 import type { World } from "./world.ts";
 
 export type Pure = Extract<Term, { readonly kind: "pure" }>;
@@ -32,6 +32,13 @@ const index: Operation = ([of, key], world) => {
   return isBeyondEnd ? undefined : world.apply(`.${text(key)}`, [of]);
 };
 
+/** Converts a value to what `JSON.stringify` sees of it. */
+function plain(value: Value): unknown {
+  if (!isContainer(value)) return value;
+  if (value.kind === "array") return elementsOf(value).map(plain);
+  return Object.fromEntries(value.kind === "record" ? [...value.entries].map(([key, one]) => [key, plain(one)]) : []);
+}
+
 /** By name and number of arguments. */
 const OPERATIONS: { readonly [signature: string]: Operation } = {
   "=== 2": ([a, b]) => isSame(a, b),
@@ -45,7 +52,7 @@ const OPERATIONS: { readonly [signature: string]: Operation } = {
   "Boolean 1": ([a]) => Boolean(a),
   "Number 1": ([a]) => Number(scalarOf(a)),
   "String 1": ([a]) => text(a),
-  "JSON.stringify 1": ([a]) => print(a),
+  "JSON.stringify 1": ([a]) => JSON.stringify(plain(a)),
   "entry 2": listOf,
   "[] 2": index,
   ".get 2": index,

@@ -29,6 +29,7 @@ export function shuffled<T>(random: Random, items: readonly T[]): T[] {
 /** These strings are ordered differently as text and as numbers, and their concatenations collide. */
 const IDS = ["1", "2", "11", "3"];
 const NUMBERS = [-1, 0, 1, 2, 3];
+const UNUSUAL = [Infinity, -Infinity, 1.1];
 const SETTINGS = [0, 1, 1, 2, 2, 2, 3];
 const ANY: Shape = { kind: "scalar" };
 
@@ -51,7 +52,11 @@ export class World {
     this.#strings = [...new Set([...shuffled(random, [...own, "1"]), ...IDS])];
     this.#words = this.#strings.filter((one) => IDS.includes(one) || /^[a-z]+$/i.test(one));
     const near = constants.numbers.map((one) => this.#number(one) + random(3) - 1);
-    this.#numbers = shuffled(random, [...new Set([...NUMBERS, ...near])]);
+    const numbers = shuffled(random, [...new Set([...NUMBERS, ...near])]);
+    this.#numbers =
+      random(4) > 0
+        ? numbers
+        : [...shuffled(random, [this.#pick(UNUSUAL), ...numbers.slice(0, 1)]), ...numbers.slice(1)];
   }
 
   literal(term: Extract<Term, { readonly kind: "literal" }>): Value {

@@ -346,7 +346,7 @@ function withoutRequest(diagnostics: readonly Diagnostic[], request: Span): read
 }
 
 function decide(step: DecouplingStep): readonly Verdict<Separation>[] {
-  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step));
+  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step, "survey"));
 }
 
 function isRefused(verdicts: readonly Verdict<unknown>[]): boolean {

@@ -26,8 +26,12 @@ export interface Rule<Step, Outcome> {
   readonly mechanism: string;
   /** Tests whether the rule is relevant to the step. */
   concerns(step: Step): boolean;
-  /** Checks the rule's precondition. */
-  decide(step: Step): Verdict<Outcome>;
+  /**
+   * Checks the rule's precondition.
+   *
+   * @param purpose A survey only lists options, and applies none. The rule may then skip checks that merely confirm its proof.
+   */
+  decide(step: Step, purpose?: "survey"): Verdict<Outcome>;
 }
 
 /** A step that moves code to a new component. */

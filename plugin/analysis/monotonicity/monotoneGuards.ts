@@ -1,6 +1,7 @@
 /** Recognises monotone guards: conditions that no join can make false once they are true. */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
+import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
 import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 import { isRanging } from "./terms/ranges.ts";
@@ -12,6 +13,8 @@ import { isRanging } from "./terms/ranges.ts";
 export interface MonotoneState {
   /** Returns the way in which a cell's value increases, or undefined if it is not monotone. */
   readonly value: (cell: Cell) => "max" | "count" | undefined;
+  /** Returns what a monotone value can be: a whole number that counts messages, any number up to infinity, or a string. */
+  readonly range: (cell: Cell) => "finite" | "number" | "text";
   /** Returns the value that a read may yield while the cell is absent, or undefined if the cell is always present. */
   readonly missing: (cell: Cell) => "undefined" | "null" | undefined;
   readonly meaning: CellMeaning;
@@ -31,14 +34,36 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
     case "compare":
       if (!readsState(test.left) && !readsState(test.right)) return true;
       if (test.is !== ">=" && test.is !== ">") return false;
-      return (
-        isMonotoneValue(test.left, monotoneState) && !readsState(test.right) && !holdsWhileMissing(test, monotoneState)
-      );
+      return !readsState(test.right) && isThreshold(test, monotoneState) && !holdsWhileMissing(test, monotoneState);
     case "each":
       return isRanging({ kind: "element", loop: 0, of: test.over }) && isMonotoneGuard(test.of, monotoneState);
     case "truth":
       return !readsState(test.term);
   }
+}
+
+/** Tests whether the left side of a comparison only rises, in the order that the comparison uses. */
+function isThreshold({ left, right, orMissing }: Extract<Test, { kind: "compare" }>, state: MonotoneState): boolean {
+  // Beside a number, a string is converted, and "9" is then below "10".
+  if (isText(left, state) && primitiveOfTerm(undefined, right) !== "string") return false;
+  return isMonotoneValue(left, state) || (isShare(left, state) && (orMissing !== true || isFiniteConstant(right)));
+}
+
+/**
+ * Matches `size / total`, perhaps in percent. If the total is zero, that is first NaN and then infinite, which is monotone only
+ * as a whole side of a comparison.
+ */
+function isShare(term: Term, state: MonotoneState): boolean {
+  const [first, second] = term.kind === "pure" ? term.args : [];
+  if (term.kind !== "pure" || first === undefined || second === undefined) return false;
+  if (term.name === "*")
+    return (isShare(first, state) && isPositive(second)) || (isPositive(first) && isShare(second, state));
+  return term.name === "/" && isCount(second) && isMonotoneValue(first, state) && lowerBound(first, state) >= 0;
+}
+
+function isText(term: Term, state: MonotoneState): boolean {
+  if (term.kind === "read") return state.range(term.cell) === "text";
+  return term.kind === "pure" && term.name === "?:" && term.args.slice(1).some((one) => isText(one, state));
 }
 
 /**
@@ -67,9 +92,15 @@ function holdsWhileMissing(
   return mayHold(left);
 }
 
-/** Tests whether a term never decreases under joins. */
+/**
+ * Tests whether a term never decreases under joins. Arithmetic applies only to numbers, and never turns a number into NaN as
+ * the state grows.
+ */
 export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boolean {
-  const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState);
+  const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState) && !isText(one, monotoneState);
+  const mayBeInfinite = (one: Term): boolean => cellsRead(one).some((cell) => monotoneState.range(cell) !== "finite");
+  const isScaled = (value: Term, factor: Term): boolean =>
+    isMonotone(value) && (isPositive(factor) || (isCount(factor) && !mayBeInfinite(value)));
   const isConstant = (one: Term): boolean => !readsState(one);
   const isBelow = (initial: Term, later: Term): boolean =>
     initial.kind === "literal" &&
@@ -77,10 +108,10 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
     initial.value <= 0 &&
     initial.value <= lowerBound(later, monotoneState) &&
     !isMaximum(later, monotoneState);
-  // A maximum may become infinite, and the opposite infinity would then turn a sum into NaN.
+  // Once a value is infinite, the opposite infinity would turn a sum into NaN.
   const staysOrdered = (operands: readonly Term[]): boolean =>
-    !operands.some((one) => isMaximum(one, monotoneState)) ||
-    operands.filter((one) => !isBounded(one, monotoneState)).length === 1;
+    !operands.some(mayBeInfinite) ||
+    operands.filter((one) => mayBeInfinite(one) || !isBounded(one, monotoneState)).length === 1;
   switch (term.kind) {
     case "read":
       if (term.cell.keys.some(readsState)) return false;
@@ -96,24 +127,22 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
         case "?:": {
           if (second === undefined || third === undefined) return false;
           const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
-          return present && readsState(first) && isMonotone(second) && (isUndefined(third) || isBelow(third, second));
+          const rises = isMonotoneValue(second, monotoneState);
+          return present && readsState(first) && rises && (isUndefined(third) || isBelow(third, second));
         }
         case "+":
           // On strings, `+` concatenates, which does not preserve order.
           return (
             second !== undefined &&
             [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one))) &&
-            staysOrdered(term.args)
+            (staysOrdered(term.args) || lowerBound(term, monotoneState) >= 0)
           );
         case "-":
           return second !== undefined && isMonotone(first) && isConstant(second) && staysOrdered(term.args);
         case "/":
           return second !== undefined && isMonotone(first) && isPositive(second);
         case "*":
-          return (
-            second !== undefined &&
-            ((isMonotone(first) && isPositive(second)) || (isPositive(first) && isMonotone(second)))
-          );
+          return second !== undefined && (isScaled(first, second) || isScaled(second, first));
         case "sum":
           return (
             first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count"
@@ -184,8 +213,7 @@ function lowerBound(term: Term, monotoneState: MonotoneState): number {
 
 /** Tests for a finite literal, a size or a counter. */
 function isBounded(term: Term, monotoneState: MonotoneState): boolean {
-  if (term.kind === "literal") return Number.isFinite(term.value);
-  if (term.kind === "configuration") return term.isCount === true;
+  if (isFiniteConstant(term)) return true;
   return term.kind === "read" && (term.cell.aspect === "size" || monotoneState.value(term.cell) === "count");
 }
 
@@ -210,8 +238,16 @@ function isNumber(term: Term): boolean {
 const NUMBERS = ["-", "*", "/", "sum", ".length", "Math.max", "Math.min", "Math.floor", "Math.ceil"];
 
 function isPositive(term: Term): boolean {
-  if (term.kind === "literal") return typeof term.value === "number" && term.value > 0;
+  return term.kind === "literal" && isFiniteConstant(term) && Number(term.value) > 0;
+}
+
+/** Tests for the size of a setting, which may be zero. */
+function isCount(term: Term): boolean {
   return term.kind === "configuration" && term.isCount === true;
+}
+
+function isFiniteConstant(term: Term): boolean {
+  return term.kind === "literal" ? Number.isFinite(term.value) : isCount(term);
 }
 
 /** Matches `size === n`, which is true only temporarily, and returns the monotone side and the threshold. */

@@ -2,7 +2,7 @@
 import type { Role } from "../../model/protocol.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
-import type { ClassifiedWrite } from "./joins.ts";
+import type { ClassifiedWrite, Update } from "./joins.ts";
 import {
   initiallyPresent,
   isInside,
@@ -15,17 +15,27 @@ import {
 import type { MonotoneState } from "./monotoneGuards.ts";
 
 export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
+  const isOfCounter = ({ field, keys, aspect }: Cell): boolean => {
+    const around = shapeAt(role, { field, keys: aspect === "value" ? keys.slice(0, -1) : keys });
+    return around?.kind === "map" && around.lattice === "Counter";
+  };
+  const updatesOf = (cell: Cell): readonly Update[] => {
+    const here = locationOf(role, cell);
+    return writes.filter(({ effect }) => sameLocation(locationOf(role, effect.cell), here)).map(({ update }) => update);
+  };
   return {
     meaning,
+    range(cell) {
+      if (cell.aspect === "size" || cell.aspect === "has") return "finite";
+      if (isOfCounter(cell)) return "number";
+      if (!updatesOf(cell).some(({ kind }) => kind === "max")) return "finite";
+      const shape = shapeAt(role, cell);
+      return shape?.kind === "scalar" && shape.gives === "string" ? "text" : "number";
+    },
     value(cell) {
-      const keys = cell.aspect === "value" ? cell.keys.slice(0, -1) : cell.keys;
-      const around = shapeAt(role, { field: cell.field, keys });
       // Each source's contribution to a `Counter` is a maximum and is never negative.
-      if (around?.kind === "map" && around.lattice === "Counter") return "count";
-      const here = locationOf(role, cell);
-      const updates = writes
-        .filter(({ effect }) => sameLocation(locationOf(role, effect.cell), here))
-        .map(({ update }) => update);
+      if (isOfCounter(cell)) return "count";
+      const updates = updatesOf(cell);
       const [first] = updates;
       if (first === undefined || updates.some(({ kind }) => kind !== first.kind)) return undefined;
       if (first.kind === "max") return updates.every((one) => one.kind === "max" && one.rises) ? "max" : undefined;

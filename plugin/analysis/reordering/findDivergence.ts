@@ -46,7 +46,7 @@ interface Trial extends Delivery {
   readonly unreached: Set<string>;
 }
 
-const TRIALS = 300;
+const TRIALS = 500;
 /** The number of evaluated terms after which no further trial starts, and which one trial must not exceed. */
 const BUDGET = 400_000;
 /** Multiplies both limits while some output has never occurred. */

@@ -59,6 +59,7 @@
  *   sum requires a sum that depends only on the contributions. Floating-point addition is not associative, so
  *   `Counter.value` adds in ascending order, and no other sum over state counts as monotone. A threshold on a maximum
  *   requires values of one primitive type, and may test only the most significant part of a lexicographic one.
+ *   Arithmetic on state is monotone only if it cannot yield NaN as a value rises, and a string is compared only with a string.
  * - Causal order: a fragment sends only after its activation, and every contributor to the condition, took effect. The
  *   consumer runs later.
  * - External order: likewise, no output leaves before the activations that caused it took effect.
@@ -96,7 +97,7 @@ export const monotonic: DecouplingRule = {
     "The handler forwards its updates at least once and in any order. The new component merges them and acts when a threshold is reached.",
   obligation: "forwarded state",
   concerns: (step) => statefulFragments(step).length > 0,
-  decide: (step) => {
+  decide: (step, purpose) => {
     const prepared = prepareForwards(step);
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
     const { split } = prepared;
@@ -127,7 +128,7 @@ export const monotonic: DecouplingRule = {
     const sensitive = [...blockers, ...parked.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
-    const divergence = findDivergence(receiver, { forwarded, parks });
+    const divergence = purpose === "survey" ? undefined : findDivergence(receiver, { forwarded, parks });
     if (divergence !== undefined)
       return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)], nearMiss: true };
     return {

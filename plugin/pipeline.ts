@@ -38,7 +38,7 @@ import { textsOf } from "./frontend/project/withEdits.ts";
 import { offerFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
-import { contains, type Span } from "./model/span.ts";
+import { contains, overlap } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
@@ -190,7 +190,13 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
         ...warnOfUnreachableRecovery(protocol),
-        ...(language.some(explainsOpacity) ? [] : warnOfOpaqueRoles(protocol, errorsIn(applied.diagnostics))),
+        ...warnOfOpaqueRoles(
+          protocol,
+          [...language, ...applied.diagnostics.filter((one) => !repeatsLanguageError(one, language))]
+            .filter(explainsOpacity)
+            .map(({ span }) => span),
+          language.some(explainsOpacity),
+        ),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...reviewPlans(protocol, requested.plans, applied).filter(
@@ -238,10 +244,6 @@ function explainsOpacity({ severity, code }: Diagnostic): boolean {
   return severity === "error" || code === "RVN129" || code === "RVN138";
 }
 
-function errorsIn(diagnostics: readonly Diagnostic[]): readonly Span[] {
-  return diagnostics.filter(({ severity }) => severity === "error").map(({ span }) => span);
-}
-
 function isForced({ forceUnsafe = false }: CompileOptions): boolean {
   return forceUnsafe !== false;
 }
@@ -261,7 +263,7 @@ function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Dia
   const isOpaque = code === "RVN212" || code === "RVN315";
   // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
   const repeats = (one: Diagnostic): boolean =>
-    one.code === "RVN103" || one.code === "RVN122" || contains(span, one.span) || contains(one.span, span);
+    one.code === "RVN103" || one.code === "RVN122" || overlap(span, one.span);
   return isOpaque && language.some((one) => one.severity === "error" && repeats(one));
 }
 

@@ -3,7 +3,7 @@
  * repeats the handlers until the heap stops changing.
  */
 import { omitting, type Definitions, type Omitted, type Schema } from "../../decorators/schema.ts";
-import type { OpaqueConstruct } from "../model/effect.ts";
+import { causeOf, type OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
@@ -434,7 +434,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []
-        : [{ why: escapedModuleObject(object.escape), span }],
+        : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
     );
     return {
       fields,
@@ -535,7 +535,10 @@ function activate(
   const run = new Activation(world, instance, "handler", handler.name, handler.span);
   const { root } = instance;
   if (root === undefined) {
-    run.giveUp("a class whose construction is not analysed", role.span);
+    run.giveUp(
+      "a constructor that may return another object, or that always throws; instead, let it only initialise `this`, because the system creates each node",
+      role.span,
+    );
     return run;
   }
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });

@@ -86,7 +86,7 @@ const entries = {
     severity: "warning",
     group: "language",
     label: "other code can assign this field",
-    help: "make the field private.",
+    help: "make the field private, or `readonly` if other code only reads or calls it.",
   },
   RVN112: {
     name: "handler-parameters",
@@ -156,14 +156,14 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this is not serializable",
-    help: "send plain data: the message of an `Error`, an id for a `Ref`, an object literal for an instance.",
+    help: "send plain data: the message of an `Error`, an id for a `Ref`, an object literal for an instance. Omit a function from the type.",
   },
   RVN122: {
     name: "state-not-plain",
     severity: "error",
     group: "language",
     label: "the runtime cannot track this field",
-    help: "store the data itself, in a collection or in an instance of your own class. Wrap a logger or a metric in `sink`.",
+    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`.",
   },
   RVN123: {
     name: "payload-changed",
@@ -436,7 +436,7 @@ const entries = {
     severity: "warning",
     group: "language",
     label: "this code may access any state and send any message",
-    help: "replace it with code that the compiler can analyse; `riven explain RVN185` lists the usual ways.",
+    help: "replace it with code that the compiler can analyse.",
   },
   RVN186: {
     name: "logged-state-differs",

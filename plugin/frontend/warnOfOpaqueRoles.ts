@@ -1,33 +1,47 @@
 /** Warns of code that runs but rules out every rewrite, so that an author learns of it before writing a plan. */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Protocol } from "../model/protocol.ts";
-import { contains, type Span } from "../model/span.ts";
+import { explainOpaque, rootCauses } from "../diagnostics/explainOpaque.ts";
+import type { Protocol, Role } from "../model/protocol.ts";
+import type { OpaqueConstruct } from "../model/effect.ts";
+import { overlap, type Span } from "../model/span.ts";
 
 /**
  * Gives one warning for each cause, at its first place.
  *
  * @param errors The places that errors already report.
+ * @param breaksLanguage Other code may be opaque merely because of a violation. A member that the library lacks is a cause of its own.
  */
-export function warnOfOpaqueRoles({ roles }: Protocol, errors: readonly Span[]): readonly Diagnostic[] {
+export function warnOfOpaqueRoles(
+  { roles }: Protocol,
+  errors: readonly Span[],
+  breaksLanguage: boolean,
+): readonly Diagnostic[] {
   const found = roles
     .filter(({ external }) => !external)
-    .flatMap(({ name, opaque, handlers }) =>
-      (opaque.length > 0 ? opaque : handlers.flatMap(({ body }) => body?.opaque ?? [])).map((construct) => ({
-        role: name,
-        ...construct,
-      })),
-    );
-  const overlap = (a: Span, b: Span): boolean => contains(a, b) || contains(b, a);
-  const reported = found.filter(({ span }) => errors.some((error) => overlap(error, span)));
-  return found.flatMap((cause) => {
-    const { role, why, span } = cause;
+    .flatMap((role) => causesIn(role).map((construct) => ({ role: role.name, ...construct })))
+    .filter(({ why }) => !breaksLanguage || why.startsWith("`"));
+  const reported = found.filter(({ span, cause = span }) =>
+    errors.some((error) => overlap(error, span) || overlap(error, cause)),
+  );
+  return found.flatMap((opaque) => {
+    const { role, why, span } = opaque;
     if (reported.some((one) => one.why === why || overlap(one.span, span))) return [];
-    reported.push(cause);
+    reported.push(opaque);
+    const { construct, fix, related } = explainOpaque(opaque);
     const scenario = [
-      `the compiler cannot analyse ${why}.`,
+      `the compiler cannot analyse ${construct}.`,
       `\`${role}\` runs as written, but no rewrite can involve this code.`,
     ];
-    return [createDiagnostic("RVN185", `\`${role}\` contains opaque code`, span, { scenario })];
+    const details = { related, scenario, help: `${fix}.` };
+    return [createDiagnostic("RVN185", `\`${role}\` contains opaque code`, span, details)];
   });
+}
+
+function causesIn({ opaque, handlers, nameSpan }: Role): readonly OpaqueConstruct[] {
+  // Without an analysed constructor, every handler points at the class.
+  const inHandlers = handlers
+    .flatMap(({ body }) => body?.opaque ?? [])
+    .filter(({ span }) => opaque.length === 0 || !overlap(span, nameSpan));
+  return rootCauses([...opaque, ...inHandlers]);
 }

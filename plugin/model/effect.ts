@@ -3,7 +3,7 @@
  * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
-import { contains, type Span } from "./span.ts";
+import { contains, overlap, type Span } from "./span.ts";
 import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
 
 /** A read of mutable state. */
@@ -128,6 +128,13 @@ export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
 export interface OpaqueConstruct {
   readonly why: string;
   readonly span: Span;
+  /** The code that made a value unknown, if `span` only uses that value. */
+  readonly cause?: Span;
+}
+
+/** Returns the `cause` of a construct at `span`, unless both are the same place. */
+export function causeOf(span: Span, cause: Span): Pick<OpaqueConstruct, "cause"> {
+  return overlap(span, cause) ? {} : { cause };
 }
 
 /** An expression that may throw, and so roll back its activation. */

@@ -27,3 +27,8 @@ export function isSpan(value: object): value is Span {
 export function isSameSpan(a: Span, b: Span): boolean {
   return contains(a, b) && contains(b, a);
 }
+
+/** Tests whether either span contains the other. */
+export function overlap(a: Span, b: Span): boolean {
+  return contains(a, b) || contains(b, a);
+}

@@ -345,7 +345,8 @@ export class ApplicationClient<C> implements Client<C> {
       for (const [calls, key] of places) calls.set(key, pending);
       if (ask !== undefined && address !== undefined) {
         this.#requests.set(address.id, ({ from, payload: reply }) => {
-          if (from.role === to.role && from.id === to.id) pending.settle(readReply(ask, from, reply));
+          // No analysis relies on the types in an application, so it receives what a direct call would return, such as a missing entry.
+          if (from.role === to.role && from.id === to.id) pending.settle(readReply(ask.message, from, reply));
         });
       }
       this.#pending.add(pending);

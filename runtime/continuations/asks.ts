@@ -73,11 +73,16 @@ export function receiveReply(host: Continuations, message: string, { from, paylo
     pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;
   if (pending !== undefined && !isAsked) return;
   host.disarm({ handler: deadlineHandler(message), key: ask.id });
-  if (pending?.ask !== undefined) pending.settle?.(readReply(pending.ask, from, payload));
+  if (pending?.ask !== undefined) pending.settle?.(readReply(message, from, payload, pending.ask.findProblem));
 }
 
-/** Decodes and validates a reply. An invalid one becomes a rejection, because the compiler relies on the declared type. */
-export function readReply({ message, findProblem }: DeployedAsk, from: LogicalAddress, payload: Uint8Array): Outcome {
+/** Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the declared type. */
+export function readReply(
+  message: string,
+  from: LogicalAddress,
+  payload: Uint8Array,
+  findProblem?: DeployedAsk["findProblem"],
+): Outcome {
   let problem: string | undefined;
   try {
     const { value, error } = decodeMessage(payload) as { readonly value?: unknown; readonly error?: unknown };
@@ -85,7 +90,7 @@ export function readReply({ message, findProblem }: DeployedAsk, from: LogicalAd
       const { message: text, ...rest } = describeError(error);
       return { error: Object.assign(new Error(text), rest) };
     }
-    problem = findProblem(value);
+    problem = findProblem?.(value);
     if (problem === undefined) return { value };
   } catch (error) {
     problem = describeError(error).message.replace(/\.$/, "");

@@ -35,7 +35,7 @@ export function divisionsOf(role: Role, handlers: readonly string[]): readonly D
   return sets.flatMap((replicas) => divide(role, selected, footprints, all, replicas) ?? []);
 }
 
-function isKeyless(role: Role, field: string): boolean {
+export function isKeyless(role: Role, field: string): boolean {
   const shape = shapeOf(role, field);
   return shape?.kind === "scalar" || shape?.kind === "record";
 }

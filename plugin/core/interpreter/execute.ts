@@ -120,7 +120,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
   if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
-  if (target !== undefined && code.self !== undefined && run.reachable) {
+  if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.reachable) {
     const self = read(run, own, code.self);
     result = isPrimitive(result)
       ? self

@@ -1,5 +1,12 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
-import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
+import {
+  causeOf,
+  type Access,
+  type Effect,
+  type OpaqueConstruct,
+  type ThrowSite,
+  type ValueFacts,
+} from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Input, Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
@@ -420,8 +427,8 @@ export class Activation {
   }
 
   /** Records that a construct is not analysed, and returns its value. Initialisation may contain such constructs. */
-  giveUp(why: string, span = this.span): Data {
-    this.record({ kind: "opaque", construct: { why, span } });
+  giveUp(why: string, span = this.span, cause = span): Data {
+    this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
     return this.foreign({ why, span, reported: this.phase === "handler" });
   }
 

@@ -105,7 +105,9 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (path !== undefined && value.objects.some(({ origin }) => origin === "message"))
     run.world.violations.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
-    return run.giveUp("a `Ref`, a timer or a journal in the state");
+    return run.giveUp(
+      "a `Ref`, a timer or a journal in the state; instead, store the `id` of a node, and find the node with `peers(…).at(id)`",
+    );
   }
   const isRepeated =
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));

@@ -48,6 +48,7 @@ function functionObject(run: Activation, key: string, callee: Callee): Data {
 const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["Error.stack", "pass the error or its stack to the log as an argument of its own"],
   ["Symbol", "use a string as a marker, and a method that returns an array as an iterator"],
+  ["AbortController", "cancel through an object of your own, with a flag and an arrow function to call"],
   ["WeakMap", "keep the value in a property of the object"],
   ["WeakSet", "use a `Set` of ids"],
   ["Object.getPrototypeOf", "copy an instance with `new`"],

@@ -35,6 +35,7 @@ import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { explainOpaque } from "../../diagnostics/explainOpaque.ts";
 import type { Proof } from "../../model/component.ts";
 import { printSend, type SendEffect } from "../../model/effect.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
@@ -100,18 +101,20 @@ function refuseOpaqueEffect(step: DecouplingStep, fragment: MovedFragment, handl
     step.component,
     isOwn ? "it contains opaque code" : `\`${culprit}\` is opaque`,
   );
+  const { construct, fix, related } = explainOpaque(why);
   return [
     createDiagnostic("RVN212", message, why.span, {
       label: "this code may access any field",
       related: [
+        ...related,
         ...(isOwn ? [] : [{ message: `the send is in \`${handler.name}\``, span: handler.nameSpan }]),
         ...requestedAt(fragment.request, "the move"),
       ],
       scenario: [
-        `the compiler cannot analyse ${why.why}.`,
+        `the compiler cannot analyse ${construct}.`,
         `if this code changed a field that the send uses, \`${step.component}\` would not see the change.`,
       ],
-      help: "rewrite this code so that the compiler can analyse it.",
+      help: `${fix}.`,
     }),
   ];
 }

@@ -77,7 +77,7 @@ import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
-import { divisionsOf, type Division } from "../../analysis/replication/divideState.ts";
+import { divisionsOf, isKeyless, type Division } from "../../analysis/replication/divideState.ts";
 import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
 import {
   findStartingEntries,
@@ -165,14 +165,13 @@ function preparedDivisions(step: PartitioningStep): Preparations {
 
 function prepareDivision(step: PartitioningStep, division: Division): Prepared | undefined {
   const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
-  const isKeyed = (one: ReplicationCheck): boolean => one.blockers.some(({ reason }) => reason.kind === "keyed");
   const everywhere = checks.filter((one) => !isKeyed(one));
   const conflicting = checks.filter(isKeyed);
   // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
   const keyed = [...division.others, ...conflicting.map(({ handler }) => handler)];
   if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
   // Such a division is refused with any key, and its refusals are never shown.
-  if (checks.some(({ blockers }) => blockers.length > 0) && !looksIntended(division, everywhere)) return undefined;
+  if (checks.some(({ blockers }) => blockers.length > 0) && !looksIntended(division, checks)) return undefined;
   const { role, handlers } = withoutReplicas(step, division, keyed);
   const scope = keyScopeOf(step);
   return { division, checks, everywhere, keyed: { role, handlers }, scope, analysis: inferKeys(role, handlers, scope) };
@@ -211,16 +210,24 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   );
   return {
     refusals,
-    isNearMiss: looksIntended(division, everywhere),
+    isNearMiss: looksIntended(division, checks),
     proof: prove(step, division, rest.proof, everywhere),
     outcome: { ...rest.outcome, replication: { coordinator: "coordinator", fields: [...division.replicas], handlers } },
   };
 }
 
-function looksIntended(
-  { replicas }: Division,
-  everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
-): boolean {
+function isKeyed({ blockers }: ReplicationCheck): boolean {
+  return blockers.some(({ reason }) => reason.kind === "keyed");
+}
+
+function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]): boolean {
+  // The search may replicate any collection. If one of its writers cannot run everywhere, the fault lies with the code that ignores its keys.
+  const isCollection = (field: string): boolean => replicas.has(field) && !isKeyless(state.role, field);
+  const writesCollection = ({ body }: Handler): boolean =>
+    body?.effects.some((effect) => effect.kind === "write" && isCollection(effect.cell.field)) === true;
+  const isRequest = ({ trigger }: Handler): boolean => trigger.kind === "message" && trigger.replies === true;
+  if (checks.some((one) => writesCollection(one.handler) && (isKeyed(one) || isRequest(one.handler)))) return false;
+  const everywhere = checks.filter((one) => !isKeyed(one));
   // No division allows a timer without a key, and the other rules explain that better.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   return everywhere.some(
@@ -229,8 +236,7 @@ function looksIntended(
       (handler.trigger.kind === "every" && blockers.some(({ reason }) => reason.kind === "input")) ||
       (handler.trigger.kind === "message" &&
         // Every request is inexact, which says nothing about the author's intent.
-        (replicas.size > 0 ||
-          (handler.trigger.replies !== true && blockers.some(({ reason }) => reason.kind === "opaque")))),
+        (replicas.size > 0 || (!isRequest(handler) && blockers.some(({ reason }) => reason.kind === "opaque")))),
   );
 }
 

@@ -7,10 +7,11 @@ import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { rootCauses } from "../../diagnostics/explainOpaque.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
 import { findStateField } from "../../model/protocol.ts";
-import { contains } from "../../model/span.ts";
+import { overlap } from "../../model/span.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { chooseKeys, positionsOf, type ChosenKeys, type Blocker } from "./chooseKeys.ts";
 import { proveKeys } from "./proveKeys.ts";
@@ -25,7 +26,9 @@ export function partitionByKeys(
   scope: KeyScope | undefined,
   analysis: KeyAnalysis = inferKeys(step.role, step.handlers, scope),
 ): Verdict<Partitioning> & Pick<ChosenKeys, "policies"> {
-  const opaque = analysis.opaque.filter((one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i);
+  const opaque = rootCauses(analysis.opaque).filter(
+    (one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i,
+  );
   if (opaque.length > 0)
     return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)), policies: [] };
   if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [], policies: [] };
@@ -123,7 +126,7 @@ function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagn
  * Tests whether two opaque constructs have one cause: one contains the other, or a handler repeats the same construct.
  */
 function isSameConstruct(one: HandlerConstruct, other: HandlerConstruct): boolean {
-  if (contains(one.span, other.span) || contains(other.span, one.span)) return true;
+  if (overlap(one.span, other.span)) return true;
   return one.handler === other.handler && one.why === other.why;
 }
 

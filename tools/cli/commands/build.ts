@@ -79,7 +79,9 @@ function describeHotPath(classes: readonly CompiledClass[], place: (file: string
   const others = classes.flatMap((one) => {
     if (one.blocker === undefined) return [];
     const { what, span } = one.blocker;
-    return [`did not compile ${nameOf(one)}, because of ${what} at ${place(span.file)}:${String(span.line)}`];
+    return [
+      `${nameOf(one)} runs without the optional fast path, because of ${what} at ${place(span.file)}:${String(span.line)}`,
+    ];
   });
   return [...(compiled.length === 0 ? [] : [`compiled ${compiled.join(", ")}`]), ...others];
 }

@@ -20,11 +20,12 @@ import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 
-/** Checks the types of payloads, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
+/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
 export const validateValues: Validator = (check) => {
   const tested = testedClasses(check);
   for (const code of check.roles) {
     checkPayloadTypes(code, tested, check);
+    checkReplyTypes(code, check);
     if (!code.role.external) checkFields(code, check);
   }
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
@@ -88,6 +89,19 @@ function checkPayloadTypes(
     if (problem === undefined) continue;
     const path = [`the payload of \`${method.getName()}\``, ...problem.path];
     reportNotPlain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
+  }
+}
+
+function checkReplyTypes({ entries }: RoleCode, { ask, report }: Check): void {
+  for (const { method } of entries.filter(({ trigger }) => trigger.name === "Ask")) {
+    const find = (): NotPlain | undefined => {
+      const result = method.getReturnType();
+      return notPlain(result.getAwaitedType() ?? result, method);
+    };
+    const problem = ask(method, "replies with plain data", () => find() === undefined) ? undefined : find();
+    if (problem === undefined) continue;
+    const path = [`the reply of \`${method.getName()}\``, ...problem.path];
+    reportNotPlain(problem, "RVN121", path, method.getReturnTypeNode() ?? method.getNameNode(), report);
   }
 }
 

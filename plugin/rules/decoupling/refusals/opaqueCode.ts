@@ -3,6 +3,7 @@ import type { Inexact } from "../../../model/exact.ts";
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
@@ -38,6 +39,7 @@ export function refuseOpaque(
       : `separate \`${opaque.handler}\` from \`${user.handler}\``;
     const code = isSameHandler ? `all of \`${opaque.handler}\`` : `\`${opaque.handler}\` and \`${user.handler}\``;
     const use = `\`${user.handler}\` ${field === undefined ? "may use any field" : `uses ${state}`}`;
+    const { construct, fix, related } = explainOpaque(why);
     return createDiagnostic(
       "RVN212",
       headline(`cannot ${action}: it contains opaque code`, `\`${opaque.handler}\` contains opaque code`),
@@ -45,14 +47,15 @@ export function refuseOpaque(
       {
         label: "this code may access any field",
         related: [
+          ...related,
           ...(declaration === undefined ? [] : [{ message: use, span: declaration.nameSpan }]),
           ...requestedAt(step.handlers[0]?.request, `\`${step.component}\``),
         ],
         scenario: [
-          `the compiler cannot analyse ${why.why}.`,
+          `the compiler cannot analyse ${construct}.`,
           `if this code changed ${state}, only one of \`${step.component}\` and \`${other}\` would see the change.`,
         ],
-        help: `rewrite this code so that the compiler can analyse it, or keep ${code} in one component.`,
+        help: `${fix}, or keep ${code} in one component.`,
       },
     );
   });

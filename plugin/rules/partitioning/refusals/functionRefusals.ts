@@ -7,7 +7,7 @@ import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
-import { quoteKey, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteKey, type Refusal } from "./refusal.ts";
 import { AMBIGUITIES } from "../../wording.ts";
 
 type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
@@ -20,7 +20,7 @@ export function explainComposite({ access, key, route, reason }: Blocker<"compos
     summary: `keys of \`${field}\` are ambiguous`,
     route,
     span: access.span,
-    label: `${quoteKey(route)} cannot be recovered from the key ${quoteKey(key)}`,
+    label: `${quoteKey(route)} cannot be recovered from ${isQuotable(key) ? `the key ${quoteKey(key)}` : "this key"}`,
     scenario: [
       `${collision}.`,
       `two such messages would go to different partitions, and one entry of \`${field}\` would exist twice.`,

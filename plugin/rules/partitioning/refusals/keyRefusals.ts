@@ -6,6 +6,7 @@ import { isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
 import { cellsRead, type Term } from "../../../model/term.ts";
@@ -31,16 +32,15 @@ export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic 
 
 export function refuseOpaquePartitioning(
   step: PartitioningStep,
-  { handler, why, span }: OpaqueConstruct & { readonly handler: string },
+  { handler, span, ...opaque }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
-  // Some reasons end with their own fix.
-  const [construct, fix = "replace this code with direct reads and writes of the entry for the message's key"] =
-    why.split("; instead, ");
+  const { construct, fix, related } = explainOpaque(opaque);
   const refusal: Refusal = {
     code: "RVN315",
     summary: `\`${handler}\` contains code that Riven cannot analyse`,
     span,
     label: `Riven cannot analyse ${construct}`,
+    related,
     scenario: [
       `this code may access any entry, including one on another partition, where \`${handler}\` would miss it or create a duplicate.`,
     ],

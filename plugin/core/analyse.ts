@@ -536,7 +536,7 @@ function activate(
   const { root } = instance;
   if (root === undefined) {
     run.giveUp(
-      "a constructor that may return another object, or that always throws; instead, let it only initialise `this`, because the system creates each node",
+      "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
       role.span,
     );
     return run;

@@ -3,7 +3,7 @@
  * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
-import { contains, overlap, type Span } from "./span.ts";
+import { contains, type Span } from "./span.ts";
 import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
 
 /** A read of mutable state. */
@@ -132,9 +132,9 @@ export interface OpaqueConstruct {
   readonly cause?: Span;
 }
 
-/** Returns the `cause` of a construct at `span`, unless both are the same place. */
+/** Returns the `cause` of a construct at `span`, unless it lies within that span. */
 export function causeOf(span: Span, cause: Span): Pick<OpaqueConstruct, "cause"> {
-  return overlap(span, cause) ? {} : { cause };
+  return contains(span, cause) ? {} : { cause };
 }
 
 /** An expression that may throw, and so roll back its activation. */

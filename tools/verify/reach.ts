@@ -1,4 +1,5 @@
 /** Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise. */
+import { inspect } from "node:util";
 import { coordinationKind, type Deployment, printInstance } from "../../runtime/index.ts";
 import type { SimulatedRun } from "../simulator/index.ts";
 import { describeActivation } from "./describe.ts";
@@ -65,7 +66,7 @@ export class ReachCounter {
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {
         count.failures++;
-        count.example ??= `${describeActivation(run, activation)} and threw ${String(failure.error)}`;
+        count.example ??= `${describeActivation(run, activation)} and threw ${failure.error instanceof Error ? String(failure.error) : inspect(failure.error, { breakLength: Infinity })}`;
       }
       for (const fragment of fragments) {
         this.#instances.add(fragment.instance.number);

@@ -17,6 +17,7 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
+import { regionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
@@ -543,11 +544,4 @@ function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
   visit(code.region, "returned");
   usages.set(code, uses);
   return uses;
-}
-
-/** Lists the regions directly inside an instruction. */
-export function regionsOf(instruction: Instruction): readonly Region[] {
-  if (instruction.op === "if") return [instruction.then, instruction.otherwise];
-  if (instruction.op === "try") return [instruction.handler, instruction.region];
-  return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
 }

@@ -5,11 +5,11 @@
 import { ALWAYS } from "../domain/guard.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
-import type { Instruction, Region, Slot } from "../ir/ir.ts";
+import type { Instruction, Slot } from "../ir/ir.ts";
+import { instructionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { CoveredCall, Coverage } from "../memory/activation.ts";
-import { escape, globalBinding } from "../memory/publish.ts";
-import { regionsOf } from "./execute.ts";
+import { escape, exposedBy, globalBinding } from "../memory/publish.ts";
 
 const UNREACHED = "a part of an exported function that Riven could not reach";
 
@@ -21,6 +21,7 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
     const all = instructionsOf(code.region);
     const skipped = all.filter((one) => !reached.has(one));
     const uncalled = all.flatMap((one) => (one.op === "closure" && !entered.has(one.code()) ? [one.code()] : []));
+    const mentioned = uncalled.flatMap((one) => exposedBy(run, one));
     const used = new Set(skipped.flatMap((one) => (one.op === "load" ? [one.key] : operandsOf(one))));
     const valuesAt = (one: Instruction): readonly Value[] => {
       if (!("to" in one)) return [];
@@ -30,13 +31,10 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
       const values = isSkipped && one.op === "get" ? valuesOf(call, one.slot) : [temps[one.to] ?? run.never];
       return values.filter((value) => used.has(one.to) || !isLoaded || !isFlat(value));
     };
-    const values = [
-      ...all.flatMap(valuesAt),
-      ...uncalled.flatMap(({ mentions }) => mentions).flatMap((slot) => valuesOf(call, slot)),
-    ];
+    const values = [...all.flatMap(valuesAt), ...mentioned.flatMap((slot) => valuesOf(call, slot))];
     const assigned = [
       ...skipped.flatMap((one) => (one.op === "set" ? [one.slot] : one.op === "opaque" ? one.mentions : [])),
-      ...uncalled.flatMap(({ mentions }) => mentions),
+      ...mentioned,
     ];
     const cause = { why: UNREACHED, span: code.span, reported: false, keepsClasses: true } as const;
     const bindings = assigned.flatMap((slot) => bindingOf(call, slot) ?? []);
@@ -47,10 +45,6 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
       if (binding?.settled === true) binding.escape ??= cause;
     }
   }
-}
-
-function instructionsOf({ body }: Region): readonly Instruction[] {
-  return body.flatMap((one) => [one, ...regionsOf(one).flatMap(instructionsOf)]);
 }
 
 function bindingOf({ run, bindings }: CoveredCall, slot: Slot): Binding | undefined {

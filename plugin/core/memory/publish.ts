@@ -16,6 +16,8 @@ import {
   type Local,
   type Value,
 } from "../domain/values.ts";
+import type { Code, Slot } from "../ir/ir.ts";
+import { onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested, peek } from "./observe.ts";
@@ -407,7 +409,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
       if (object.callee?.kind !== "closure" || isRole(object)) continue;
       const { code, bindings: captured } = object.callee.closure;
-      for (const slot of code().mentions)
+      for (const slot of exposedBy(run, code()))
         exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), slot.mutable);
     }
   }
@@ -426,6 +428,25 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     for (const object of classes) heap.markEscaped(object, cause);
   }
   for (const binding of bindings) exposeBinding(binding, false);
+}
+
+/** Lists the variables whose values a function may change or give away. */
+export function exposedBy(run: Activation, code: Code): readonly Slot[] {
+  return code.mentions.filter((slot) => !readsTable(run, code, slot));
+}
+
+/**
+ * Tests whether a function only reads from a module's record of primitives, such as an enumeration. Whoever calls it can then
+ * neither obtain nor change that record. While modules load, the record may still gain an object.
+ */
+function readsTable(run: Activation, code: Code, slot: Slot): boolean {
+  if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
+  const { value } = globalBinding(run, slot);
+  const isTable = (object: HeapObject): boolean =>
+    object.kind === "record" &&
+    object.prototype === "Object" &&
+    [object.elements, ...object.properties.values()].every(({ objects }) => objects.length === 0);
+  return value?.kind === "data" && value.objects.every(isTable) && onlyLoadsFrom(code, slot);
 }
 
 function isClassOrPrototype({ flags, properties }: HeapObject): boolean {

@@ -1,4 +1,5 @@
 /** Each idiom of a keyed service that the compiler partitions has a twin that it must report. */
+import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
@@ -76,6 +77,26 @@ const child = (logger: string): Service => ({
   top: `import { pino } from "pino"; export const log = ${logger};`,
   fields: "private readonly log = log.child({ role: 1 });",
   body: `${COUNT} this.log.info(this.counts.size); return 0;`,
+});
+
+/** The class is exported, so the application may create it and call the arrow function. */
+const withArrow = (arrow: string, table = 'enum Kind { A = "a", B = "b" }'): Service => ({
+  top: `${table} export class Names { readonly of = ${arrow}; }`,
+  body: `${COUNT} return this.counts.get(Kind.A === "a" ? m.k : "other");`,
+});
+const TABLE = 'const Kind: Record<string, any> = { A: "a" };';
+const READER = '(k: string) => (k === "" ? Kind.A : () => Kind[k])';
+
+const constant = (method: string): Service => ({
+  top: `export class Amount {
+    private text: string;
+    constructor(value: any) { this.text = trimmed(value); }
+    read(): string { ${method} }
+  }
+  import { pure } from "riven";
+  const trimmed = pure((value: string): string => escape(value));
+  const ZERO = new Amount("0");`,
+  body: `${COUNT} return ZERO.read();`,
 });
 
 const logged = (callback: string): Service => ({
@@ -337,6 +358,38 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
   ],
   ["a test for a method", tested("m.k"), tested('"all"'), "RVN3"],
   ["a test under a lock", locked("(this.tails.get(m.k) ?? Promise.resolve())"), locked("Promise.resolve()"), "RVN172"],
+  [
+    "an arrow member that reads an enumeration",
+    withArrow(READER.replace("Kind[k]", "Kind.B")),
+    withArrow("() => Object.assign(Kind, { A: 1 })"),
+    "RVN315",
+  ],
+  ...(
+    [
+      ["assigns to", '() => { Kind.A = "b"; }'],
+      ["creates a function that assigns to", '() => () => { Kind.A = "b"; }'],
+      ["chooses", '(k: string) => { (k === "" ? Kind : {}).A = "b"; }'],
+      ["passes on", "(change: (table: object) => void) => change(Kind)"],
+      ["has a generator that assigns to", '() => (function* () { Kind.A = "b"; })().next()'],
+    ] as const
+  ).map(([verb, twin]): [string, Service, Service, string] => [
+    `an arrow member that reads a table, unless it ${verb} the table`,
+    withArrow(READER, TABLE),
+    withArrow(twin, TABLE),
+    "RVN",
+  ]),
+  [
+    "a table of primitives that an arrow member reads",
+    withArrow(READER, TABLE),
+    withArrow('() => { Kind.self.A = "b"; }', `${TABLE} Kind.self = Kind;`),
+    "RVN",
+  ],
+  [
+    "a constant whose method returns the result of a pure function",
+    constant("return this.text;"),
+    constant('return (this.text += "!");'),
+    "RVN",
+  ],
 ])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
   expect([codesOf(accepted), codesOf(twin)]).toEqual([[], expect.arrayContaining([expect.stringContaining(code)])]);
 });
@@ -345,6 +398,7 @@ it.each([
   ["shared-constant", money()],
   ["injected-durable-store", injected("m.k")],
   ["injected-clock", NOW],
+  ["table-of-an-arrow-member", withArrow(READER, TABLE)],
   [
     "injected-console",
     {
@@ -375,6 +429,59 @@ it.each([
   const files = filesOf({ ...returning(value), top: 'import { v4 } from "uuid";' });
   const { diagnostics } = compileProject(openInMemory({ ...files, "packages.d.ts": PACKAGES }));
   expect(diagnostics.map((one) => one.help)).toEqual([expect.stringContaining(help)]);
+});
+
+function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
+  const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
+  return compileProject(openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES })).diagnostics;
+}
+
+describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
+  it("is reported together with an unrelated error", () => {
+    const top = 'import { v4 } from "uuid"; import { readFileSync } from "node:fs";';
+    const fields = '@Ask() read(m: { k: string }): string { return readFileSync(m.k, "utf8"); }';
+    const found = diagnosticsOf({ top, fields, body: `${COUNT} return v4();` }, hasPlan);
+    expect(found.map(({ code }) => code)).toEqual(["RVN103", "RVN185"]);
+    expect(found[1]?.help).toContain("`randomUUID`");
+  });
+
+  it("points at a cause that lies elsewhere", () => {
+    const top = 'import { v4 } from "uuid"; const PREFIX = v4();';
+    const [found] = diagnosticsOf({ top, body: `${COUNT} return PREFIX.length;` }, hasPlan);
+    expect(found?.related.map(({ message }) => message)).toContain("the cause is here");
+  });
+
+  it("names a constructor that returns another object", () => {
+    const fields = "constructor() { const all = globalThis as any; if (all.service) return all.service; }";
+    expect(diagnosticsOf({ fields, body: "return 0;" }, hasPlan)[0]?.help).toContain("only initialise `this`");
+  });
+});
+
+it.each([
+  ["RVN302", "all(): string[] { return [...this.counts.keys()].sort(); }"],
+  ["RVN305", "both(m: { a: string; b: string }): boolean { return this.counts.has(m.a) && this.counts.has(m.b); }"],
+])("blames the request that ignores the key (%s), and not the writers of its map", (code, method) => {
+  const fields = `@Ask() ${method}
+    private readonly seen = new Map<string, number>();
+    @Ask() see(m: { k: string }): void { this.seen.set(m.k, 1); }
+    @Ask() drop(m: { k: string }): void { this.seen.delete(m.k); this.counts.delete(m.k); }`;
+  expect(codesOf({ fields, body: `${COUNT} return 0;` })).toEqual([code]);
+});
+
+it("reports a reply that is not plain data", () => {
+  const replying = (member: string): Service => ({
+    top: `class Price { cents = 1; ${member} }`,
+    fields: "@Ask() async price(m: { k: string }) { return { price: new Price() }; }",
+    body: `${COUNT} return 0;`,
+  });
+  expect([codesOf(replying("")), codesOf(replying("half() { return this.cents / 2; }"))]).toEqual([[], ["RVN121"]]);
+});
+
+it("does not hint at an order that only reaches a log", () => {
+  const first = "[...this.counts.keys()][0]";
+  const codesFor = (body: string): readonly string[] => diagnosticsOf({ body }, false).map(({ code }) => code);
+  expect(codesFor(`${COUNT} console.log(${first}); return 0;`)).toEqual([]);
+  expect(codesFor(`${COUNT} return ${first};`)).toEqual(["RVN127"]);
 });
 
 it("refuses to pass a function to a role whose rewrite relies on the default", async () => {

@@ -28,6 +28,10 @@ class Desk {
     return { text: ok ? text : m.text };
   }
 
+  @Ask() find(m: { text: string }): { text: string } {
+    return new Map<string, { text: string }>().get(m.text) as { text: string };
+  }
+
   @Ask({ deadline: 50 }) never(): Promise<void> {
     return new Promise(() => undefined);
   }
@@ -50,6 +54,7 @@ const schema: ProtocolSchema = {
       ...role,
       handlers: {
         submit: { payload: text, reply: text, senders: ["Client"] },
+        find: { payload: text, reply: text, senders: ["Client"] },
         never: { reply: { kind: "undefined" }, senders: ["Client"] },
       },
     },
@@ -97,6 +102,10 @@ describe.each([embedded, overTls])("a request (%p)", (open) => {
     await expect(submit("a")).rejects.toThrow(/reply of Client\/.* to confirm is invalid: reply.ok is 1, but must be/);
     client.answer("confirm", () => ({ ok: true, more: 1 }));
     expect(await submit("a")).toEqual({ text: "A" });
+  });
+
+  it("gives the application a missing entry that the type of the reply omits", async () => {
+    expect(await client.ask(Desk, "desk", "find", { text: "a" }, { deadline: 60_000 })).toBeUndefined();
   });
 
   it("fails with NotSent when it is invalid, and with OutcomeUnknown at the handler's deadline", async () => {

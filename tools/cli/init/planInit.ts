@@ -41,7 +41,11 @@ export interface InitOptions {
  */
 export function planInit(folder: string, { example, version }: InitOptions): InitPlan {
   const manifest = readText(folder, "package.json");
-  if (manifest === undefined) throw new UsageError("There is no package.json here.", "Run npm init first.");
+  if (manifest === undefined)
+    throw new UsageError(
+      "There is no package.json here.",
+      "Run npm init first. To choose the folder of the example in an existing package, use --example.",
+    );
   const declared = parseObject(manifest, "package.json");
   const hasPlugins = supportsPlugins(folder, declared);
   const changes = [

@@ -31,7 +31,11 @@ class StateLists {
   readonly #ask: Check["ask"];
 
   constructor(check: Check) {
-    const reads = handlersOf(check, check.roles).flatMap((handler) => handler.reads);
+    const reads = handlersOf(check, check.roles).flatMap((handler) => {
+      // An order that only reaches a log constrains no rewrite.
+      const logged = (handler.inert ?? []).filter(({ writes }) => writes.length === 0).flatMap((one) => one.reads);
+      return handler.reads.filter((read) => !logged.includes(read));
+    });
     this.#iterations = reads.filter(({ cell }) => cell.aspect === "order").map(({ span }) => span);
     this.#root = check.open.root;
     this.#ask = check.ask;

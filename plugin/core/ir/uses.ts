@@ -1,0 +1,27 @@
+/** Questions about a function that need no execution. */
+import type { Code, Instruction, Region, Slot } from "./ir.ts";
+import { operandsOf } from "./verify.ts";
+
+export function regionsOf(instruction: Instruction): readonly Region[] {
+  if (instruction.op === "if") return [instruction.then, instruction.otherwise];
+  if (instruction.op === "try") return [instruction.handler, instruction.region];
+  return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
+}
+
+export function instructionsOf({ body }: Region): readonly Instruction[] {
+  return body.flatMap((one) => [one, ...regionsOf(one).flatMap(instructionsOf)]);
+}
+
+/** Tests whether a function, and each that it creates, does nothing with a variable but load properties of its value. */
+export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
+  const all = instructionsOf(code.region);
+  const used = new Set([
+    ...all.flatMap((one) => (one.op === "load" ? [one.key, one.receiver] : operandsOf(one))),
+    ...[code.region, ...all.flatMap(regionsOf)].map(({ result }) => result),
+  ]);
+  return all.every((one) => {
+    if (one.op === "closure") return !one.code().mentions.includes(slot) || onlyLoadsFrom(one.code(), slot);
+    if (one.op === "opaque") return !one.mentions.includes(slot);
+    return !("slot" in one) || one.slot !== slot || (one.op === "get" && !used.has(one.to));
+  });
+}

@@ -97,7 +97,7 @@ test("uses .js imports if the project requires them, and omits the plugin for Ty
 test("writes nothing if a configuration file is missing or malformed", async () => {
   expect(await inFolder("init")).toMatchObject({
     exitCode: 2,
-    err: "error: There is no package.json here.\nRun npm init first.\n",
+    err: "error: There is no package.json here.\nRun npm init first. To choose the folder of the example in an existing package, use --example.\n",
   });
   write("package.json", manifest("5.9.3"));
   write("tsconfig.json", '{\n  "compilerOptions": {\n    "strict" true\n  }\n}\n');

@@ -436,7 +436,7 @@ export function exposedBy(run: Activation, code: Code): readonly Slot[] {
 }
 
 /**
- * Tests whether a function only reads from a module's record of primitives, such as an enumeration. Whoever calls it can then
+ * Tests whether a function only reads from a module's record of primitives, such as an enumeration. Its caller can then
  * neither obtain nor change that record. While modules load, the record may still gain an object.
  */
 function readsTable(run: Activation, code: Code, slot: Slot): boolean {

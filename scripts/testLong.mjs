@@ -20,6 +20,10 @@ const campaigns = {
     about: "variants of the code that each extension of a rule accepts",
     command: tsx("test/fuzz/rules/fuzzRules.ts"),
   },
+  "fuzz-loading": {
+    about: "random modules and constructors, to test initialisation against V8",
+    command: tsx("test/fuzz/loading/fuzzLoading.ts"),
+  },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
   grammar: {
     about: "random role classes, to test the compiler's core against V8",

@@ -8,17 +8,17 @@ import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
-import { Heap } from "./domain/heap.ts";
+import { Heap, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
-import { isPrimitive, type Data, type Value } from "./domain/values.ts";
+import { isPrimitive, type Binding, type Data, type Value } from "./domain/values.ts";
 import { startedBy } from "./interpreter/asynchronous.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
-import type { Loading } from "./interpreter/loading.ts";
+import { distrustLateChanges, type Imports, type Loading } from "./interpreter/loading.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
 import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
@@ -44,7 +44,7 @@ import {
   type HeldClass,
 } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenWrite, Loading };
+export type { Analysed, Forget, FrozenWrite, Imports, Loading };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -59,8 +59,7 @@ export interface Declarations {
   readonly trustedResult: (call: Span) => Schema;
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
-  /** The files that the file of every role loads, directly or not. */
-  readonly loaded: ReadonlySet<string>;
+  readonly imports: Imports;
   /** The variables that the modules export. */
   readonly exports: readonly Slot[];
   /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
@@ -125,6 +124,7 @@ export interface AnalysedRole {
   readonly closuresWithState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
   /** Those of the whole program. */
   readonly decorators: World["decorators"];
@@ -132,6 +132,16 @@ export interface AnalysedRole {
   readonly opaque: readonly OpaqueConstruct[];
   /** The result holds only if these arguments are omitted. */
   readonly omitted?: Omitted;
+}
+
+/** Says where a component could tell its copy of a module's object from the original. Each span is top-level code. */
+export interface Identities {
+  /** The creators of the objects that may be compared with themselves, and of the prototypes that code tests for. */
+  readonly compared: readonly Span[];
+  /** The creators of the prototypes that the arguments of the constructor may have. */
+  readonly received: readonly Span[];
+  /** Unanalysed code or a `pure` function may make further comparisons. */
+  readonly isIncomplete: boolean;
 }
 
 /** A routing key that a plan gives as a function of the message and its sender. */
@@ -160,10 +170,16 @@ export interface Analysis {
  * share only the modules. If anything changes those, the roles are analysed together instead.
  */
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
-  const create = (): LoadedWorld => createWorld(program, declarations, span);
+  const unsettled: World["unsettled"] = new Map();
+  const create = (): LoadedWorld => createWorld(program, declarations, unsettled, span);
   const chosen = declarations.roles.map((role) => chooseArguments(create, role, declarations));
-  const together = (): Analysis =>
-    analyseTogether(create(), { ...declarations, roles: chosen.map(({ role }) => role) });
+  const together = (): Analysis => {
+    const shared = create();
+    const before = new Set(escapedIn(shared));
+    const analysis = analyseTogether(shared, { ...declarations, roles: chosen.map(({ role }) => role) });
+    const changed = escapedIn(shared).filter((one) => !before.has(one));
+    return distrustLateChanges(shared, shared.loading, changed) ? together() : analysis;
+  };
   const separate = chosen.flatMap(({ result }) => result ?? []);
   if (separate.length < chosen.length) return together();
   const alone = separate.map((result) => result.alone);
@@ -240,13 +256,21 @@ function analyseTogether(world: LoadedWorld, declarations: Declarations): Analys
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
-function moduleChanges({ heap, globals, violations }: World): number {
-  const objects = [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
+function moduleChanges(world: World): number {
+  const exposed = sharedObjects(world).filter(({ exposure }) => exposure !== undefined);
+  return escapedIn(world).length + exposed.length + world.violations.modified.size;
+}
+
+function sharedObjects({ heap }: World): readonly HeapObject[] {
+  return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
+}
+
+function escapedIn(world: World): readonly (HeapObject | Binding)[] {
+  const objects = sharedObjects(world);
   const captured = objects.flatMap(({ callee }) =>
     callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],
   );
-  const escaped = [...objects, ...globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
-  return escaped.length + objects.filter(({ exposure }) => exposure !== undefined).length + violations.modified.size;
+  return [...objects, ...world.globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
 }
 
 function runExports(world: World, declarations: Declarations, called: readonly Span[]): void {
@@ -289,7 +313,12 @@ function typeOf(
 type LoadedWorld = World & { readonly loading: Loading };
 
 /** Returns a world in which the modules have been evaluated. */
-function createWorld(program: Program, declarations: Declarations, span: Span): LoadedWorld {
+function createWorld(
+  program: Program,
+  declarations: Declarations,
+  unsettled: World["unsettled"],
+  span: Span,
+): LoadedWorld {
   const heap = new Heap();
   const world: World = {
     program,
@@ -297,6 +326,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
     terms: new Terms(span),
     globals: new Map(),
     sharedVariables: new Map(),
+    unsettled,
     replyOf: (role, message, site) => {
       const reply = declarations.replyOf(role, message);
       const declaration = { heap, key: `reply ${role} ${message}`, origin: "message", open: true, span: site } as const;
@@ -331,7 +361,7 @@ function createWorld(program: Program, declarations: Declarations, span: Span): 
       return call(run, inline, callee, receiver, args);
     },
   };
-  return Object.assign(world, { loading: initializeModules(world, declarations.loaded, span) });
+  return Object.assign(world, { loading: initializeModules(world, declarations.imports, span) });
 }
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */
@@ -342,7 +372,11 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const { heap } = world;
   const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
   const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
-  const { initial, run: construction } = constructRole(
+  const {
+    initial,
+    received,
+    run: construction,
+  } = constructRole(
     world,
     instance,
     { ...role, parameters: omitting(role.omitted, role.parameters), fields: role.fields.map(({ name }) => name) },
@@ -445,6 +479,13 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),
       comparedConstants: comparedConstants(instance, durable),
+      identities: {
+        compared: sharedObjects(world).flatMap(({ comparedAt, flags, createdAt }) =>
+          comparedAt !== undefined || flags.has("tested") ? (createdAt ?? []) : [],
+        ),
+        received,
+        isIncomplete: isOpaque || [...heap.all()].some(({ callee }) => callee?.kind === "trusted"),
+      },
       opaque: [
         ...started,
         ...untracked,

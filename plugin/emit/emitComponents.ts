@@ -47,10 +47,11 @@ export function emitComponents(
   const { viaPackage = (name) => name } = options;
   const classes = outputClasses(protocol, rewrite, folder);
   const sources = new Sources(open);
+  const analysis = analyseProject(open);
   const graph = new ModuleGraph(
     sources,
     protocol.roles.map((role) => sources.classOf(role)),
-    analyseProject(open).loading,
+    analysis.loading,
   );
   const selections = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
@@ -58,6 +59,7 @@ export function emitComponents(
     return rewritten.components.map((component) => ({
       role,
       component,
+      identities: analysis.identitiesOf(sources.classOf(role)),
       selected: selectCode(role, rewritten, component, sources),
     }));
   });

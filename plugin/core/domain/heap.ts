@@ -238,6 +238,18 @@ export class Heap {
     object.written.add(name ?? EVERY_KEY);
   }
 
+  /** Ends the precise description of a site's objects. The next pass describes them here, which ignores the order of writes. */
+  leaveToHeap(object: HeapObject): void {
+    this.flag(object, "copied");
+    this.markWritten(object, undefined);
+  }
+
+  /** Gives up all knowledge of an object, also for the code that has already used it. */
+  abandon(object: HeapObject, cause: Escape): void {
+    this.leaveToHeap(object);
+    this.markEscaped(object, cause);
+  }
+
   markEscaped(object: HeapObject, escape: Escape): void {
     if (object.escape !== undefined) return;
     object.escape = escape;

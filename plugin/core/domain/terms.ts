@@ -330,11 +330,6 @@ export class Terms {
   }
 }
 
-/** Tests whether a term depends on the clock, on randomness or on anything else outside the program. */
-export function isUnstable(term: Term): boolean {
-  return termsWithin(term).some((one) => one.kind === "opaque" && one.inputs === undefined);
-}
-
 export function isWithin(scope: Iteration | undefined, iteration: Iteration): boolean {
   return scope !== undefined && (scope === iteration || isWithin(scope.parent, iteration));
 }

@@ -69,6 +69,8 @@ export interface Binding {
   /** A continuation can reach the variable. */
   isCaptured?: true;
   isReassigned?: true;
+  /** The binding is no variable, but says where a local object has been stored. */
+  isPlace?: true;
   escape?: Escape;
 }
 

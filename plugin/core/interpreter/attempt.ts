@@ -5,7 +5,6 @@ import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { branch, withGuard } from "../memory/branches.ts";
 import { partsOf } from "../memory/publish.ts";
 import { shareVariable, visitLocals } from "../memory/sharing.ts";
-import { markUnstable } from "../memory/state.ts";
 import { Carried, Widened, type Boundary } from "../memory/widening.ts";
 
 export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
@@ -23,8 +22,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
   const [carried, thrown] = [new Carried(), new Widened()];
   const completes = terms.pending(why);
   let isUnknown = false;
-  const unknown = (): ReturnType<typeof terms.opaque> =>
-    isUnknown && run.phase !== "handler" ? terms.unknown(why) : terms.opaque(why, [terms.payload([])]);
+  const unknown = (): ReturnType<typeof terms.opaque> => terms.opaque(why, [terms.payload([])]);
   branch(
     run,
     completes,
@@ -34,22 +32,13 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const exits = run.exits.splice(start.exits);
       run.exits.push(...exits.filter(({ target }) => target !== undefined));
       const events = run.since(start);
-      // During initialisation, an earlier input may decide whether the block throws, and then the processes differ.
-      isUnknown =
-        run.phase === "handler"
-          ? events.some(({ kind }) => kind === "opaque")
-          : run.events.some(({ kind }) => kind === "opaque" || kind === "input");
+      isUnknown = events.some(({ kind }) => kind === "opaque");
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);
         for (const value of values) thrown.add(run, value, boundary);
         carried.absorb(run, events, boundary);
       });
-      if (isUnknown && run.phase !== "handler")
-        markUnstable(
-          run,
-          events.flatMap((event) => (event.kind === "touch" && event.writes ? event.objects : [])),
-        );
       terms.resolve(completes, [unknown()]);
       return run.undefined;
     },
@@ -86,10 +75,7 @@ function forgetUnfinished(run: Activation, { born }: Mark, events: readonly Even
     run,
     [...thrown, ...exposed],
     (object) => {
-      if (object.born > born && changed.has(object)) {
-        run.heap.flag(object.site, "copied");
-        run.heap.markWritten(object.site, undefined);
-      }
+      if (object.born > born && changed.has(object)) run.heap.leaveToHeap(object.site);
       return object.born > born;
     },
     (slot, binding) => {

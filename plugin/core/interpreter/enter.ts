@@ -252,9 +252,7 @@ function execute(
   for (const event of events) {
     if (event.kind === "assign" && event.binding.born < mark.born && event.isOuter)
       run.giveUp("a recursive function that assigns a variable outside itself", event.span);
-    if (event.kind !== "mutate" || event.object.born > mark.born) continue;
-    run.heap.flag(event.object.site, "copied");
-    run.heap.markWritten(event.object.site, undefined);
+    if (event.kind === "mutate" && event.object.born <= mark.born) run.heap.leaveToHeap(event.object.site);
   }
   [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
   generic.isRunning = false;

@@ -37,6 +37,7 @@ import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
+import { superviseInstruction } from "./supervise.ts";
 
 /** One call of a function. */
 interface Frame {
@@ -201,7 +202,15 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   }
   const { operands } = run.terms;
   run.terms.operands = regionsOf(instruction).length > 0 ? undefined : contentOfOperands(run, frame, instruction);
-  const value = evaluate(run, frame, instruction);
+  const value =
+    run.phase === "handler" || run.speculates
+      ? evaluate(run, frame, instruction)
+      : superviseInstruction(
+          run,
+          instruction,
+          (temp) => use(run, frame, temp),
+          () => evaluate(run, frame, instruction) ?? undefined,
+        );
   run.terms.operands = operands;
   if (value === undefined || !("to" in instruction) || !run.reachable) return;
   // Without any value, no execution gets here. A later pass may find one.
@@ -344,7 +353,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "loop":
       // Senders may evaluate a module's function to route a message, and must not hang.
       if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
-      if (!instruction.terminates) run.record({ kind: "progress", born: 0 });
+      if (!instruction.terminates) run.record({ kind: "progress", born: 0, objects: [] });
       return repeat(
         run,
         { target: targetOf(frame, instruction.label), span: run.span },
@@ -432,7 +441,13 @@ function each(
 }
 
 function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | undefined {
-  return slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
+  const binding = slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
+  const cause = slot.mutable && binding?.createdAt ? run.world.unsettled.get(binding.createdAt) : undefined;
+  if (binding !== undefined && cause !== undefined && binding.escape === undefined) {
+    binding.escape = cause;
+    escape(run, [], [binding], cause);
+  }
+  return binding;
 }
 
 function read(run: Activation, frame: Frame, slot: Slot): Value {

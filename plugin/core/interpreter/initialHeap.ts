@@ -1,10 +1,9 @@
 /** Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. */
 import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
-import type { Term } from "../../model/term.ts";
+import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
 import type { HeapObject } from "../domain/heap.ts";
-import { isUnstable } from "../domain/terms.ts";
 import { pointerTo, primitive, UNDEFINED, union } from "../domain/types.ts";
 import { isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
@@ -18,7 +17,8 @@ import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
-import { describeLoading, distrustOptionalModules, type Loading } from "./loading.ts";
+import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
+import { supervise } from "./supervise.ts";
 import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
@@ -43,12 +43,8 @@ function spreadEscapes(run: Activation): void {
   }
 }
 
-/**
- * Evaluates the top level of each module. Afterwards every global variable refers to the heap only.
- *
- * @param loaded The files that every process loads.
- */
-export function initializeModules(world: World, loaded: ReadonlySet<string>, span: Span): Loading {
+/** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
+export function initializeModules(world: World, imports: Imports, span: Span): Loading {
   const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
@@ -62,7 +58,7 @@ export function initializeModules(world: World, loaded: ReadonlySet<string>, spa
       [own.exits, own.reachable] = [[], true];
     }
     world.heap.loading = undefined;
-    distrustOptionalModules(own, loaded);
+    distrustUnorderedChanges(own, imports);
     spreadEscapes(own);
     return own;
   });
@@ -130,6 +126,8 @@ export interface Constructed {
   readonly run: Activation;
   /** The value with which each field starts, in the form of `Field.initial`. */
   readonly initial: ReadonlyMap<string, Term>;
+  /** See `Identities.received`. */
+  readonly received: readonly Span[];
 }
 
 /** Constructs a role from arbitrary arguments of the declared types, and sets the instance's root if that succeeds. */
@@ -141,6 +139,12 @@ export function constructRole(
 ): Constructed {
   const { heap, terms } = world;
   const { span } = role;
+  const received: Span[] = [];
+  const prototypeOf: World["prototypeOf"] = (name) => {
+    const prototype = world.prototypeOf(name);
+    received.push(...(prototype?.objects.flatMap(({ createdAt }) => createdAt ?? []) ?? []));
+    return prototype;
+  };
   const { run, result } = untilStable(world, () => {
     const own = new Activation(world, instance, "constructor", "new", span);
     // Each pass must allocate at the same sites, or the heap would never stop growing.
@@ -153,7 +157,7 @@ export function constructRole(
         origin: "constructor",
         open: true,
         span,
-        prototypeOf: world.prototypeOf,
+        prototypeOf,
         isSingle: true,
       });
       return own.data(terms.pure(`argument ${name}`, []), optional === true ? union(type, primitive(UNDEFINED)) : type);
@@ -173,8 +177,9 @@ export function constructRole(
       span,
       reported: false,
     });
-    own.role = { target: target.objects[0], class: world.globals.get(role.slot)?.value ?? rest };
-    const constructed = construct(own, inline, own.role.class, args, target);
+    const constructs = world.globals.get(role.slot)?.value ?? rest;
+    own.role = { target: target.objects[0], class: constructs };
+    const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
     return { run: own, result: constructed };
   });
@@ -197,7 +202,7 @@ export function constructRole(
     findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
   }
-  return { run, initial };
+  return { run, initial, received };
 }
 
 function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly Local[]): Term {
@@ -216,7 +221,7 @@ function initialTerm(run: Activation, given: Value | undefined, enclosing: reado
     if ((entry.kind !== "put" && entry.kind !== "append") || entry.conjuncts.length > 0) return undefined;
     const name = entry.kind === "put" && object.kind === "record" ? nameOf(entry.key) : String(i);
     const held = entry.kind === "put" && object.kind === "set" ? entry.key : entry.value;
-    return name === undefined || (entry.kind === "put" && isUnstable(entry.key.term))
+    return name === undefined || (entry.kind === "put" && dependsOnAnything(entry.key.term))
       ? undefined
       : ([name, initialTerm(run, held, [...enclosing, object])] as const);
   });

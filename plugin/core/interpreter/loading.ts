@@ -1,8 +1,8 @@
 /** Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs. */
 import type { Span } from "../../model/span.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
-import type { Activation, Event } from "../memory/activation.ts";
+import type { Activation, Event, World } from "../memory/activation.ts";
 
 /** Each span is top-level code, also if a function that it calls is responsible. */
 export interface Loading {
@@ -26,47 +26,114 @@ interface Change {
 export function describeLoading({ events, uses }: Activation, modules: readonly Span[]): Loading {
   return {
     uses,
-    changes: events.flatMap((event) =>
-      subjectsOf(event).map((one) => ({
-        by: placeOf(event),
-        of: one.createdAt,
-        isRecord: "kind" in one && one.kind === "record",
-      })),
-    ),
+    changes: changesIn(events),
     unanalysed: events.filter(({ kind }) => kind === "opaque").map(placeOf),
     modules,
   };
 }
 
+/** The import graph of the project's files. */
+export interface Imports {
+  /** The files that every process loads before it constructs a role. */
+  readonly common: ReadonlySet<string>;
+  /** Tests whether a file loads another one, directly or not. */
+  readonly loads: (file: string, other: string) => boolean;
+}
+
 /**
- * A process need not load a script, the plan or the file of another role, and may load one at any time. What such a module
- * changes in another one is therefore unknown, also for the code that precedes it here.
- *
- * @param loaded The files that every process loads before it constructs a role.
+ * The analysis loads the modules in one order, but a process need not load a script, the plan or the file of another role, and may
+ * load the others in any order that their imports allow. A change to another module's object therefore counts only if every
+ * process makes it, and if the imports order it against each other use. The object is unknown otherwise.
  */
-export function distrustOptionalModules({ events, heap }: Activation, loaded: ReadonlySet<string>): void {
-  for (const event of events) {
-    const { file } = placeOf(event);
-    if (loaded.has(file) || event.kind === "change") continue;
-    const cause = { why: `a change by ${file}, which not every role imports`, span: event.span, reported: false };
-    for (const subject of subjectsOf(event).filter(({ createdAt }) => (createdAt?.file ?? file) !== file)) {
-      if (!("id" in subject)) subject.escape ??= cause;
-      else {
-        // The next pass leaves the object to the heap, which ignores the order.
-        heap.flag(subject, "copied");
-        heap.markWritten(subject, undefined);
-        heap.markEscaped(subject, cause);
-      }
-    }
+export function distrustUnorderedChanges({ world, events, uses }: Activation, { common, loads }: Imports): void {
+  const changes = changesIn(events).filter(({ by, of }) => of !== undefined && of.file !== by.file);
+  for (const { by, of = by } of changes) {
+    const others = [...usersOf(uses, of), ...changes.filter((one) => one.of === of).map((one) => one.by)];
+    const rival = others.find(({ file }) => file !== by.file && loads(file, by.file) === loads(by.file, file));
+    if (common.has(by.file) && rival === undefined) continue;
+    const which = rival === undefined ? "not every role imports" : `may load before or after ${rival.file}`;
+    unsettle(world, of, { why: `a change by ${by.file}, which ${which}`, span: by, reported: false });
   }
+  for (const object of world.heap.all()) {
+    const cause = object.createdAt && world.unsettled.get(object.createdAt);
+    if (cause !== undefined) world.heap.abandon(object, cause);
+  }
+}
+
+/**
+ * The application may call an exported function before the next module loads. What it can change is therefore unknown to that
+ * module as well. Returns whether this is news, so that the modules must be evaluated again.
+ */
+export function distrustLateChanges(
+  world: World,
+  { uses }: Loading,
+  changed: readonly (HeapObject | Binding)[],
+): boolean {
+  const { size } = world.unsettled;
+  for (const { createdAt, escape } of changed)
+    if (createdAt !== undefined && escape !== undefined && usersOf(uses, createdAt).length > 0)
+      unsettle(world, createdAt, { why: escape.why, span: escape.span, reported: false });
+  return world.unsettled.size > size;
+}
+
+function unsettle({ unsettled, heap }: World, creator: Span, cause: Escape): void {
+  if (unsettled.has(creator)) return;
+  unsettled.set(creator, cause);
+  heap.version += 1;
+}
+
+/** Lists the top-level code of other modules that has used what some code has created. */
+function usersOf(uses: Loading["uses"], creator: Span): readonly Span[] {
+  return [...uses].flatMap(([user, used]) => (user.file !== creator.file && used.has(creator) ? [user] : []));
+}
+
+function changesIn(events: readonly Event[]): readonly Change[] {
+  return events.flatMap((event) =>
+    subjectsOf(event).map((one) => ({
+      by: placeOf(event),
+      of: one.createdAt,
+      isRecord: "kind" in one && one.kind === "record",
+    })),
+  );
 }
 
 function placeOf({ stack, span }: Event): Span {
   return stack[1] ?? span;
 }
 
-function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
-  if (event.kind === "mutate" || event.kind === "change") return [event.object.site];
-  if (event.kind === "touch") return event.writes ? event.objects : [];
-  return event.kind === "assign" && event.before !== undefined ? [event.binding] : [];
+/** Lists the objects and the variables that an event of initialisation changes. */
+export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
+  switch (event.kind) {
+    case "mutate":
+    case "change":
+      return [event.object.site];
+    case "touch":
+      return event.writes ? event.objects : [];
+    case "progress":
+      return event.objects;
+    case "assign":
+      return event.binding.isPlace === true || event.before === undefined ? [] : [event.binding];
+    // What unanalysed code can change has escaped.
+    case "opaque":
+    case "continues":
+    // Only a handler has state.
+    case "effect":
+    case "replace":
+    case "read":
+    case "use":
+    case "lose":
+    // These only observe.
+    case "throw":
+    case "comparison":
+    case "sink":
+    case "zone":
+    case "input":
+    case "wait":
+    case "inexact":
+    case "inert":
+    case "enter":
+    case "leave":
+    case "value":
+      return [];
+  }
 }

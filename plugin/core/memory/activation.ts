@@ -52,6 +52,8 @@ export interface World {
   readonly globals: Map<Slot, Binding>;
   /** The variables that change while a continuation can reach them. The elements of the object are their values. */
   readonly sharedVariables: Map<Slot, HeapObject>;
+  /** The top-level code whose objects and variables may change at an unknown point while the modules load. */
+  readonly unsettled: Map<Span, Escape>;
   /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */
   readonly roles: readonly Slot[];
   /** The decorators that wrap their methods or, with `why`, are opaque. All others have no effect on their classes. */
@@ -128,7 +130,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   /** A result depends on the time zone of the node. */
   | { readonly kind: "zone" }
   /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
-  | { readonly kind: "progress"; readonly born: number }
+  | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
@@ -450,7 +452,7 @@ export class Activation {
 
   /** Creates an object that is described precisely. */
   local(kind: ObjectKind, site: HeapObject, prototype: Local["prototype"] = defaultPrototype(kind)): Reference {
-    const stored = this.binding();
+    const stored: Binding = { ...this.binding(), isPlace: true };
     const object: Local = {
       kind,
       site,

@@ -6,14 +6,14 @@ import type { Span } from "../../model/span.ts";
 import { termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import { isUnstable, isWithin, type Iteration, type Pending } from "../domain/terms.ts";
+import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Activation, Event, Exit, Mark } from "./activation.ts";
 import { conjunction, withGuard } from "./branches.ts";
 import { copyRead, renaming } from "./instantiate.ts";
 import { layoutOf } from "./locals.ts";
 import { peek } from "./observe.ts";
-import { checkCarriedPlaces, markUnstable } from "./state.ts";
+import { checkCarriedPlaces } from "./state.ts";
 import { Carried, type Boundary } from "./widening.ts";
 
 export interface Loop {
@@ -168,11 +168,6 @@ function finish(
   iteration.closed = true;
   terms.scope = iteration.parent;
   run.guard = start.guard;
-  if (run.phase !== "handler" && inputs.some(isUnstable))
-    markUnstable(
-      run,
-      events.flatMap((event) => (event.kind === "touch" && event.writes ? event.objects : [])),
-    );
 
   for (const event of run.since(start).toReversed())
     if (event.kind === "assign" && event.binding.born < start.born) event.binding.value = event.before;

@@ -3,7 +3,7 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, type Guard } from "../domain/guard.ts";
 import { EVERY_KEY, holdsCode, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
-import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
+import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
   isPrimitive,
@@ -20,8 +20,8 @@ import type { Code, Slot } from "../ir/ir.ts";
 import { onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
-import { nested, peek } from "./observe.ts";
-import { fieldOf, isAt, losePlaces, markUnstable, UNSTABLE } from "./state.ts";
+import { nested } from "./observe.ts";
+import { fieldOf, isAt, losePlaces, UNSTABLE } from "./state.ts";
 import { demote } from "./helpers.ts";
 
 interface Walk {
@@ -83,7 +83,7 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
       .map((leaf) => visit(walk, leaf, path))
       .reduce(union);
   const sides = [value.yes, value.no].map((side, i) => run.supposing(value.on, i === 1, () => visit(walk, side, path)));
-  return [...sides, isInitial && isUnstable(value.on) ? unstable(run) : NOTHING].reduce(union);
+  return sides.reduce(union);
 }
 
 function unstable(run: Activation): Type {
@@ -164,7 +164,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     run.published.add(site);
   }
   if (object.cursor !== undefined) {
-    markUnstable(run, [site]);
+    run.heap.markEscaped(site, { why: UNSTABLE, span: run.span, reported: false });
     // Code that holds an iterator can obtain the content of its collection.
     for (const source of visit(walk, object.cursor.source, undefined).objects)
       run.heap.add(site, undefined, union(run.heap.lookup(source, undefined), source.keys));
@@ -208,7 +208,6 @@ function isDescribed({ run, seen }: Walk, object: Local): boolean {
 
 function typeOfPrototype(walk: Walk, prototype: Value): Type {
   const { run } = walk;
-  const varies = run.phase !== "handler" && prototype.kind === "choice" && isUnstable(peek(run, prototype));
   return leavesOf(run.terms, prototype)
     .map((leaf) =>
       leaf.kind === "data"
@@ -217,7 +216,7 @@ function typeOfPrototype(walk: Walk, prototype: Value): Type {
           ? pointerTo(leaf.object.site)
           : visit(walk, leaf, undefined),
     )
-    .reduce(union, varies ? unstable(run) : NOTHING);
+    .reduce(union, NOTHING);
 }
 
 /** Adds the content of a local object to its heap object. */
@@ -249,17 +248,11 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     const type = visit(inner, value, isPrimitive(value) || path === undefined ? undefined : [...path, own]);
     // A summary does not say how often it holds an object. A handler shares all of it by storing it.
     if (walk.mode === "copy" && run.phase !== "handler") share(run, type);
-    return run.phase !== "handler" && layoutOf([entry]).some(isUnstable) ? union(type, unstable(run)) : type;
+    return type;
   };
   entries.forEach((entry, i) => {
     const isCertain = entry.conjuncts.length === 0;
     const name = (entry.kind === "put" || entry.kind === "remove") && !isKeyed ? nameOf(entry.key) : undefined;
-    if (
-      run.phase !== "handler" &&
-      (name === undefined || entry.kind === "remove") &&
-      layoutOf([entry]).some(isUnstable)
-    )
-      markUnstable(run, [site]);
     switch (entry.kind) {
       case "put": {
         if (isKeyed) heap.addKeys(site, visit(walk, entry.key, undefined));

@@ -12,7 +12,7 @@ import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from ".
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
 import { EVERY_KEY, holdsCode, isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
-import { isUnstable, isWithin, type Iteration } from "../domain/terms.ts";
+import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
@@ -278,9 +278,6 @@ export function update(run: Activation, container: Data, { key, name, operation,
         heap.markEscaped(object, { why, span: run.span, reported: false });
     } else if (!(object.origin === "message" && object.flags.has("frozen"))) heap.markWritten(object, name);
   }
-  const inputs = [key, term, ...run.guard.conjuncts.map((one) => one.term)];
-  if (phase !== "handler" && inputs.some((input) => input !== undefined && isUnstable(input)))
-    markUnstable(run, objects);
   if (place === undefined) {
     for (const { helper } of objects) demote(run, helper);
     return touch(run, objects, true);
@@ -318,11 +315,6 @@ function noteFrozenWrite(run: Activation, container: Data): void {
 
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";
-
-/** Marks objects whose initial content depends on an input. */
-export function markUnstable(run: Activation, objects: readonly HeapObject[]): void {
-  for (const object of objects) run.heap.markEscaped(object, { why: UNSTABLE, span: run.span, reported: false });
-}
 
 function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
   const cell = cellAt(path, "value");

@@ -171,7 +171,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     // No term describes the position, so it could hide an input of the initialisation.
     if (isReused && run.phase !== "handler") return use(unknownSource(run, run.giveUp(why)));
     if (isReused) run.inexact(why);
-    run.record({ kind: "progress", born: iterable.object.born });
+    run.record({ kind: "progress", born: iterable.object.born, objects: [site] });
   }
   const collection = resolve(run, required(run, cursor?.source ?? iterable));
   const filled = leavesOf(run.terms, collection).filter(

@@ -254,7 +254,7 @@ function freeze(run: Activation, value: Value): Value {
     if (leaf.kind === "data" && leaf.place !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
     if (leaf.kind === "local") run.noteChange(leaf.object);
-    else run.record({ kind: "progress", born: 0 });
+    else run.record({ kind: "progress", born: 0, objects: leaf.objects });
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
       if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");

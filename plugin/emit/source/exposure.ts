@@ -67,56 +67,13 @@ export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
   return ts.isFunctionDeclaration(node) || ts.isArrowFunction(node) || ts.isFunctionExpression(node);
 }
 
-/** The built-in functions that only read their arguments. */
-const READERS: ReadonlySet<string> = new Set(["Set", "Map", "keys", "values", "entries", "from", "stringify"]);
-
-/**
- * Tests whether a use of a value may change it, or hand out one of its objects. Every other use only reads primitives,
- * and cannot tell the value from a copy.
- */
+/** Tests whether a use of a value may change it, or hand out one of its objects. Any other use reads a primitive by its path. */
 export function exposes(node: ts.Node, sources: Sources): boolean {
-  const { checker } = sources;
   const { parent } = node;
   if (isAssigned(node) || ts.isDeleteExpression(parent) || isAccessor(node, sources)) return true;
-  const type = checker.getTypeAtLocation(node);
   if (isWrapper(parent)) return exposes(parent, sources);
-  if (isScalar(type)) return false;
-  if (ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent)) {
-    if (parent.expression !== node) return true;
-    const isCalled = ts.isCallExpression(parent.parent) && parent.parent.expression === parent;
-    if (!isCalled) return exposes(parent, sources);
-    return !(ts.isPropertyAccessExpression(parent) && isFlat(type, checker) && onlyReads(type, parent, checker));
-  }
-  const isRead =
-    ts.isSpreadElement(parent) ||
-    ts.isSpreadAssignment(parent) ||
-    ts.isForOfStatement(parent) ||
-    (ts.isCallOrNewExpression(parent) && READERS.has(sources.libraryName(parent.expression) ?? ""));
-  return !(isRead && isFlat(type, checker));
-}
-
-/** Tests for a collection or record of primitives. */
-function isFlat(type: ts.Type, checker: ts.TypeChecker): boolean {
-  if ((type.flags & ts.TypeFlags.Object) === 0) return false;
-  if (collectionOf(type, checker) !== undefined)
-    return checker.getTypeArguments(type as ts.TypeReference).every(isScalar);
-  const indexed = checker.getIndexInfosOfType(type).map((info) => info.type);
-  return [...indexed, ...type.getProperties().map((one) => checker.getTypeOfSymbol(one))].every(isScalar);
-}
-
-function globalType(name: string, checker: ts.TypeChecker): ts.Symbol | undefined {
-  return checker.resolveName(name, undefined, ts.SymbolFlags.Type, false);
-}
-
-function collectionOf(type: ts.Type, checker: ts.TypeChecker): string | undefined {
-  const isKind = (kind: string): boolean =>
-    [kind, `Readonly${kind}`].some((name) => globalType(name, checker) === type.getSymbol());
-  return checker.isTupleType(type) ? "Array" : ["Array", "Map", "Set"].find(isKind);
-}
-
-/** Tests for a method that the language's read-only view of a collection has too. */
-function onlyReads(type: ts.Type, { name }: ts.PropertyAccessExpression, checker: ts.TypeChecker): boolean {
-  const kind = collectionOf(type, checker);
-  const view = kind === undefined ? undefined : globalType(`Readonly${kind}`, checker);
-  return view !== undefined && checker.getDeclaredTypeOfSymbol(view).getProperty(name.text) !== undefined;
+  if (isScalar(sources.checker.getTypeAtLocation(node))) return false;
+  const isPath =
+    (ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent)) && parent.expression === node;
+  return !isPath || exposes(parent, sources);
 }

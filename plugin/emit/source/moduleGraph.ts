@@ -60,7 +60,7 @@ export class ModuleGraph {
       });
     // Modules that import each other are listed twice, and run at their second place.
     this.order = [...new Set(modules.map((span) => sources.rangeAt(span).file).reverse())].reverse();
-    const itemAt = memoise((span: Span) => this.items.find(encloses(sources.rangeAt(span))));
+    const { itemAt } = this;
     const classAt = (span: Span): ts.Node | undefined => [...this.roleClasses].find(encloses(sources.rangeAt(span)));
     this.unanalysed = new Set([
       ...unanalysed.flatMap((span) => itemAt(span) ?? []),
@@ -87,6 +87,8 @@ export class ModuleGraph {
         relate(this.used, user, one);
     }
   }
+
+  readonly itemAt = memoise((span: Span) => this.items.find(encloses(this.sources.rangeAt(span))));
 
   /** Returns the items that declare a top-level symbol. */
   itemsOf({ declarations = [] }: ts.Symbol): readonly Item[] {
@@ -177,8 +179,15 @@ export class ModuleGraph {
       return members.flatMap((one) => this.edgesTo(one, access ?? use, seen));
     }
     if (declaration !== undefined && this.roleClasses.has(declaration)) {
-      const statics = member?.declarations?.filter(isStatic) ?? [];
-      return statics.map((target) => ({ target, exposes: exposes(access ?? use, this.sources) }));
+      // `peers(() => Role)` only names a role. Code that holds the class itself can reach all of its static members.
+      const call = ts.isArrowFunction(parent) && ts.isCallExpression(parent.parent) ? parent.parent : undefined;
+      if (call !== undefined && ["peer", "peers"].includes(this.sources.libraryName(call.expression) ?? "")) return [];
+      const named = member?.declarations?.filter(isStatic) ?? [];
+      const usesThis = findNodes(named.map(rangeOf), isThis).length > 0;
+      const classes: readonly ts.Node[] = ts.isClassLike(declaration) ? lineage(declaration, checker) : [];
+      return member === undefined || usesThis
+        ? this.items.filter((item) => classes.includes(item.parent)).map((target) => ({ target, exposes: true }))
+        : named.map((target) => ({ target, exposes: exposes(access ?? use, this.sources) }));
     }
     const isCalled = ts.isCallExpression(parent) && parent.expression === use;
     return this.itemsOf(symbol).map((target) => ({
@@ -186,6 +195,10 @@ export class ModuleGraph {
       exposes: !(isCalled && isFunctionLiteral(target, this.sources)) && exposes(use, this.sources),
     }));
   }
+}
+
+function isThis(node: ts.Node): node is ts.Node {
+  return node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword;
 }
 
 function relate(relation: Map<Item, Set<Item>>, from: Item, to: Item): void {

@@ -4,7 +4,9 @@
  * can be changed or compared may be reachable both as a copy and as the original.
  */
 import { ts } from "ts-morph";
+import type { Identities } from "../../core/analyse.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
+import type { Span } from "../../model/span.ts";
 import { EmissionError } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { isConstant, isInert } from "./exposure.ts";
@@ -33,6 +35,8 @@ export interface SliceScope {
   readonly graph: ModuleGraph;
   /** The files of the role and of its base classes, from which code can be copied. */
   readonly files: readonly ts.SourceFile[];
+  /** Undefined if the role was not analysed. */
+  readonly identities: Identities | undefined;
 }
 
 /** Lists the names in ranges of code. */
@@ -92,13 +96,20 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   // Initialisation that may change a copied object.
   for (const item of copied) for (const other of graph.changersOf(item)) if (!copied.has(other)) need(other, item);
   // An import through which the component would meet the original of a copy.
-  for (const { target, exposes } of imported) {
-    const reached = [...(exposes ? [target] : []), ...[...graph.sourcesOf(target)].flatMap(exposed)];
-    need(
-      target,
-      reached.find((one) => copied.has(one)),
-    );
-  }
+  const { compared = [], received = [], isIncomplete = true } = scope.identities ?? {};
+  const itemsAt = (spans: readonly Span[]): readonly Item[] => spans.flatMap((span) => graph.itemAt(span) ?? []);
+  const copyBehind = (target: Item): Item | undefined => {
+    const reached = [...graph.sourcesOf(target)];
+    const told = [
+      ...itemsAt(compared).filter((one) => reached.includes(one)),
+      ...(isIncomplete ? reached.flatMap(exposed) : []),
+    ];
+    return told.find((one) => copied.has(one));
+  };
+  for (const { target } of imported) need(target, copyBehind(target));
+  // No copy can replace an argument of the constructor.
+  const [met] = itemsAt(received).flatMap((target) => copyBehind(target) ?? []);
+  if (met !== undefined) throw cannotCopy(met, scope.sources);
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
   for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {
     const read = graph.readBy(item);

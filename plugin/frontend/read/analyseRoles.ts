@@ -1,4 +1,5 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
+import { posix } from "node:path";
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
 import {
@@ -8,6 +9,8 @@ import {
   type AnalysedRole,
   type FrozenWrite,
   type HandlerDeclaration,
+  type Identities,
+  type Imports,
   type Loading,
   type RoleDeclaration,
 } from "../../core/analyse.ts";
@@ -53,6 +56,7 @@ export interface ProjectAnalysis {
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
   readonly loading: Loading;
+  identitiesOf(node: ts.Node): Identities | undefined;
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
   /** Completes the result for a handler with its regions. */
@@ -233,7 +237,7 @@ export function analyseClasses(
         const node = own.get(name);
         return node && desugared.classSlot(node);
       },
-      loaded: loadedByAll(
+      imports: importsOf(
         roles.flatMap(({ node, external }) => (external ? [] : [node.getSourceFile().compilerNode])),
         program,
         root,
@@ -307,6 +311,7 @@ export function analyseClasses(
     },
     frozenWrites: analysis.frozenWrites,
     loading: analysis.loading,
+    identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());
       const symbol = checker.getSymbolAtLocation(name);
@@ -321,11 +326,21 @@ export function analyseClasses(
   };
 }
 
-/** Lists the paths of the modules that each of these files loads. */
-function loadedByAll(files: readonly ts.SourceFile[], program: ts.Program, root: string): ReadonlySet<string> {
-  const [first = [], ...others] = [...new Set(files)].map((file) => evaluationOrder(program, [file]).files);
-  const common = first.filter((file) => others.every((loaded) => loaded.includes(file)));
-  return new Set(common.map(({ fileName }) => relativePath(root, fileName)));
+function importsOf(roleFiles: readonly ts.SourceFile[], program: ts.Program, root: string): Imports {
+  const known = new Map<string, readonly string[]>();
+  const loadedBy = (path: string): readonly string[] => {
+    const file = program.getSourceFile(posix.join(root, path));
+    const paths =
+      known.get(path) ??
+      evaluationOrder(program, file ? [file] : []).files.map((one) => relativePath(root, one.fileName));
+    known.set(path, paths);
+    return paths;
+  };
+  const [first = [], ...others] = roleFiles.map(({ fileName }) => loadedBy(relativePath(root, fileName)));
+  return {
+    common: new Set(first.filter((path) => others.every((loaded) => loaded.includes(path)))),
+    loads: (path, other) => loadedBy(path).includes(other),
+  };
 }
 
 /** Lists what modules export, also through their namespaces. */

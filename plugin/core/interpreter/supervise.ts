@@ -1,0 +1,168 @@
+/**
+ * Decides which results of initialisation are equal in all processes. The rule does not depend on what an operation computes, or
+ * on the inputs that its terms list. A few instructions only move a value. If any other one meets an unknown value, as an operand
+ * or anywhere in the code that it runs, then its result and all that it has changed are unknown.
+ */
+import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import type { Escape, HeapObject } from "../domain/heap.ts";
+import { isPrimitive, type Local, type Value } from "../domain/values.ts";
+import type { Instruction, Temp } from "../ir/ir.ts";
+import { operandsOf } from "../ir/verify.ts";
+import type { Primitive } from "../library/row.ts";
+import type { Activation, Event, Exit, Mark } from "../memory/activation.ts";
+import { lookup, nameOf } from "../memory/locals.ts";
+import { peek } from "../memory/observe.ts";
+import { UNSTABLE } from "../memory/state.ts";
+import { subjectsOf } from "./loading.ts";
+
+/** What an initialisation has met so far. */
+interface Met {
+  /** The inputs, and the other terms that may depend on anything. */
+  readonly unknowns: Term[];
+  /** The exits that one process may take and another may not. */
+  readonly exits: Exit[];
+}
+
+const met = new WeakMap<Activation, Met>();
+
+/** Executes an instruction of a module or a constructor. */
+export function superviseInstruction(
+  run: Activation,
+  instruction: Instruction,
+  valueOf: (temp: Temp) => Value,
+  execute: () => Value | undefined,
+): Value | undefined {
+  const unknownsIn = (temps: readonly (Temp | undefined)[]): readonly Term[] =>
+    temps.flatMap((temp) => (temp === undefined ? [] : unknownsOf(run, valueOf(temp))));
+  const deciding = decidingOperands(run, instruction, valueOf);
+  const isMove = deciding !== undefined && unknownsIn(deciding).length === 0;
+  return supervise(run, isMove ? undefined : unknownsIn(operandsOf(instruction)), execute);
+}
+
+/** @param operands Their unknown parts, or undefined if the code only moves values or runs other supervised code. */
+export function supervise<T extends Value | undefined>(
+  run: Activation,
+  operands: readonly Term[] | undefined,
+  execute: () => T,
+): T | Value {
+  const all = met.get(run) ?? { unknowns: [], exits: [] };
+  met.set(run, all);
+  const [mark, first, firstExit] = [run.mark(), all.unknowns.length, all.exits.length];
+  const result = execute();
+  const own = operands === undefined ? [] : [...operands, ...run.since(mark).flatMap((one) => unknownOf(run, one))];
+  all.unknowns.push(...own, ...(result === undefined ? [] : unknownsOf(run, result)));
+  // The code between an uncertain exit and its target runs in some processes only.
+  const pending = run.exits.slice(mark.exits);
+  const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
+  if (all.unknowns.length === first || (operands === undefined && !hasJoined)) return result;
+  const unknowns = [...new Set(all.unknowns.splice(first))];
+  all.unknowns.push(...unknowns);
+  all.exits.splice(firstExit, Infinity, ...pending);
+  distrustChanges(run, mark, unknowns);
+  return result === undefined || !run.reachable ? result : distrusted(run, result, unknowns);
+}
+
+/** These yield the same thing in every process, whatever they receive. */
+const WRAPPERS: ReadonlySet<Primitive> = new Set(["sink", "pure", "injective", "inert", "decorate", "metadata"]);
+
+/** Lists the operands that must be known for an instruction to be a mere move. Returns undefined if it never is one. */
+function decidingOperands(
+  run: Activation,
+  instruction: Instruction,
+  valueOf: (temp: Temp) => Value,
+): readonly Temp[] | undefined {
+  const isAll = (temp: Temp, test: (object: Local | HeapObject) => boolean): boolean =>
+    leavesOf(run.terms, valueOf(temp)).every((leaf) =>
+      leaf.kind === "local" ? test(leaf.object) : leaf.objects.every(test),
+    );
+  if (MOVES.has(instruction.op)) return [];
+  if (instruction.op === "if") return [instruction.test];
+  if (instruction.op === "load") return [instruction.object, instruction.key];
+  if (instruction.op === "define" || instruction.op === "accessor" || instruction.op === "store")
+    return isAll(instruction.object, isRecord) ? [instruction.object, instruction.key] : undefined;
+  if (instruction.op !== "call" && instruction.op !== "construct") return undefined;
+  const list = "spread" in instruction.args ? [instruction.args.spread] : [];
+  return isAll(instruction.callee, passesArguments) ? [instruction.callee, ...list] : undefined;
+}
+
+/** A property of such an object holds its value, and affects no other one. */
+function isRecord({ kind }: Pick<Local, "kind">): boolean {
+  return kind === "record" || kind === "function";
+}
+
+const MOVES: ReadonlySet<Instruction["op"]> = new Set([
+  ...(["get", "set", "append", "class"] as const),
+  ...(["statement", "block", "br", "throw"] as const),
+]);
+
+/** Tests for the author's synchronous functions, whose instructions are supervised one by one, and for Riven's wrappers. */
+function passesArguments(object: Local | HeapObject): boolean {
+  const callee = "log" in object ? undefined : object.callee;
+  if (callee?.kind === "library") return callee.row.class === "memory" && WRAPPERS.has(callee.row.primitive);
+  const closure = "log" in object ? object.closure : callee?.kind === "closure" ? callee.closure : undefined;
+  return closure !== undefined && closure.code().isAsync !== true;
+}
+
+/** Names the first unanalysed construct, because that is what the author has to change. */
+function causeOf({ span }: Activation, unknowns: readonly Term[]): Escape {
+  const [why = UNSTABLE] = unknowns.flatMap((one) => (one.kind === "opaque" && one.input === undefined ? one.why : []));
+  return { why, span, reported: false };
+}
+
+/** Lists the unknown parts of a value itself. What an object holds counts once an instruction takes it out. */
+function unknownsOf(run: Activation, value: Value): readonly Term[] {
+  const found: Term[] = [];
+  const all = new Set([value]);
+  for (const one of all) {
+    if (one.kind === "choice") all.add(one.yes).add(one.no);
+    const objects = one.kind === "local" ? [one.object.site] : one.kind === "data" ? one.objects : [];
+    const cause = objects.find(({ escape }) => escape !== undefined)?.escape;
+    if (cause !== undefined) return [run.terms.unknown(cause.why)];
+    const term = one.kind === "choice" ? one.on : one.kind === "data" ? one.term : undefined;
+    if (term !== undefined && dependsOnAnything(term))
+      found.push(...termsWithin(term).filter((part) => part.kind === "opaque" && part.inputs === undefined));
+  }
+  return found;
+}
+
+function unknownOf({ terms }: Activation, event: Event): readonly Term[] {
+  return event.kind === "input" ? [event.term] : event.kind === "opaque" ? [terms.unknown(event.construct.why)] : [];
+}
+
+/** Makes a value unknown. It keeps its objects, so that a write through it still reaches them. */
+function distrusted(run: Activation, value: Value, unknowns: readonly Term[]): Value {
+  const isForeign = (leaf: Value): boolean =>
+    leaf.kind === "data" && leaf.objects.some(({ kind }) => kind === "foreign");
+  if (leavesOf(run.terms, value).some(isForeign)) return value;
+  const term = run.terms.opaque(UNSTABLE, [run.probe(() => peek(run, value)), ...unknowns]);
+  if (value.kind === "data") return { kind: "data", term, bits: value.bits, objects: value.objects };
+  if (isPrimitive(value) && value.kind === "choice") return run.data(term, { bits: value.bits, objects: [] });
+  return run.choose(term, value, run.foreign(causeOf(run, unknowns)));
+}
+
+function distrustChanges(run: Activation, mark: Mark, unknowns: readonly Term[]): void {
+  const done = new Set<object>();
+  for (const event of run.since(mark)) {
+    if ("object" in event && event.object.born > mark.born) continue;
+    if (event.kind === "mutate" && event.entry.kind === "put" && hasAlways(event.object, nameOf(event.entry.key))) {
+      const { key } = event.entry;
+      const { value } = lookup(run, event.object, key, () => run.never);
+      run.mutate(event.object, { kind: "put", key, value: distrusted(run, value, unknowns) });
+      continue;
+    }
+    for (const subject of subjectsOf(event).filter((one) => !done.has(one))) {
+      done.add(subject);
+      if ("id" in subject) run.heap.abandon(subject, causeOf(run, unknowns));
+      else if (subject.born < mark.born && subject.value !== undefined)
+        run.assign(subject, distrusted(run, subject.value, unknowns));
+    }
+  }
+}
+
+/** Tests whether a record has had a property from the start, so that a write to it changes nothing but its value. */
+function hasAlways({ kind, log }: Local, name: string | undefined): boolean {
+  const first = log.find((entry) => entry.kind === "put" && nameOf(entry.key) === name);
+  const onlyGrows = log.every((entry) => entry.kind === "put" || entry.kind === "spread");
+  return isRecord({ kind }) && name !== undefined && first?.conjuncts.length === 0 && onlyGrows;
+}

@@ -1,0 +1,100 @@
+/** Compares what the compiler concludes about initialisation with processes that V8 runs. */
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
+import { Random } from "../generate/random.ts";
+import { ModulesInMemory } from "../inMemory.ts";
+import { generateModules } from "./generateModules.ts";
+
+type Files = { readonly [path: string]: string };
+
+/** The ways in which the processes of one system may differ. */
+interface Process {
+  /** Seeds the clock and the draws. */
+  readonly seed: number;
+  /** The modules that the application loads before the role's, and those that it loads afterwards. */
+  readonly before?: readonly string[];
+  readonly after?: readonly string[];
+  /** The application calls the exported functions of each of these modules as soon as it has loaded. */
+  readonly acts?: true;
+}
+
+const PROCESSES: readonly Process[] = [
+  ...[1, 2, 3, 4, 5].map((seed) => ({ seed })),
+  { seed: 1, after: ["protocol.ts"] },
+  { seed: 1, after: ["script.ts"] },
+  { seed: 1, before: ["script.ts"] },
+  { seed: 1, before: ["shared.ts"], acts: true },
+  { seed: 1, after: ["shared.ts", "protocol.ts"], acts: true },
+];
+
+/** An application may import the modules in another order. All of its processes then do. */
+const REORDERED: Process = { seed: 1, before: ["second.ts"] };
+
+interface Server {
+  hit(m: { user: string; other: string }, from: { reply(m: { v: string }): void }): void;
+}
+
+/** Returns the reply of a fresh process, or undefined if it throws. */
+function replyOf(files: Files, path: string, { seed, before = [], after = [], acts }: Process): string | undefined {
+  const [random, now, draws] = [Math.random, Date.now, new Random(seed)];
+  [Math.random, Date.now] = [() => draws.below(1000) / 1000, () => draws.below(1000)];
+  try {
+    const modules = new ModulesInMemory(Object.entries(files));
+    for (const other of [...before, path, ...after]) {
+      const exported = Object.entries(modules.load(other));
+      for (const [name, act] of acts ? exported : []) if (name.startsWith("act")) (act as () => void)();
+    }
+    const [, Class] = Object.entries(modules.load(path)).find(([name]) => name.startsWith("Server")) ?? [];
+    let reply: string | undefined;
+    new (Class as new () => Server)().hit({ user: "a", other: "b" }, { reply: ({ v }) => (reply = v) });
+    return reply;
+  } catch {
+    return undefined;
+  } finally {
+    [Math.random, Date.now] = [random, now];
+  }
+}
+
+function compile(files: Files): ReturnType<typeof compileProject> {
+  return compileProject(openInMemory(files), { typeCheckOutput: false });
+}
+
+export type Examined =
+  | { readonly kind: "invalid" | "refused" | "not emitted" | "equal" | "live" }
+  | { readonly kind: "failed"; readonly why: string; readonly files: Files };
+
+/**
+ * A partition that the compiler accepts must reply as the original does, in every process. A branch that some process takes must
+ * not count as dead.
+ */
+export function examineLoading(seed: number): Examined {
+  const random = new Random(seed);
+  const { files: filesWith, value } = generateModules(random);
+  const files = filesWith("");
+  const replies = PROCESSES.map((one) => replyOf(files, "protocol.ts", one));
+  if (replies.includes(undefined)) return { kind: "invalid" };
+  const result = compile(files);
+  const errors = result.diagnostics.filter(({ severity }) => severity === "error");
+  if (errors.some(({ code }) => code === "RVN100")) return { kind: "invalid" };
+  const broken = errors.find(({ code }) => code.startsWith("RVN43") && code !== "RVN431");
+  if (broken !== undefined) return { kind: "failed", why: broken.message, files };
+  if (errors.length > 0) return { kind: errors[0]?.code === "RVN431" ? "not emitted" : "refused" };
+
+  const output = { ...files, ...Object.fromEntries(result.files.map(({ path, text }) => [path, text])) };
+  const emitted = PROCESSES.map((one) => replyOf(output, "rewritten/server.main.ts", one));
+  if (new Set([...replies, ...emitted]).size > 1)
+    return {
+      kind: "failed",
+      why: `the role replies ${replies.join(" ")}, and its partition ${emitted.join(" ")}`,
+      files,
+    };
+
+  const reply = replyOf(files, "protocol.ts", REORDERED);
+  if (reply === undefined || !/^(\d+|true|false|undefined)$/.test(reply)) return { kind: "equal" };
+  const test = `if (((${value}) as unknown) === ${reply})`;
+  if (replyOf(filesWith(`${test} return;`), "protocol.ts", REORDERED) !== undefined) return { kind: "equal" };
+  const probed = filesWith(`${test} this.counts.delete(m.other);`);
+  return compile(probed).diagnostics.some(({ severity }) => severity === "error")
+    ? { kind: "live" }
+    : { kind: "failed", why: "a branch that runs counts as dead", files: probed };
+}

@@ -265,6 +265,16 @@ function sharedObjects({ heap }: World): readonly HeapObject[] {
   return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
 }
 
+function identitiesIn(world: World, isOpaque: boolean): Identities {
+  const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
+    sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
+  return {
+    compared: creators(({ comparedAt, flags }) => comparedAt !== undefined || flags.has("tested")),
+    received: creators(({ flags }) => flags.has("received")),
+    isIncomplete: isOpaque || [...world.heap.all()].some(({ callee }) => callee?.kind === "trusted"),
+  };
+}
+
 function escapedIn(world: World): readonly (HeapObject | Binding)[] {
   const objects = sharedObjects(world);
   const captured = objects.flatMap(({ callee }) =>
@@ -372,11 +382,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const { heap } = world;
   const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
   const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
-  const {
-    initial,
-    received,
-    run: construction,
-  } = constructRole(
+  const { initial, run: construction } = constructRole(
     world,
     instance,
     { ...role, parameters: omitting(role.omitted, role.parameters), fields: role.fields.map(({ name }) => name) },
@@ -479,13 +485,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),
       comparedConstants: comparedConstants(instance, durable),
-      identities: {
-        compared: sharedObjects(world).flatMap(({ comparedAt, flags, createdAt }) =>
-          comparedAt !== undefined || flags.has("tested") ? (createdAt ?? []) : [],
-        ),
-        received,
-        isIncomplete: isOpaque || [...heap.all()].some(({ callee }) => callee?.kind === "trusted"),
-      },
+      identities: identitiesIn(world, isOpaque),
       opaque: [
         ...started,
         ...untracked,

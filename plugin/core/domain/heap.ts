@@ -63,6 +63,8 @@ export type Flag =
   | "exotic"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"
+  /** It is a prototype that an argument of a role's constructor may have. */
+  | "received"
   /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */
   | "mayBeBuffer"
   /** It is one of the kinds of any plain data, and may hold any plain data. */

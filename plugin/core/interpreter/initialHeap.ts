@@ -126,8 +126,6 @@ export interface Constructed {
   readonly run: Activation;
   /** The value with which each field starts, in the form of `Field.initial`. */
   readonly initial: ReadonlyMap<string, Term>;
-  /** See `Identities.received`. */
-  readonly received: readonly Span[];
 }
 
 /** Constructs a role from arbitrary arguments of the declared types, and sets the instance's root if that succeeds. */
@@ -139,10 +137,9 @@ export function constructRole(
 ): Constructed {
   const { heap, terms } = world;
   const { span } = role;
-  const received: Span[] = [];
   const prototypeOf: World["prototypeOf"] = (name) => {
     const prototype = world.prototypeOf(name);
-    received.push(...(prototype?.objects.flatMap(({ createdAt }) => createdAt ?? []) ?? []));
+    for (const object of prototype?.objects ?? []) object.flags.add("received");
     return prototype;
   };
   const { run, result } = untilStable(world, () => {
@@ -202,7 +199,7 @@ export function constructRole(
     findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
   }
-  return { run, initial, received };
+  return { run, initial };
 }
 
 function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly Local[]): Term {

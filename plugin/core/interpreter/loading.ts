@@ -11,6 +11,8 @@ export interface Loading {
   readonly uses: ReadonlyMap<Span, ReadonlySet<Span>>;
   /** The code that may make further changes. */
   readonly unanalysed: readonly Span[];
+  /** The code whose objects and variables those changes may concern. */
+  readonly escaped: readonly Span[];
   /** The modules that have run to their end, in that order. */
   readonly modules: readonly Span[];
 }
@@ -23,11 +25,14 @@ interface Change {
   readonly isRecord: boolean;
 }
 
-export function describeLoading({ events, uses }: Activation, modules: readonly Span[]): Loading {
+export function describeLoading({ events, uses, heap, world }: Activation, modules: readonly Span[]): Loading {
   return {
     uses,
     changes: changesIn(events),
     unanalysed: events.filter(({ kind }) => kind === "opaque").map(placeOf),
+    escaped: [...heap.all(), ...world.globals.values()].flatMap((one) =>
+      (one.escape ?? ("id" in one ? one.exposure : undefined)) === undefined ? [] : (one.createdAt ?? []),
+    ),
     modules,
   };
 }

@@ -257,8 +257,16 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   // A change of a prototype is opaque, so exactly the functions inherit from `Function.prototype`.
   if (only?.callee?.kind === "library" && only.callee.name === "Function")
     return equality(run, "===", unary(run, "typeof", value), run.constant("function"));
-  for (const { properties } of objectsOf(run, type))
-    noteClassTest(run, run.data(run.undefined.term, properties.get("prototype") ?? types.NOTHING));
+  // The application may pass an instance for a record of the same shape.
+  const mayBeArgument = objectsOf(run, value).some(
+    ({ origin, flags }) => origin === "constructor" && (flags.has("open") || flags.has("untyped")),
+  );
+  for (const prototype of objectsOf(run, type).flatMap(
+    ({ properties }) => properties.get("prototype")?.objects ?? [],
+  )) {
+    run.heap.flag(prototype, "tested");
+    if (mayBeArgument) prototype.flags.add("received");
+  }
   // A class may define `Symbol.hasInstance`, which makes it escape.
   inspect(run, objectsOf(run, type), "prototype");
   if (prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one)))

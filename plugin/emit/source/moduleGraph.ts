@@ -39,13 +39,15 @@ export class ModuleGraph {
   private readonly used = new Map<Item, Set<Item>>();
   /** The items whose changes are not all known. */
   private readonly unanalysed: Set<Item>;
+  /** The items whose objects or variables unanalysed code has obtained, or that the analysis has not executed. */
+  private readonly escaped: ReadonlySet<Item>;
   private readonly edges = new Map<Item, readonly Edge[]>();
   private readonly closures = new Map<Item, readonly Edge[]>();
 
   constructor(
     private readonly sources: Sources,
     roles: readonly ts.ClassDeclaration[],
-    { changes, uses, unanalysed, modules }: Loading,
+    { changes, uses, unanalysed, escaped, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
@@ -66,6 +68,10 @@ export class ModuleGraph {
       ...unanalysed.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile()) && !isInert(item, sources)),
     ]);
+    this.escaped = new Set([
+      ...escaped.flatMap((span) => itemAt(span) ?? []),
+      ...this.items.filter((item) => !this.order.includes(item.getSourceFile())),
+    ]);
     // The class of a role is no item, so its static members stand for it.
     const staticsAt = memoise((span: Span) => {
       const owner = classAt(span);
@@ -76,7 +82,7 @@ export class ModuleGraph {
       if (changer === undefined) continue;
       const owner = isRecord && of !== undefined ? classAt(of) : undefined;
       if (changed === undefined && owner !== undefined) this.patches.set(owner, changer);
-      if (changed === undefined) this.unanalysed.add(changer);
+      if (changed === undefined && (of && classAt(of)) === undefined) this.unanalysed.add(changer);
       const statics = of === undefined || ts.isPropertyDeclaration(changer) ? [] : staticsAt(of);
       for (const one of changed === undefined ? statics : [changed]) relate(this.changers, one, changer);
     }
@@ -104,8 +110,10 @@ export class ModuleGraph {
     const mayChange = (other: Item): boolean =>
       (this.isMutable(item) || !ts.isVariableDeclaration(other)) &&
       this.reach(other).some(({ target, exposes }) => exposes && target === item);
-    const changers = [...(this.changers.get(item) ?? []), ...[...this.unanalysed].filter(mayChange)];
-    return changers.filter((other) => other !== item);
+    const known = [...(this.changers.get(item) ?? [])];
+    const parts = [item, ...known, ...this.reach(item).map(({ target }) => target)];
+    const further = parts.some((one) => this.escaped.has(one)) ? [...this.unanalysed].filter(mayChange) : [];
+    return [...known, ...further].filter((other) => other !== item);
   });
 
   /** Lists the items on which the value of an item may depend: those that it reaches, and those that change them. */

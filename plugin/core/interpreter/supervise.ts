@@ -12,7 +12,7 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Primitive } from "../library/row.ts";
 import type { Activation, Event, Exit, Mark } from "../memory/activation.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
-import { peek } from "../memory/observe.ts";
+import { contentsOf, peek } from "../memory/observe.ts";
 import { UNSTABLE } from "../memory/state.ts";
 import { subjectsOf } from "./loading.ts";
 
@@ -33,29 +33,38 @@ export function superviseInstruction(
   valueOf: (temp: Temp) => Value,
   execute: () => Value | undefined,
 ): Value | undefined {
-  const unknownsIn = (temps: readonly (Temp | undefined)[]): readonly Term[] =>
-    temps.flatMap((temp) => (temp === undefined ? [] : unknownsOf(run, valueOf(temp))));
   const deciding = decidingOperands(run, instruction, valueOf);
-  const isMove = deciding !== undefined && unknownsIn(deciding).length === 0;
-  return supervise(run, isMove ? undefined : unknownsIn(operandsOf(instruction)), execute);
+  if (deciding?.every((temp) => unknownsOf(run, valueOf(temp)).length === 0) === true)
+    return supervise(run, undefined, execute);
+  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  const { steps } = run;
+  const unknownsIn = (events: readonly Event[]): readonly Term[] => {
+    // An operation that writes without running further instructions may have examined its operands to any depth.
+    const writes = events.some((one) => one.kind === "mutate" || (one.kind === "touch" && one.writes));
+    const isDeep = writes && run.steps === steps && instruction.op !== "spread";
+    return [
+      ...operands.flatMap((value) => [...unknownsOf(run, value), ...(isDeep ? unknownsInside(run, value) : [])]),
+      ...events.flatMap((one) => unknownOf(run, one)),
+    ];
+  };
+  return supervise(run, unknownsIn, execute);
 }
 
-/** @param operands Their unknown parts, or undefined if the code only moves values or runs other supervised code. */
+/** @param unknownsIn Lists what the code itself has met. Undefined if it only moves values or runs other supervised code. */
 export function supervise<T extends Value | undefined>(
   run: Activation,
-  operands: readonly Term[] | undefined,
+  unknownsIn: ((events: readonly Event[]) => readonly Term[]) | undefined,
   execute: () => T,
 ): T | Value {
   const all = met.get(run) ?? { unknowns: [], exits: [] };
   met.set(run, all);
   const [mark, first, firstExit] = [run.mark(), all.unknowns.length, all.exits.length];
   const result = execute();
-  const own = operands === undefined ? [] : [...operands, ...run.since(mark).flatMap((one) => unknownOf(run, one))];
-  all.unknowns.push(...own, ...(result === undefined ? [] : unknownsOf(run, result)));
+  all.unknowns.push(...(unknownsIn?.(run.since(mark)) ?? []), ...(result === undefined ? [] : unknownsOf(run, result)));
   // The code between an uncertain exit and its target runs in some processes only.
   const pending = run.exits.slice(mark.exits);
   const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
-  if (all.unknowns.length === first || (operands === undefined && !hasJoined)) return result;
+  if (all.unknowns.length === first || (unknownsIn === undefined && !hasJoined)) return result;
   const unknowns = [...new Set(all.unknowns.splice(first))];
   all.unknowns.push(...unknowns);
   all.exits.splice(firstExit, Infinity, ...pending);
@@ -120,14 +129,30 @@ function unknownsOf(run: Activation, value: Value): readonly Term[] {
     const cause = objects.find(({ escape }) => escape !== undefined)?.escape;
     if (cause !== undefined) return [run.terms.unknown(cause.why)];
     const term = one.kind === "choice" ? one.on : one.kind === "data" ? one.term : undefined;
-    if (term !== undefined && dependsOnAnything(term))
-      found.push(...termsWithin(term).filter((part) => part.kind === "opaque" && part.inputs === undefined));
+    if (term !== undefined) found.push(...unknownParts(term));
   }
   return found;
 }
 
 function unknownOf({ terms }: Activation, event: Event): readonly Term[] {
   return event.kind === "input" ? [event.term] : event.kind === "opaque" ? [terms.unknown(event.construct.why)] : [];
+}
+
+/** Lists the unknown parts of all that a value holds. */
+function unknownsInside(run: Activation, value: Value): readonly Term[] {
+  return run.probe(() => {
+    const { locals, objects } = contentsOf(run, value);
+    const cause = [...objects, ...[...locals].map(({ site }) => site)].find(
+      ({ escape }) => escape !== undefined,
+    )?.escape;
+    return cause === undefined ? unknownParts(peek(run, value)) : [run.terms.unknown(cause.why)];
+  });
+}
+
+function unknownParts(term: Term): readonly Term[] {
+  return dependsOnAnything(term)
+    ? termsWithin(term).filter((part) => part.kind === "opaque" && part.inputs === undefined)
+    : [];
 }
 
 /** Makes a value unknown. It keeps its objects, so that a write through it still reaches them. */

@@ -98,17 +98,19 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   // An import through which the component would meet the original of a copy.
   const { compared = [], received = [], isIncomplete = true } = scope.identities ?? {};
   const itemsAt = (spans: readonly Span[]): readonly Item[] => spans.flatMap((span) => graph.itemAt(span) ?? []);
-  const copyBehind = (target: Item): Item | undefined => {
+  const copyBehind = (target: Item, differs: (item: Item) => boolean): Item | undefined => {
     const reached = [...graph.sourcesOf(target)];
-    const told = [
+    return [
       ...itemsAt(compared).filter((one) => reached.includes(one)),
-      ...(isIncomplete ? reached.flatMap(exposed) : []),
-    ];
-    return told.find((one) => copied.has(one));
+      ...reached.flatMap(exposed).filter((one) => isIncomplete || differs(one)),
+    ].find((one) => copied.has(one));
   };
-  for (const { target } of imported) need(target, copyBehind(target));
+  // Private members tell a class from its copy without any comparison.
+  const hasClass = (item: Item): boolean => findNodes([rangeOf(item)], ts.isClassLike).length > 0;
+  for (const { target } of imported) need(target, copyBehind(target, hasClass));
   // No copy can replace an argument of the constructor.
-  const [met] = itemsAt(received).flatMap((target) => copyBehind(target) ?? []);
+  const hasPrivateName = (item: Item): boolean => findNodes([rangeOf(item)], ts.isPrivateIdentifier).length > 0;
+  const [met] = itemsAt(received).flatMap((target) => copyBehind(target, hasPrivateName) ?? []);
   if (met !== undefined) throw cannotCopy(met, scope.sources);
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
   for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {

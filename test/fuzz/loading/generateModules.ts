@@ -41,7 +41,7 @@ const GRAMMAR: { readonly [kind in Kind | "s" | "c" | "u" | "v"]: string } = {
   d: `new Date(#k) ¦ new Date(#n) ¦ new Date(@d) ¦ same(@d)`,
   o: `new Box([#k]) ¦ new Box(#l) ¦ (#c ? #o : new Crate(#l)) ¦ new Crate(@l)`,
   s: `void 0; ¦ @l.push(#n); ¦ @l[0] = #n; ¦ @l.length = Math.min(1, Math.abs(#n)); ¦ @r.n = #n; ¦ @r.extra = #n; ¦ delete @r.extra; ¦ @r.list = #l; ¦ @a.push(#r);
-    ¦ @m.set(String(#n), #n); ¦ @m.delete("a"); ¦ @m.clear(); ¦ @f(); ¦ @i.next(); ¦ @b[0] = #n; ¦ @b.fill(#n); ¦ @d.setTime(#n); ¦ @o.next(); ¦ $n = #n; ¦ $l = #l;
+    ¦ @m.set(String(#n), #n); ¦ @m.delete("a"); ¦ @m.clear(); ¦ @f(); ¦ @i.next(); ¦ @b[0] = #n; ¦ @b.fill(#n); ¦ @b.set(@l.slice(0, 1)); ¦ @b.set([#n]); ¦ Object.freeze(@l); ¦ @d.setTime(#n); ¦ @o.next(); ¦ $n = #n; ¦ $l = #l;
     ¦ if (#c) { #s } ¦ if (#c) { #s } else { #s } ¦ for (const x of @a) { x.n += #n; } ¦ for (const x of #l.slice()) { if (x > #n) break; #s }
     ¦ for (let j = 0; j < Math.min(3, #n); j++) { #s } ¦ @l.forEach((x, j, all) => { all[j] = x + #n; }); ¦ for (const _ of @i) { #s break; }
     ¦ try { check(#n); #s } catch { #s } ¦ try { BigInt(#n / 2); #s } catch { void 0; } ¦ switch (#n % 2) { case 0: #s break; default: #s }

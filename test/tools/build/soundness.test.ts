@@ -23,7 +23,12 @@ const CORRECT = new Set([
   "condition-in-a-constant",
   "configuration-narrowed",
   "constant-after-a-hidden-getter",
+  "copy-compared-by-a-pure-function",
+  "copy-compared-through-a-callback",
+  "copy-of-a-class-with-a-private-name",
+  "copy-of-a-list-frozen-later",
   "copy-scales-an-imported-table-again",
+  "copy-takes-an-exported-iterator",
   "date-set-after-its-declaration",
   "element-narrowed",
   "endless-operand-before-an-empty-loop",
@@ -84,6 +89,8 @@ const CORRECT = new Set([
 
 /** The plan is safe, but no component can repeat what the modules do while they load. */
 const NOT_EMITTED = new Set([
+  "copy-compared-through-this",
+  "copy-of-a-class-in-an-argument",
   "copy-reads-a-static-that-is-assigned",
   "copy-reads-a-static-through-this",
   "copy-reads-a-table-before-a-static-block",

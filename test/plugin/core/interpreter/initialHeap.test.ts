@@ -48,6 +48,8 @@ describe("modules", () => {
 
   it.each([
     ["is filled while its module loads", 'for (const id of ["a", "b"]) TABLE.set(id, id + "!");'],
+    ["code with a draw only reads", "export const picked = [...TABLE.keys()].filter(() => Math.random() < 0.5);"],
+    ["is filled in `try`, after a draw", 'export const seed = Math.random(); try { TABLE.set("a", "b"); } catch {}'],
     ["an exported function only reads", "export const look = (id: string) => TABLE.get(id)?.length;"],
     [
       "a returned instance only reads",

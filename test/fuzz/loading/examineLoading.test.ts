@@ -1,0 +1,7 @@
+import { examineLoading } from "./examineLoading.ts";
+
+it("finds no fault in the initialisation of 30 generated programs, and both accepts and refuses some", () => {
+  const results = Array.from({ length: 30 }, (_, seed) => examineLoading(seed));
+  expect(results.filter(({ kind }) => kind === "failed")).toEqual([]);
+  expect(results.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["refused", "live"]));
+}, 120_000);

@@ -1,6 +1,6 @@
 /** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
 import type { Span } from "../../model/span.ts";
-import { subterms, termsWithin, type Cell, type Input, type Primitive, type Term } from "../../model/term.ts";
+import { subterms, type Cell, type Input, type Primitive, type Term } from "../../model/term.ts";
 import type { Constant } from "../ir/ir.ts";
 
 /** One pass through the body of a loop, which stands for any of the loop's iterations. */

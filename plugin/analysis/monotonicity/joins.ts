@@ -3,7 +3,7 @@ import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
@@ -49,6 +49,12 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   const place = { handler: handler.handler.name, span, cell } as const;
   const noJoin = (why: Extract<OrderBlocker, { kind: "not-a-join" }>["why"]): ClassifiedWrite =>
     refuse({ kind: "not-a-join", ...place, why, other: otherWrite(role, effect) });
+  // A container whose keys may be objects has no shape. Each copy of a message would add another key to it.
+  const object = cell.keys
+    .filter((_, i) => shapeAt(role, { field: cell.field, keys: cell.keys.slice(0, i + 1) }) === undefined)
+    .flatMap((key) => termsWithin(key))
+    .find((term) => term.kind === "opaque");
+  if (object !== undefined) return refuse({ kind: "opaque", ...place, why: object.why, other: undefined });
   switch (operation) {
     case "add":
       return is({ kind: "element" });

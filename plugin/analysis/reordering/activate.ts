@@ -175,10 +175,13 @@ function receiverOf({ destination, loops = [], span }: SendEffect, scope: Scope)
 function write(
   around: Container,
   shape: Shape,
-  [key, ...rest]: readonly Value[],
+  [computed, ...rest]: readonly Value[],
   effect: WriteEffect,
   scope: Scope,
 ): Container | undefined {
+  // Such a key may be an object, which is a new one in each activation.
+  const isNew = shape.kind === "opaque" && effect.cell.keys.at(-1 - rest.length)?.kind === "opaque";
+  const key = isNew ? `object ${String(scope.meter.steps)}` : computed;
   const old = get(around, key);
   const part = partOf(shape, String(isContainer(key) ? "" : key));
   const lattice = "lattice" in shape ? shape.lattice : undefined;

@@ -59,7 +59,7 @@ export function evaluate(term: Term, scope: Scope): Value {
     case "self":
       return world.apply(term.kind, [], "string");
     case "configuration":
-      return world.setting(term.path, term.gives);
+      return world.setting(term);
     case "element":
       // A variable of a finished loop, in a value that the loop has computed, stands for all its iterations.
       return scope.variables.has(term.loop) ? scope.variables.get(term.loop) : evaluate(term.of, scope);

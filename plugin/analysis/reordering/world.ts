@@ -82,11 +82,11 @@ export class World {
     return this.#once(`whether ${name}(${args.map(print).join()})`, () => this.#random(4) === 0) === true;
   }
 
-  setting(path: string, gives: Primitive | undefined): Value {
+  setting({ path, gives, isCount }: Extract<Term, { readonly kind: "configuration" }>): Value {
     // An untyped setting is a name. Its properties and elements are unknown functions of that name.
     if (gives === undefined && this.#once(`kind of ${path}`, () => this.#random(2)) === 0) return path;
     return this.#once(`${path} ${gives ?? ""}`, () =>
-      gives === "number" ? this.#pick(SETTINGS) : this.#scalar(path, gives),
+      gives === "number" ? this.#pick(isCount ? SETTINGS : [-1, ...SETTINGS]) : this.#scalar(path, gives),
     );
   }
 
@@ -207,6 +207,7 @@ function typeOf(gives: Primitive): string {
 }
 
 export function partOf(shape: Shape, name: string): Shape {
+  if (shape.kind === "opaque") return shape;
   if (shape.kind === "map" || shape.kind === "array") return shape.value;
   return (shape.kind === "record" ? lookUp(shape.fields, name) : undefined) ?? ANY;
 }

@@ -43,6 +43,7 @@
  * its tombstone. A handler may omit the test of an entry that it has just written only if that entry determines the rule's keys. A
  * test is repeated by a later one only if no write between them can change it, and a mark is set after its test. A lattice takes no
  * candidate from the state. Only a scalar may be replaced, because a size or a member of anything else could then disappear.
+ * No key may be an object, because a repeated forward would bring another one.
  *
  * A handler may return early for an element that is already in a set, if the element determines the cells that it tests. The
  * activation that added the element tested the same conditions, and so did every later write that could make them true, so the

@@ -13,6 +13,7 @@ test.each([
   "first-of-a-row-is-always-kept",
   "job-goes-to-the-first-ready-worker",
   "list-replaced-by-a-shorter-setting",
+  "lists-in-a-set-of-unknown-values",
   "mark-set-before-its-test",
   "marks-with-two-prefixes",
   "no-objection-so-far",
@@ -20,6 +21,7 @@ test.each([
   "register-counts-forwards",
   "stored-value-may-be-undefined",
   "tally-entry-behind-a-tombstone",
+  "text-maximum-against-a-number",
 ])("%s is refused although the proof accepts everything", (name) => {
   const folder = join("test/fixtures/soundness", name);
   const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));

@@ -51,6 +51,11 @@ export class DurableState {
     for (const { slot } of own) this.#slots.set(slot.name, slot);
   }
 
+  /** A generated writer would log the result of a getter, which recovery cannot restore. Only compiled code excludes one. */
+  get #site(): EncodingSite | undefined {
+    return this.#activity?.isCompiled === true ? this.#place : undefined;
+  }
+
   /** Durable fields that have no slot yet. */
   get missing(): readonly string[] {
     return this.names.filter((name) => !this.#slots.has(name));
@@ -103,7 +108,7 @@ export class DurableState {
     const { changes, overlaid, bytes } = activity;
     const others = journals.length + this.#own.length + overlaid.length + bytes.size;
     if (others === 0 && !this.#hasDurable(changes)) return undefined;
-    const writer = new RecordWriter(this.#slots, this.#classes, this.#place, this.#numbers, this.#next);
+    const writer = new RecordWriter(this.#slots, this.#classes, this.#site, this.#numbers, this.#next);
     try {
       const record = writer.changes(activity, this.#own, journals);
       if (record === undefined) return undefined;
@@ -177,7 +182,7 @@ export class DurableState {
   }
 
   #snapshot(numbers: ContainerNumbers): { readonly record: Uint8Array; readonly writer: RecordWriter } {
-    const writer = new RecordWriter(this.#slots, this.#classes, this.#place, numbers, FIELDS + 1);
+    const writer = new RecordWriter(this.#slots, this.#classes, this.#site, numbers, FIELDS + 1);
     return { record: writer.snapshot(), writer };
   }
 

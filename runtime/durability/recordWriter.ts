@@ -33,7 +33,7 @@ export class RecordWriter implements ChangeListener {
   #fieldBegun = FIELDS;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
-  readonly #site: EncodingSite;
+  readonly #site: EncodingSite | undefined;
   readonly #numbers: ContainerNumbers;
   /** Containers from this number on are written whole in this record, so their changes are redundant. */
   readonly #begun: number;
@@ -59,7 +59,7 @@ export class RecordWriter implements ChangeListener {
   constructor(
     slots: ReadonlyMap<string, FieldSlot>,
     classes: StoredClasses,
-    site: EncodingSite,
+    site: EncodingSite | undefined,
     numbers: ContainerNumbers,
     next: number,
   ) {

@@ -21,6 +21,7 @@ import {
   type LogicalAddress,
 } from "../wire/address.ts";
 import { initialTrimmer } from "../system/ownership.ts";
+import { memberOf } from "../routing/fieldPaths.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { constructComponent, findMethods, handlersOfTimers, type Method } from "../system/componentObject.ts";
@@ -202,6 +203,10 @@ export class ComponentHost {
         continues ||
         startsContinuations ||
         stateOf(object).some(([name]) => !deployed.durable.includes(name)) ||
+        // A field that starts with a binding is state only if a handler assigns it, which the compiler knows.
+        Object.keys(routes?.components[instance.component]?.state ?? {}).some(
+          (path) => !deployed.durable.includes(memberOf(path)),
+        ) ||
         Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function") ||
         here.some(({ trigger: { kind } }) => kind === "after" || kind === "start" || kind === "recover"));
     const isFirst = instance.partition === 0;

@@ -7,6 +7,9 @@ import type { Schema } from "../../decorators/schema.ts";
 /** Tests whether some value of the type that `schema` describes converts to `text`. */
 export function matchesText(schema: Schema, text: string): boolean {
   if (schema.kind === "string") return true;
+  // The type `${number}` admits "01", but no number converts to it, and it would be a second key beside "1".
+  if (schema.kind === "number") return String(Number(text)) === text;
+  if (schema.kind === "union") return schema.members.some((member) => matchesText(member, text));
   const start = new Uint8Array(text.length + 1);
   start[0] = 1;
   return patternOf(schema)(text, start)[text.length] === 1;

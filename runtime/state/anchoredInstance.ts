@@ -4,15 +4,17 @@
  * that copy, with an accessor for each property.
  */
 import { isBound } from "../../decorators/binding.ts";
+import { OPAQUE } from "../../decorators/ambient.ts";
 import { sink } from "../../decorators/sink.ts";
 import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import { interceptLateProperties } from "./membraneFields.ts";
 import type { StateTracker } from "./membraneTracker.ts";
-import { forgetView, rawOf, rememberView } from "./membraneViews.ts";
+import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
+import { reachesMutable } from "./walkReferences.ts";
 
 interface Anchor {
   readonly raw: RawRecord;
@@ -22,10 +24,27 @@ interface Anchor {
 }
 
 const anchors = new WeakMap<object, Anchor>();
+/** The instances with functions that are frozen throughout. Each is searched only once. */
+const constants = new WeakSet<object>();
 
 /** Tests for an instance with a function in a property of its own, such as an arrow member. */
 export function needsAnchor(value: object): boolean {
-  return isOfClass(value) && canAnchor(value) && Object.values(value).some((one) => typeof one === "function");
+  return isOfClass(value) && canAnchor(value) && hasFunction(value);
+}
+
+function hasFunction(value: object): boolean {
+  return Object.values(value).some((one) => typeof one === "function");
+}
+
+/** Rejects an instance that is too rigid to be anchored, unless it holds nothing that its functions could change. */
+export function refuseUnanchorable(value: object): void {
+  if (Object.isExtensible(value) || !isOfClass(value) || OPAQUE in value || rawOf(value) !== undefined) return;
+  if (!hasFunction(value) || constants.has(value)) return;
+  if (!reachesMutable(value)) return void constants.add(value);
+  throw new TypeError(
+    `The state holds a frozen or sealed ${value.constructor.name} with a function in a property, whose writes could not be ` +
+      "rolled back. Declare the function as a method, or do not freeze the instance.",
+  );
 }
 
 export function isOfClass(value: object): boolean {
@@ -62,6 +81,7 @@ export function anchor(instance: object, tracker: StateTracker): RawRecord {
   printable(Object.defineProperty(instance, VIEWED, { value: raw }));
   interceptLateProperties(instance, { read, add });
   anchors.set(instance, state);
+  originals.set(raw, instance);
   rememberView(raw, instance);
   return raw;
 }
@@ -85,6 +105,7 @@ export function anchorInitial(
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
     if (isConsole(value)) return value;
     if (isNestLogger(value)) return sink(value);
+    refuseUnanchorable(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {
       known.traps = undefined;

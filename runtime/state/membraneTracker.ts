@@ -28,7 +28,7 @@ import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
 import { shareContainers } from "./walkReferences.ts";
-import { anchor, isConsole, isOfClass, needsAnchor, restrictAnchored } from "./anchoredInstance.ts";
+import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
 
@@ -58,6 +58,8 @@ export interface StateActivity {
   readonly overlaid: readonly TrackedCollection[];
   /** Maps each byte array that the activation could modify to its previous content. */
   readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
+  /** True if the instance runs compiled code, whose records have no accessors. */
+  readonly isCompiled?: boolean;
 }
 
 const FEW_CHANGES = 16;
@@ -341,6 +343,7 @@ export class StateTracker implements WatchedState {
     if (isConsole(value)) return value;
     if (isDate(value)) return freezeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
+    if (kind === "record") refuseUnanchorable(value);
     // The commit does not settle what lies inside a frozen container or a key.
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
     else if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;

@@ -29,9 +29,17 @@ export function rawOf(value: object): object | undefined {
   return (value as { readonly [VIEWED]?: object })[VIEWED] ?? lattices.get(value);
 }
 
-/** Returns the key under which a collection stores a value. The views of an object differ between activations. */
+/** The anchored instances, by the copies that hold their properties. */
+export const originals = new WeakMap<object, object>();
+
+/**
+ * Returns the key under which a collection stores a value. The views of an object differ between activations, and an instance
+ * may have been a key before it was anchored.
+ */
 export function keyOf(value: unknown): unknown {
-  return typeof value === "object" && value !== null ? (rawOf(value) ?? value) : value;
+  if (typeof value !== "object" || value === null) return value;
+  const raw = rawOf(value) ?? value;
+  return originals.get(raw) ?? raw;
 }
 
 export function isView(value: object): boolean {

@@ -59,7 +59,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
 
   set(given: unknown, value: unknown): this {
     const { tracker, raw } = this;
-    const key = typeof given === "object" ? tracker.adopt(given, raw, undefined) : given;
+    const key = typeof given === "object" ? keyOf(tracker.adopt(given, raw, undefined)) : given;
     this.place?.entry(key, false)?.write(this.peek(key), value);
     this.refuseIfReceived();
     const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;

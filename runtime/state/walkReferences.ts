@@ -48,7 +48,7 @@ export function shareContainers(roots: Iterable<unknown>, isHeld: (value: object
   return isShared;
 }
 
-function reachesMutable(root: object): boolean {
+export function reachesMutable(root: object): boolean {
   let isFound = false;
   walkReferences(root, (value) => (isFound ||= isMutable(value)), { has: () => isFound });
   return isFound;

@@ -12,10 +12,14 @@ const GENERATION_THRESHOLD = 16;
 const MAX_MISMATCHES = 256;
 /** Limits code generation per process, so that a peer cannot use it to exhaust CPU time or memory. */
 const MAX_GENERATED = 4_096;
+/** Limits it for a site together with the sites inside it, so that one message type cannot use up the share of the others. */
+const MAX_GENERATED_PER_ROOT = 512;
 /** Larger records do not benefit from generated code, which writes their size as a head of one byte. */
 const MAX_PROPERTIES = 23;
+/** The length of a name is such a head too. */
+const LONGEST_NAME = 23;
 /** Matches names that are safe to embed in code. `__proto__` is excluded because it sets the prototype in a literal. */
-const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]{0,22}$/;
+const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]*$/;
 
 interface Learned<Code> {
   readonly names: readonly string[];
@@ -26,17 +30,25 @@ interface Learned<Code> {
 
 let generatedCount = 0;
 
+/** The number of functions that a site and the sites inside it may still generate. */
+export interface Allowance {
+  left: number;
+}
+
+/** Generates the code for records with these properties in this order, or returns undefined if it cannot. */
+type Maker<Code> = (names: readonly string[], allowance: Allowance) => Code | undefined;
+
 /** The record shapes seen at one site. */
 export class LearnedShapes<Code> {
   /** Indexed by the number of properties. */
   readonly #learned: (Learned<Code> | undefined)[] = [];
-  readonly #make: (names: readonly string[]) => Code | undefined;
+  readonly #make: Maker<Code>;
+  readonly #allowance: Allowance;
 
-  /**
-   * @param make Generates the code for records with these properties in this order, or returns undefined if it cannot.
-   */
-  constructor(make: (names: readonly string[]) => Code | undefined) {
+  /** @param allowance That of the enclosing site, if there is one. */
+  constructor(make: Maker<Code>, allowance: Allowance = { left: MAX_GENERATED_PER_ROOT }) {
     this.#make = make;
+    this.#allowance = allowance;
   }
 
   /** Returns the generated code for records of this size, if any. The code must still check the property names. */
@@ -46,15 +58,19 @@ export class LearnedShapes<Code> {
 
   /** Counts a record that took the generic path. */
   learn(names: readonly string[]): void {
-    if (names.length === 0 || names.length > MAX_PROPERTIES || generatedCount >= MAX_GENERATED) return;
+    if (names.length === 0 || names.length > MAX_PROPERTIES) return;
+    if (generatedCount >= MAX_GENERATED || this.#allowance.left === 0) return;
     const learned = this.#learned[names.length];
     if (learned?.code !== undefined) {
       if (++learned.mismatches >= MAX_MISMATCHES) this.#learned[names.length] = undefined;
     } else if (learned === undefined || learned.names.some((name, index) => name !== names[index])) {
+      // Input is decoded before it is validated, so a long name would let a rejected message stay in memory.
+      if (names.some(({ length }) => length > LONGEST_NAME)) return;
       this.#learned[names.length] = { names: [...names], seen: 1, mismatches: 0, code: undefined };
     } else if (++learned.seen === GENERATION_THRESHOLD && areEmbeddable(names)) {
       generatedCount++;
-      learned.code = this.#make(learned.names);
+      this.#allowance.left--;
+      learned.code = this.#make(learned.names, this.#allowance);
     }
   }
 }

@@ -4,7 +4,7 @@
  */
 import { asciiText } from "./asciiText.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
-import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
+import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
@@ -98,12 +98,16 @@ export class DecodingSite extends LearnedShapes<RecordReader> {
    * @param needed If it is given, the other properties of a payload that is a record may stay {@link Unread}. The records in
    *   a payload that is an array or a Map share this site, and are decoded whole.
    */
-  constructor(needed?: readonly string[]) {
-    super((names) => makeRecordReader(names, needed ?? names));
+  constructor(needed?: readonly string[], allowance?: Allowance) {
+    super((names, shared) => makeRecordReader(names, needed ?? names, shared), allowance);
   }
 }
 
-function makeRecordReader(names: readonly string[], needed: readonly string[]): RecordReader | undefined {
+function makeRecordReader(
+  names: readonly string[],
+  needed: readonly string[],
+  allowance: Allowance,
+): RecordReader | undefined {
   const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const reads = properties.map(({ name, value, site }, index) => {
     const bytes = encodedName(name);
@@ -123,7 +127,7 @@ function makeRecordReader(names: readonly string[], needed: readonly string[]): 
     site.learn(Object.keys(record));
     return record;
   };
-  const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite()]));
+  const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(undefined, allowance)]));
   return compile(
     { from, read, pass, readOther, freeze: Object.freeze, ...sites },
     `(depth, site) => {
@@ -227,6 +231,8 @@ function readProperties(record: Record<string, unknown>, length: number, depth: 
   for (let i = 0; i < length; i++) {
     const first = readByte();
     const name = first >> 5 === 3 ? readName(readLength(first)) : readTaggedName(first);
+    // The validator would see only the last value, and compiled code could send the bytes of both on.
+    if (Object.hasOwn(record, name)) throw malformed("a record repeats a property");
     const value = read(depth + 1, undefined);
     if (name === "__proto__") defineOwn(record, name, value);
     else record[name] = value;
@@ -250,7 +256,9 @@ function readTypedArray(tag: number): ArrayBufferView {
   if (TypedArray === undefined) throw malformed(`unknown tag ${String(tag)}`);
   const bytes = new Uint8Array(take(readHeadOf(2)));
   if (bytes.length % TypedArray.BYTES_PER_ELEMENT !== 0) throw malformed("a typed array ends inside an element");
-  return new TypedArray(bytes.buffer);
+  const array = new TypedArray(bytes.buffer);
+  if ((array instanceof Float32Array || array instanceof Float64Array) && array.includes(NaN)) notANumberCount++;
+  return array;
 }
 
 /** Defines an own property. An assignment to `__proto__` would set the prototype instead. */

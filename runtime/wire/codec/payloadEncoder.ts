@@ -5,7 +5,7 @@
  * absent versus undefined). This encoder also validates plain data in the same pass.
  */
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
-import { compile, encodedName, LearnedShapes } from "./learnedShapes.ts";
+import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
@@ -142,12 +142,12 @@ type RecordWriter = (record: object, names: readonly string[], depth: number) =>
 
 /** A site whose encoded records mostly have one shape: a message type, or a property of one. */
 export class EncodingSite extends LearnedShapes<RecordWriter> {
-  constructor() {
-    super(makeRecordWriter);
+  constructor(allowance?: Allowance) {
+    super(makeRecordWriter, allowance);
   }
 }
 
-function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
+function makeRecordWriter(names: readonly string[], allowance: Allowance): RecordWriter | undefined {
   const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const heads = names.map((name, index) => [...(index === 0 ? [0xa0 | names.length] : []), ...encodedName(name)]);
   const isOther = names.map((name, index) => `names[${String(index)}] !== "${name}"`).join(" || ");
@@ -158,7 +158,7 @@ function makeRecordWriter(names: readonly string[]): RecordWriter | undefined {
     return `reserve(${String(head.length)}); slab = out.slab; position = out.position;
       ${bytes} out.position = position + ${String(head.length)}; write(${value}, depth + 1, ${site});`;
   });
-  const sites = Object.fromEntries(properties.map(({ site }) => [site, new EncodingSite()]));
+  const sites = Object.fromEntries(properties.map(({ site }) => [site, new EncodingSite(allowance)]));
   return compile(
     { out, reserve, write, ...sites },
     `(record, names, depth) => {

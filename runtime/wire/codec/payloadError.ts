@@ -26,6 +26,8 @@ export function notANumber(payload: unknown): PayloadError {
 export function findNaN(value: unknown, path: string): string | undefined {
   if (typeof value === "number" || isDate(value)) return Number.isNaN(Number(value)) ? path : undefined;
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
+  if (value instanceof Float32Array || value instanceof Float64Array)
+    return value.includes(NaN) ? `${path}[${String(value.findIndex(Number.isNaN))}]` : undefined;
   if (value instanceof Map || value instanceof Set)
     return firstFault([...value].flat(), (element) => findNaN(element, path));
   const within = (name: string): string => (Array.isArray(value) ? `${path}[${name}]` : joinPath(path, name));

@@ -52,3 +52,13 @@ it("applies the nesting limit to a copied array", () => {
   for (let depth = 2; depth < MAX_NESTING; depth++) nested = [nested];
   expect(() => encodePayload(nested)).toThrow(PayloadError);
 });
+
+it("refuses a frozen record with a getter, also after many records of the same shape", () => {
+  const learned = Array.from({ length: 40 }, (_, n) => Object.freeze({ n }));
+  const computed = Object.freeze({
+    get n() {
+      return 1;
+    },
+  });
+  expect(() => recordOf([...learned, computed])).toThrow("is an accessor");
+});

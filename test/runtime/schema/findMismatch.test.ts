@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import type { Definitions, Schema } from "../../../decorators/schema.ts";
-import { createValidator, type Strictness } from "../../../runtime/schema/findMismatch.ts";
+import { createValidator, findMismatch, type Strictness } from "../../../runtime/schema/findMismatch.ts";
 import { matchesText } from "../../../runtime/schema/matchesText.ts";
 import { printMismatch } from "../../../runtime/schema/printMismatch.ts";
 import { withoutUndeclared } from "../../../runtime/schema/withoutUndeclared.ts";
@@ -197,4 +197,13 @@ test("undeclared properties are removed at any depth, unless the member of a uni
     list: [{ get: "a" }, { get: "a", put: "b" }],
     map: new Map([["k", { put: "b" }]]),
   });
+});
+
+it("admits as the key of a record of numbers only the text to which a number converts", () => {
+  const accepts = (key: Schema, name: string): boolean =>
+    findMismatch({ kind: "object", properties: [], index: { key, value: { kind: "null" } } }, { [name]: null }) ===
+    undefined;
+  const names = ["1", "-1.5", "1e+21", "01", "1.0", "1e0", "-0", ""];
+  for (const key of [{ kind: "number" }, { kind: "union", members: [{ kind: "number" }] }] as const)
+    expect(names.filter((name) => accepts(key, name))).toEqual(["1", "-1.5", "1e+21"]);
 });

@@ -154,3 +154,43 @@ describe("a durable instance", () => {
     expect(() => log(({ books }) => books.all.set("a", new Unlisted()))).toThrow("classes: () => [Unlisted]");
   });
 });
+
+describe("an instance with an arrow member", () => {
+  it("remains the key that it was before it was anchored", () => {
+    const node = { meters: new Set<unknown>(), ages: new Map<unknown, number>() };
+    const membrane = createMembrane(node, {});
+    const meter = new Meter();
+    for (let age = 0; age < 3; age++) {
+      run(membrane, "commit", () => {
+        node.ages.set(meter, (node.ages.get(meter) ?? 0) + 1);
+        for (const member of node.meters.add(meter)) expect(node.meters.has(member)).toBe(true);
+      });
+    }
+    expect([node.meters.size, [...node.ages.values()]]).toEqual([1, [3]]);
+  });
+
+  describe.each<[string, (meter: Meter) => Meter]>([
+    ["frozen", (meter) => Object.freeze(meter) as Meter],
+    ["sealed", (meter) => Object.seal(meter)],
+  ])("that is %s", (_, close) => {
+    it("is refused in the initial state", () => {
+      expect(() => createMembrane({ meter: close(new Meter()) }, {})).toThrow("a frozen or sealed Meter");
+    });
+
+    it("is refused before a later activation can change it", () => {
+      const node = { meters: [] as Meter[] };
+      const membrane = createMembrane(node, {});
+      run(membrane, "commit", () => node.meters.push(close(new Meter())));
+      expect(() => run(membrane, "rollback", () => node.meters[0])).toThrow("a frozen or sealed Meter");
+    });
+  });
+
+  it("is accepted if it is frozen throughout", () => {
+    class Rates {
+      readonly all = Object.freeze([2]);
+      readonly first = (): number | undefined => this.all[0];
+    }
+    const node = { rates: Object.freeze(new Rates()) };
+    run(createMembrane(node, {}), "commit", () => expect(node.rates.first()).toBe(2));
+  });
+});

@@ -181,3 +181,34 @@ describe("shape learning", () => {
     expect(writing.codeFor(2)?.({ id: 1, young: 2 }, ["id", "young"], 0)).toBe(true);
   });
 });
+
+describe("the input of a client, which is decoded before it is validated,", () => {
+  const wide = (size: number, content: unknown): object =>
+    Object.fromEntries(Array.from({ length: size }, (_, index) => [`p${String(index)}`, content]));
+
+  it("cannot repeat a property, whether or not its shape was learned", () => {
+    const repeated = Buffer.from(encodePayload({ a: "hidden", b: 1 }));
+    repeated.write("a", repeated.indexOf("b"));
+    for (const site of [undefined, trainedOn({ a: "", b: 1 }).reading])
+      expect(() => decodeMessage(repeated, site)).toThrow("a record repeats a property");
+  });
+
+  it.each([Float32Array, Float64Array])("cannot hide NaN in a %p", (Floats) => {
+    expect(() => decodeMessage(encodePayload({ a: Floats.of(0, NaN) }))).toThrow("payload.a[1] is NaN");
+    expect(() => decodePayload(encodePayload({ a: Floats.of(0, NaN) }))).not.toThrow();
+  });
+
+  it("leaves no long name in a site", () => {
+    // A site keeps one shape of each size, so a shape that it had kept would restart the count of the other.
+    const site = new DecodingSite();
+    for (let i = 0; i < PLENTY; i++)
+      for (const name of ["short", "long".repeat(6)]) decodePayload(encodePayload({ [name]: 1 }), site);
+    expect(site.codeFor(1)).toBeDefined();
+  });
+
+  it("cannot use up the generated code of other message types", () => {
+    trainedOn(wide(17, wide(17, wide(17, { a: 1 }))));
+    const { reading, writing } = trainedOn({ a: 1 });
+    expect([typeof reading.codeFor(1), typeof writing.codeFor(1)]).toEqual(["function", "function"]);
+  });
+});

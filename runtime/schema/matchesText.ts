@@ -9,6 +9,8 @@ export function matchesText(schema: Schema, text: string): boolean {
   if (schema.kind === "string") return true;
   // The type `${number}` admits "01", but no number converts to it, and it would be a second key beside "1".
   if (schema.kind === "number") return String(Number(text)) === text;
+  // The opaque key of an index signature is a symbol.
+  if (schema.kind === "opaque") return false;
   if (schema.kind === "union") return schema.members.some((member) => matchesText(member, text));
   const start = new Uint8Array(text.length + 1);
   start[0] = 1;

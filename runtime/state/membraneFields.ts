@@ -3,6 +3,7 @@ import toFastProperties from "to-fast-properties";
 import { isLattice } from "../../decorators/lattice.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { quickViewOf, rawOf } from "./membraneViews.ts";
+import { isAccessor } from "./trackedRecord.ts";
 
 /** The storage behind a field's accessor. */
 export class FieldSlot {
@@ -120,8 +121,12 @@ function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
 /** Handles the properties that an object does not have yet. */
 interface LateProperties {
   read(name: string): unknown;
-  /** Defines the accessor of a property. */
-  add(name: string): void;
+  /**
+   * Defines the accessor of a property.
+   *
+   * @param inherited The value that the object has shown under this name so far, and shows again after a rollback.
+   */
+  add(name: string, inherited: unknown): void;
 }
 
 const late = new WeakMap<object, LateProperties>();
@@ -137,7 +142,7 @@ export function installLateFields(instance: object, tracker: StateTracker): void
       tracker.guard?.field(name)?.read?.();
       tracker.observer?.onRead({ field: name, keys: [] }, "value", undefined);
     },
-    add: (name) => installField(instance, name, undefined, tracker),
+    add: (name, inherited) => installField(instance, name, inherited, tracker),
   });
 }
 
@@ -161,15 +166,29 @@ function lateFieldPrototype(prototype: object): object {
     },
     set(target, name, value, receiver: object): boolean {
       const properties = late.get(receiver);
-      if (typeof name !== "string" || name in target || properties === undefined)
+      if (typeof name !== "string" || isAccessor(target, name) || properties === undefined)
         return Reflect.set(target, name, value, receiver);
-      properties.add(name);
+      properties.add(name, Reflect.get(target, name));
       return Reflect.set(receiver, name, value);
     },
   });
   const methods = Object.create(fallback) as object;
   for (const inherited of chainOf(prototype).reverse()) {
     Object.defineProperties(methods, Object.getOwnPropertyDescriptors(inherited));
+  }
+  for (const [name, { value, writable, enumerable = false }] of Object.entries(
+    Object.getOwnPropertyDescriptors(methods),
+  )) {
+    // Printers read the constructor from its descriptor.
+    if (writable !== true || name === "constructor") continue;
+    // An assignment would hide a plain method behind a property that nothing tracks. V8 inlines the getter.
+    Object.defineProperty(methods, name, {
+      enumerable,
+      get: (): unknown => value,
+      set(this: object, next: unknown) {
+        Reflect.set(fallback, name, next, this);
+      },
+    });
   }
   return toFastProperties(methods);
 }

@@ -104,7 +104,7 @@ export function define(record: RawRecord, name: string, value: unknown): boolean
   return Reflect.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
 }
 
-function isAccessor(object: object | null, name: string): boolean {
+export function isAccessor(object: object | null, name: string): boolean {
   if (object === null) return false;
   const property = Object.getOwnPropertyDescriptor(object, name);
   return property === undefined

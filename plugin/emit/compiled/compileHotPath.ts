@@ -178,8 +178,8 @@ function instrumentAll(
   for (const node of all(({ unchecked }) => unchecked)) editorOf(node).guard(node);
   for (const node of all(({ classes }) => classes)) editorOf(node).mark(node, "watchClass");
   for (const node of all(({ helpers }) => helpers)) if (!errors.has(node)) editorOf(node).mark(node, "markHelper");
-  for (const [node, { assigned }] of reached)
-    editorOf(node).mark(node, "markComponent", payloadReads(node, { ...program, assigned }));
+  for (const [node, { mayAssign }] of reached)
+    editorOf(node).mark(node, "markComponent", payloadReads(node, { ...program, mayAssign }));
   for (const editor of edited.values()) editor.finish();
   return edited;
 }

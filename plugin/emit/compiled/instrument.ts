@@ -2,7 +2,15 @@
 import MagicString from "magic-string";
 import { ts } from "ts-morph";
 import { MUTATORS } from "./library.ts";
-import { isWritten, lastOptional, type OptionalLink, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
+import {
+  isWritten,
+  lastOptional,
+  type OptionalLink,
+  outermost,
+  skipWrappers,
+  thisOwnerOf,
+  visitEvaluated,
+} from "./syntax.ts";
 
 /** The specifier by which compiled modules import the runtime. The bundler resolves it. */
 const COMPILED_CODE = "riven:compiled";
@@ -94,10 +102,7 @@ export class Instrumenter {
   /** Tests for a field of a host's instance, or a property of an error under construction, which no rollback concerns. */
   private needsNoLog({ expression }: Access): boolean {
     if (expression.kind !== ts.SyntaxKind.ThisKeyword) return false;
-    const member = ts.findAncestor(
-      expression,
-      (node) => ts.isPropertyDeclaration(node) || (ts.isFunctionLike(node) && !ts.isArrowFunction(node)),
-    );
+    const member = thisOwnerOf(expression);
     if (member === undefined || !ts.isClassElement(member) || !ts.isClassDeclaration(member.parent)) return false;
     if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0) return false;
     const isDirect = ts.findAncestor(expression, ts.isFunctionLike) === member;

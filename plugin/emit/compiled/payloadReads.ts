@@ -1,10 +1,10 @@
 /** Finds the handlers that only send some of their payload on, so that the runtime need not decode that part. */
 import { ts } from "ts-morph";
 import type { Program, ReachedCode } from "./reachCode.ts";
-import { isWritten, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
+import { isWritten, outermost, skipWrappers, thisOwnerOf, visitEvaluated } from "./syntax.ts";
 import { isReferenceType } from "./types.ts";
 
-type Context = Program & Pick<ReachedCode, "assigned">;
+type Context = Program & Pick<ReachedCode, "mayAssign">;
 
 /** Equals `ENCLOSING_LITERALS` in runtime/wire/codec/unread.ts. */
 const ENCLOSING_LITERALS = 3;
@@ -96,14 +96,18 @@ function isFromRuntime(
     if (["peer", "peers", "component"].includes(program.rivenName(callee) ?? "")) return true;
     return ts.isPropertyAccessExpression(callee) && callee.name.text === "at" && recur(callee.expression);
   }
-  const isField = ts.isPropertyAccessExpression(node) && node.expression.kind === ts.SyntaxKind.ThisKeyword;
+  // An inner function has a `this` of its own, whatever type it declares for it.
+  const isField =
+    ts.isPropertyAccessExpression(node) &&
+    node.expression.kind === ts.SyntaxKind.ThisKeyword &&
+    thisOwnerOf(node)?.parent.kind === ts.SyntaxKind.ClassDeclaration;
   if (ts.isPropertyAccessExpression(node) && !isField) return node.name.text === "others" && recur(node.expression);
   // A `var` can declare a parameter again, and `readonly` binds neither a constructor nor an alias.
   const [declaration, again] = checker.getSymbolAtLocation(node)?.declarations ?? [];
   if (declaration === undefined || again !== undefined || (!isField && !ts.isIdentifier(node))) return false;
   if (ts.isPropertyDeclaration(declaration)) {
     const isFixed = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
-    return isField && isFixed && !program.assigned.has(node.name.text) && recur(declaration.initializer);
+    return isField && isFixed && !program.mayAssign(node.name.text) && recur(declaration.initializer);
   }
   if (ts.isParameter(declaration) && ts.isIdentifier(declaration.name))
     return declaration === method.parameters[1] && !usesOf(declaration.name, method, checker).some(isAssigned);

@@ -39,8 +39,8 @@ export interface ReachedCode {
   readonly classes: ReadonlySet<ts.ClassDeclaration>;
   /** The calls of `pure` and `injective` whose functions are not part of the code. */
   readonly unchecked: ReadonlySet<ts.CallExpression>;
-  /** The names of the properties that the code assigns, on any object. */
-  readonly assigned: ReadonlySet<string>;
+  /** Tests whether the code may assign a field of the given class, also through an alias or by a computed name. */
+  readonly mayAssign: (field: string) => boolean;
 }
 
 export interface Program {
@@ -134,7 +134,14 @@ class Reach implements ReachedCode {
   readonly errors = new Set<ts.ClassDeclaration>();
   readonly classes = new Set<ts.ClassDeclaration>();
   readonly unchecked = new Set<ts.CallExpression>();
-  readonly assigned = new Set<string>();
+  /** The names of the properties that the code assigns, on any object. */
+  private readonly assigned = new Set<string>();
+  /** True if the code assigns a property whose name the types do not list. */
+  private assignsUnlisted = false;
+  /** True if the code uses the hosted instance other than to name one of its members. */
+  private exposesRole = false;
+  /** The hosted class and its base classes. */
+  private readonly roleClasses = new Set<ts.Node>();
   /** The names of the methods of the hosted class and of its base classes. */
   private readonly roleMethods = new Set<string>();
   private readonly checker: ts.TypeChecker;
@@ -147,6 +154,9 @@ class Reach implements ReachedCode {
     this.checker = program.sources.checker;
   }
 
+  readonly mayAssign = (field: string): boolean =>
+    this.assigned.has(field) || (this.assignsUnlisted && this.exposesRole);
+
   /**
    * Adds the instance members of a class and of its base classes.
    *
@@ -157,9 +167,11 @@ class Reach implements ReachedCode {
     if (node.name === undefined) refuse("a class without a name", node);
     this.classes.add(node);
     if (!isHosted) this.addHelper(node);
-    else
+    else {
+      this.roleClasses.add(node);
       for (const { name } of node.members.filter(ts.isMethodDeclaration))
         for (const one of this.namesOf(name)) this.roleMethods.add(one);
+    }
     this.checkDecorators(node);
     for (const member of node.members) {
       if (!isStatic(member)) this.code.add(member);
@@ -338,6 +350,9 @@ class Reach implements ReachedCode {
     );
     if (member === undefined || !ts.isClassDeclaration(member.parent)) return;
     if (isStatic(member)) return this.addClass(member.parent, false, true);
+    // `valueOf` returns its receiver.
+    const namesMember = ts.isPropertyAccessExpression(node.parent) && !(node.parent.name.text in Object.prototype);
+    this.exposesRole ||= !namesMember && this.roleClasses.has(member.parent);
     const isData =
       this.helpers.has(member.parent) && !this.errors.has(member.parent) && !member.parent.members.some(isOnPrototype);
     const isContained = ts.isPropertyAccessExpression(node.parent)
@@ -453,6 +468,8 @@ class Reach implements ReachedCode {
       ? [node.name.text]
       : literalsOf(this.checker.getTypeAtLocation(node.argumentExpression));
     if (isWritten(node)) for (const name of names) this.assigned.add(name);
+    if (ts.isElementAccessExpression(node))
+      this.assignsUnlisted ||= !isListedKey(this.checker.getTypeAtLocation(node.argumentExpression));
     if (isWritten(node) && ts.isOptionalChain(node)) refuse("a deletion in an optional chain", node);
     if (node.expression.kind === Kind.SuperKeyword) {
       if (isWritten(node)) refuse("an assignment through `super`", node);

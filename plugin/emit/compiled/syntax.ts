@@ -52,6 +52,14 @@ export function isWritten(inner: ts.Node): boolean {
   return ts.isDeleteExpression(parent);
 }
 
+/** Finds the function or the field that determines `this` at a node. */
+export function thisOwnerOf(inner: ts.Node): ts.Node | undefined {
+  return ts.findAncestor(
+    inner,
+    (node) => ts.isPropertyDeclaration(node) || (ts.isFunctionLike(node) && !ts.isArrowFunction(node)),
+  );
+}
+
 export type OptionalLink = ts.OptionalChain & { readonly questionDotToken: ts.Node };
 
 /** Finds the `?.` nearest to the end of a chain. */

@@ -174,8 +174,20 @@ it.each([
   ['{"step":[]}', ""],
   ["{}", "constructor(out: Ref<Client>) { this.out = out; }"],
   ["{}", "constructor(out: Ref<Client>) { const it: { out: Ref<Client> } = this; it.out = out; }"],
+  ["{}", "put<K extends keyof this>(key: K, value: this[K]) { this[key] = value; }"],
+  ["{}", "put(key: string, value: number) { (this.valueOf() as Record<string, number>)[key] = value; }"],
+  ['{"step":[]}', "counts: Record<string, number> = {}; put(key: string) { this.counts[key] = 1; }"],
 ])("lists %s as read for a send through a field, with: %s", (reads, member) => {
   const source = sourceOf("this.out.told({ what: m.part });", "", `readonly out = peer(() => Client); ${member}`);
+  expect(compileAlone(source).modules[0]?.text).toContain(`markComponent(Server, ${reads});`);
+});
+
+it.each([
+  ['{"step":[]}', "[0].forEach(() => this.out.told({ what: m.part }));"],
+  ["{}", "[0].forEach(function (this: Server) { this.out.told({ what: m.part }); }, {});"],
+  ["{}", "({ out: from, go(this: Pick<Server, 'out'>) { this.out.told({ what: m.part }); } }).go();"],
+])("lists %s as read for a send in an inner function: %s", (reads, body) => {
+  const source = sourceOf(body, "", "readonly out = peer(() => Client);");
   expect(compileAlone(source).modules[0]?.text).toContain(`markComponent(Server, ${reads});`);
 });
 

@@ -207,3 +207,9 @@ it("admits as the key of a record of numbers only the text to which a number con
   for (const key of [{ kind: "number" }, { kind: "union", members: [{ kind: "number" }] }] as const)
     expect(names.filter((name) => accepts(key, name))).toEqual(["1", "-1.5", "1e+21"]);
 });
+
+it("admits no text as the key of a record of symbols", () => {
+  const key: Schema = { kind: "union", members: [{ kind: "number" }, { kind: "opaque", type: "symbol" }] };
+  const record: Schema = { kind: "object", properties: [], index: { key, value: { kind: "null" } } };
+  expect(findMismatch(record, { 1: null, a: null })?.path).toEqual(["a"]);
+});

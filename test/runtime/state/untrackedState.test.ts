@@ -40,6 +40,38 @@ describe.each<[string, () => object]>([
   });
 });
 
+describe.each(["level", "valueOf"] as const)("an assignment over the inherited member %s", (name) => {
+  class Helper {
+    readonly arrow = (): number => 0;
+    level(): number {
+      return 1;
+    }
+  }
+  const louder = (): number => 2;
+
+  it.each(["a role", "an instance with an arrow member"])("is rolled back in %s", (holder) => {
+    const node = Object.assign(new Helper(), { helper: new Helper() });
+    const membrane = createMembrane(node, {});
+    const target = holder === "a role" ? node : node.helper;
+    const inherited: unknown = Reflect.get(target, name);
+    run(membrane, "rollback", () => (target[name] = louder));
+    expect(Reflect.get(target, name)).toBe(inherited);
+    run(membrane, "commit", () => (target[name] = louder));
+    expect(target[name]()).toBe(2);
+  });
+
+  it("makes its readers depend on the log record of its writer", () => {
+    const node = new Helper();
+    const dependencies = new FieldDependencies();
+    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
+    run(membrane, "commit", () => (node[name] = louder));
+    dependencies.advance(7);
+    dependencies.begin();
+    run(membrane, "commit", () => node[name]());
+    expect(dependencies.position).toBe(7);
+  });
+});
+
 describe("a named property that a new array has brought into the state", () => {
   const start = (): readonly [{ rows: number[][] }, StateMembrane] => {
     const node = { rows: [] as number[][] };

@@ -96,7 +96,7 @@ export interface Column {
   readonly orNull?: true;
   /**
    * The enclosing object may have properties that are not columns, because its type is a union or has an index
-   * signature.
+   * signature. Monotonic decoupling also sets this if a server may send a wider object.
    */
   readonly partial?: true;
   /** Set for an array, a tuple or a `Record<string, T>`, whose elements are not columns. */

@@ -4,7 +4,7 @@ import { cellsRead, printCell, termsWithin, type Cell, type Term } from "../../m
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isInside, locationOf } from "./terms/locations.ts";
-import { isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
+import { isFixed, isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { cellsOfRule, findUntestedWrite, findUndetermined, type Rule } from "./rules.ts";
@@ -175,7 +175,7 @@ function checkEdgeTriggered(component: ComponentView, rule: Rule, rules: readonl
   if (untested !== undefined) {
     const { cell, write } = untested;
     const guard = guardOf(rule, cell) ?? guards.find((one) => one.readsState);
-    const filter = rule.control.filters.find(({ readsState: isState }) => !isState);
+    const filter = rule.control.filters.find((one) => !one.readsState && !termsIn(one.formula).every(isFixed));
     const [term] = filter === undefined ? [] : termsIn(filter.formula);
     if (write.handler === rule.handler && term !== undefined && write.handler.after(cell) > write.effect.id) {
       return { kind: "not-of-key", ...place, key: cell.keys, term, in: "condition", other: write.effect.span };

@@ -28,7 +28,8 @@ export interface ControlDependence {
 export function controlDependenceOf(component: ComponentView, item: EffectView): ControlDependence {
   const monotoneState: MonotoneState = {
     ...component.monotoneState,
-    missing: (cell) => (isDefinitelyPresent(component, item, cell) ? undefined : component.monotoneState.missing(cell)),
+    missing: (cell, present) =>
+      isDefinitelyPresent(component, item, cell) ? undefined : component.monotoneState.missing(cell, present),
   };
   const monotone: Guard[] = [];
   const exact: Guard[] = [];

@@ -17,6 +17,7 @@ import { findConflicts } from "./joins.ts";
 import { checkThrows } from "./checkThrows.ts";
 import { checkEffect } from "./checkEffect.ts";
 import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts";
+import { findAmbiguousPresence } from "./terms/ambiguousPresence.ts";
 import { findParkings } from "./parking.ts";
 import { findConflictingMarks, type Rule } from "./rules.ts";
 import { controlDependenceOf } from "./controlDependence.ts";
@@ -37,6 +38,8 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
   if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
   const written = exactly(role);
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
+  const ambiguous = findAmbiguousPresence(written);
+  if (ambiguous.length > 0) return { blockers: ambiguous, parks: {}, facts: [] };
   const exact = substituteReads(viewComponent(exposeLoops(normaliseDuplicateTests(written)), input.forwarded, {}));
   const plain = analyse(exact, input.forwarded, {});
   if (plain.blockers.length === 0) return plain;

@@ -3,7 +3,7 @@ import { comprehensionOf } from "../../model/comprehension.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
-import { isFixed, isUndefined, readsState } from "./terms/normaliseTerms.ts";
+import { isFixed, isSamePlace, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 import { isRanging } from "./terms/ranges.ts";
 
 /**
@@ -15,8 +15,12 @@ export interface MonotoneState {
   readonly value: (cell: Cell) => "max" | "count" | undefined;
   /** Returns what a monotone value can be: a whole number that counts messages, any number up to infinity, or a string. */
   readonly range: (cell: Cell) => "finite" | "number" | "text";
-  /** Returns the value that a read may yield while the cell is absent, or undefined if the cell is always present. */
-  readonly missing: (cell: Cell) => "undefined" | "null" | undefined;
+  /**
+   * Returns the value that a read may yield while the cell is absent, or undefined if the cell is always present.
+   *
+   * @param present Cells that are known to be present.
+   */
+  readonly missing: (cell: Cell, present?: readonly Cell[]) => "undefined" | "null" | undefined;
   readonly meaning: CellMeaning;
 }
 
@@ -128,7 +132,10 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
           if (second === undefined || third === undefined) return false;
           const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
           const rises = isMonotoneValue(second, monotoneState);
-          return present && readsState(first) && rises && (isUndefined(third) || isBelow(third, second));
+          // A default that gives way to a missing value would fall to NaN.
+          const staysAbove = (): boolean =>
+            isBelow(third, second) && !mayBeMissing(second, presentIf(first, monotoneState), monotoneState);
+          return present && readsState(first) && rises && (isUndefined(third) || staysAbove());
         }
         case "+":
           // On strings, `+` concatenates, which does not preserve order.
@@ -177,6 +184,29 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
     case "opaque":
       return false;
   }
+}
+
+/** Tests whether a value may be missing or NaN although these cells are present. */
+function mayBeMissing(term: Term, present: readonly Cell[], state: MonotoneState): boolean {
+  if (term.kind === "read") return state.missing(term.cell, present) !== undefined;
+  if (term.kind !== "pure" || term.name === ".length") return isUndefined(term);
+  const [first, second, third] = term.args;
+  if (term.name === "??" && second !== undefined) return mayBeMissing(second, present, state);
+  if (term.name !== "?:" || first === undefined || second === undefined || third === undefined)
+    return term.args.some((one) => mayBeMissing(one, present, state));
+  const tested = presentIf(first, state);
+  const holds =
+    first.kind === "read" && tested.length > 0 && tested.every((cell) => present.some((one) => isSamePlace(one, cell)));
+  return mayBeMissing(second, [...present, ...tested], state) || (!holds && mayBeMissing(third, present, state));
+}
+
+/** Lists the cells that are present whenever a condition holds. */
+function presentIf(condition: Term, { meaning }: MonotoneState): readonly Cell[] {
+  const cellsIn = (formula: Formula): readonly Cell[] => {
+    if (formula.kind !== "test") return formula.kind === "and" ? formula.of.flatMap(cellsIn) : [];
+    return formula.test.kind === "present" && !formula.test.negated ? [formula.test.cell] : [];
+  };
+  return cellsIn(formulaOf(condition, false, meaning));
 }
 
 /** Tests whether a term reads a maximum of inputs, which may be below any default. */

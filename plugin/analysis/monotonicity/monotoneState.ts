@@ -12,6 +12,7 @@ import {
   sameLocation,
   shapeAt,
 } from "./terms/locations.ts";
+import { isSamePlace } from "./terms/normaliseTerms.ts";
 import type { MonotoneState } from "./monotoneGuards.ts";
 
 export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
@@ -43,13 +44,27 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
       const hasNonNegativeDefault = updates.every((update) => update.kind === "count" && Number(update.from) >= 0);
       return hasNonNegativeDefault && startsNonNegative(role, writes, cell) ? "count" : "max";
     },
-    missing(cell) {
+    missing(cell, present = []) {
       if (cell.aspect !== "value" && cell.aspect !== "size") return undefined;
       const shape = shapeAt(role, cell);
       if (shape?.kind === "scalar" && shape.optional === true) return "null";
+      if (present.some((entry) => alwaysHolds(role, entry, cell))) return undefined;
       return locationOf(role, cell).includes("*") || isOptional(role, cell) ? "undefined" : undefined;
     },
   };
+}
+
+/** Tests whether a cell is an entry, or lies at a path of required properties inside it. */
+function alwaysHolds(role: Role, entry: Cell, { field, keys }: Cell): boolean {
+  const location = locationOf(role, { field, keys });
+  const isRequired = (i: number): boolean => {
+    const shape = shapeAt(role, { field, keys: keys.slice(0, i + 1) });
+    return location[i + 1] !== "*" && shape !== undefined && shape.kind !== "opaque" && shape.optional !== true;
+  };
+  return (
+    isSamePlace(entry, { field, keys: keys.slice(0, entry.keys.length) }) &&
+    keys.every((_, i) => i < entry.keys.length || isRequired(i))
+  );
 }
 
 /** Tests whether a counter starts at zero or above, in the initial state and in every object that is created around it. */

@@ -6,7 +6,7 @@ import type { Span } from "../../model/span.ts";
 import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
-import { nameCell, readsState, type Binding } from "./terms/normaliseTerms.ts";
+import { nameCell, readsState, sourceOf, type Binding } from "./terms/normaliseTerms.ts";
 import type { Parking } from "./orderBlocker.ts";
 import { cellsTested } from "./monotoneGuards.ts";
 
@@ -52,13 +52,12 @@ export function viewHandler(
   const after = memoise((cell: Cell): number => {
     const stored = [...written.values()].find((one) => one.cell === cell);
     if (stored !== undefined) return stored.after;
-    const known = reads.filter((access) => access.cell === cell);
+    const known = reads.filter((access) => access.cell === sourceOf(cell));
     const here = reads.filter(
       (access) => access.cell.field === cell.field && namePlace(access.cell) === namePlace(cell),
     );
     const matching = here.filter(({ cell: { aspect } }) => aspect === cell.aspect);
-    const listing = here.filter(({ cell: { aspect } }) => cell.aspect === "size" && aspect === "order");
-    const alike = [known, matching, listing, here].find((accesses) => accesses.length > 0) ?? [];
+    const alike = [known, matching, here].find((accesses) => accesses.length > 0) ?? [];
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
   });
   /** Counts, for each cell that a guard tests, the activation's earlier writes to that field. */

@@ -14,7 +14,7 @@ export interface Constants {
   readonly numbers: readonly number[];
   /** The constants with which each column is compared, by its dotted path. */
   readonly byColumn: ReadonlyMap<string, readonly Scalar[]>;
-  /** Replaces large numbers by small ones in the same order, so that a few messages reach a threshold such as 100. */
+  /** Moves numbers towards one in the same order, so that a few messages reach a threshold such as 100 or a share such as 0.2. */
   readonly shrunk: ReadonlyMap<number, number>;
 }
 
@@ -49,12 +49,21 @@ export function constantsOf({ handlers, fields }: Role): Constants {
   }
   // A threshold stays above the size of every initial collection.
   const floor = Math.max(1, ...initial.map((one) => (one.kind === "record" ? Object.keys(one.fields).length : 0)));
+  const fractions = numbers.filter((one) => one > 0 && one < 1);
+  // A computed key may meet a property of a stored record.
+  const stored = effects.flatMap((effect) =>
+    effect.kind === "write" && effect.value ? termsWithin(effect.value) : [],
+  );
+  const namesIn = (term: Term): readonly string[] => (term.kind === "record" ? Object.keys(term.fields) : []);
   return {
-    strings: literals.filter((one) => typeof one === "string"),
+    strings: [...new Set([...literals.filter((one) => typeof one === "string"), ...stored.flatMap(namesIn)])],
     composed: [...composed],
     numbers,
     byColumn,
-    shrunk: new Map(numbers.filter((one) => one > floor).map((one, i) => [one, floor + 1 + i])),
+    shrunk: new Map([
+      ...fractions.map((one, i) => [one, (i + 1) / (i + 2)] as const),
+      ...numbers.filter((one) => one > floor).map((one, i) => [one, floor + 1 + i] as const),
+    ]),
   };
 }
 

@@ -108,13 +108,12 @@ export class World {
       (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
     );
     if (inside.length === 0) return this.#random(4) === 0 ? null : this.#scalar(path.join("."), undefined);
-    return containerOf(
-      "record",
-      inside.flatMap((column) => {
-        const value = this.#column(columns, column);
-        return value === undefined ? [] : [[column.path.at(-1), value] as const];
-      }),
-    );
+    const declared = inside.flatMap((column) => {
+      const value = this.#column(columns, column);
+      return value === undefined ? [] : [[column.path.at(-1), value] as const];
+    });
+    const isWider = inside.some(({ partial }) => partial);
+    return containerOf("record", isWider ? [...declared, ["an undeclared property", this.#random(2)]] : declared);
   }
 
   /** Returns the initial value of a field. The model lists the values of a collection, but not its keys. */

@@ -73,6 +73,8 @@ export type Flag =
   | "named"
   /** It is the cell of a stored function, and some caller uses the result. */
   | "used"
+  /** It is a set that the factory of a `GrowMap` creates with members. */
+  | "filled"
   /** It stands for at most one object of each node. */
   | "single";
 

@@ -257,6 +257,7 @@ function createLattice(run: Activation, name: string, args: Given): Value {
       );
     if (!isPure || created.kind !== "local" || created.object.born < mark.born)
       return run.giveUp("a factory that does more than create a lattice");
+    if (created.object.kind === "set" && created.object.log.length > 0) run.heap.flag(created.object.site, "filled");
     run.heap.add(site, undefined, publish(run, created, undefined));
   }
   return lattice;
@@ -290,9 +291,12 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
     case "growMapAt": {
       const own = addKey(key(0));
       const kind = elements.objects[0]?.kind;
-      const empty =
-        kind === "record" ? terms.record([], [["value", terms.pure("the start", [])]]) : terms.pure(kind ?? "set", []);
-      update(run, lattice, { key: own.term, operation: "putIfAbsent", term: empty });
+      const start = terms.pure("the start", []);
+      const contents = elements.objects.some(({ flags }) => flags.has("filled"))
+        ? start
+        : terms.pure(kind ?? "set", []);
+      const term = kind === "record" ? terms.record([], [["value", start]]) : contents;
+      update(run, lattice, { key: own.term, operation: "putIfAbsent", term });
       return entry(own);
     }
     case "maxMerge": {

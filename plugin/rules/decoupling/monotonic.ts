@@ -43,7 +43,8 @@
  * its tombstone. A handler may omit the test of an entry that it has just written only if that entry determines the rule's keys. A
  * test is repeated by a later one only if no write between them can change it, and a mark is set after its test. A lattice takes no
  * candidate from the state. Only a scalar may be replaced, because a size or a member of anything else could then disappear.
- * No key may be an object, because a repeated forward would bring another one.
+ * No key may be an object, because a repeated forward would bring another one. The columns of a received object determine it only if
+ * no sender can add undeclared properties. A cell's mark stands for its presence only if nothing tests that it exists without it.
  *
  * A handler may return early for an element that is already in a set, if the element determines the cells that it tests. The
  * activation that added the element tested the same conditions, and so did every later write that could make them true, so the
@@ -77,6 +78,7 @@
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
  * stable. A crash of either component discards the volatile state of both.
  */
+import { withUndeclaredProperties } from "../../analysis/dependencies/undeclaredProperties.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
 import { findDivergence } from "../../analysis/reordering/findDivergence.ts";
@@ -119,7 +121,10 @@ export const monotonic: DecouplingRule = {
       const key = unique.get(handler.name)?.key;
       return key === undefined ? handler : { ...handler, identifiedBy: key };
     });
-    const receiver = { ...split.receiver.role, handlers };
+    const receiver = {
+      ...split.receiver.role,
+      handlers: withUndeclaredProperties(step.protocol, step.role.name, handlers),
+    };
     const { blockers, parks, facts } = inferOrderSensitivity(receiver, { forwarded });
     const identities = [...unique.values()].map(
       ({ field }) => `\`${field}\` ensures that no two activations forward the same key`,

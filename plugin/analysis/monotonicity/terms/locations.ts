@@ -92,10 +92,10 @@ export function meaningOf(role: Exact<Role>): CellMeaning {
     if (mark?.kind !== "literal" || isUndefined(mark)) return undefined;
     if (!others.every((other) => other !== undefined && sameTerm(mark, other))) return undefined;
     const around = writes.filter(({ at }) => at.length < here.length && isInside(here, at));
-    // An initial entry with another value is present without being marked.
     const initial = here.includes("*") ? initialValuesAt(role, here).filter((one) => !sameTerm(one, mark)) : [];
-    if (isEntry && initial.length > 0) return undefined;
     const before = [...initial, ...around.flatMap(({ at, value }) => valuesAt(value, here.slice(at.length)))];
+    // An entry that starts with another value is present without being marked.
+    if (isEntry && before.length > 0) return undefined;
     const isKnown = before.every((one) => one?.kind === "literal" && !sameTerm(one, mark));
     const isOptional = isEntry || (here.length === 2 && around.length > 0);
     return isKnown ? { mark, before: before as readonly Literal[], isOptional } : undefined;

@@ -107,7 +107,16 @@ function sizeOf(term: Term): Term | undefined {
   const [loop, inner] = item.loops;
   if (loop?.of.kind !== "read" || inner !== undefined || !["order", "entries"].includes(loop.of.cell.aspect))
     return undefined;
-  return { kind: "read", cell: { ...loop.of.cell, aspect: "size" } };
+  const cell: Cell = { ...loop.of.cell, aspect: "size" };
+  listings.set(cell, loop.of.cell);
+  return { kind: "read", cell };
+}
+
+const listings = new WeakMap<Cell, Cell>();
+
+/** Returns the cell that the handler reads to learn this one. A size may be that of a list which it has copied earlier. */
+export function sourceOf(cell: Cell): Cell {
+  return listings.get(cell) ?? cell;
 }
 
 /**

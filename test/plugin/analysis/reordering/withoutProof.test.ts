@@ -17,11 +17,19 @@ test.each([
   "mark-set-before-its-test",
   "marks-with-two-prefixes",
   "no-objection-so-far",
+  "own-vote-preset-and-an-exact-quorum",
   "parts-of-a-record-counted",
+  "preset-false-entry-exists-or-is-set",
+  "preset-false-entry-is-never-marked",
+  "property-exists-or-is-set-for-a-share-of-five",
   "register-counts-forwards",
+  "row-made-with-a-member-counts-exactly",
+  "snapshot-counted-for-a-share-of-five",
   "stored-value-may-be-undefined",
+  "sum-of-a-missing-row-for-a-share-of-five",
   "tally-entry-behind-a-tombstone",
   "text-maximum-against-a-number",
+  "whole-message-with-further-properties",
 ])("%s is refused although the proof accepts everything", (name) => {
   const folder = join("test/fixtures/soundness", name);
   const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));

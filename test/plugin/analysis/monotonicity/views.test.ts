@@ -41,7 +41,7 @@ test.each([1, 3])("locates the length of a copy at its listing, after %d effects
   const listing = seen("a", "order", after);
   const member: Term = { kind: "element", loop: 0, of: { kind: "read", cell: listing.cell } };
   const apply = (name: string, ...args: Term[]): Term => ({ kind: "pure", name, args, injective: false });
-  const length = simplify(apply(".length", apply("array", apply("item", member, apply("each", member)))));
+  const length = simplify(apply(".length", apply("array", apply("when", member, apply("each", member)))));
   const reads = [listing, seen("a", "size", 2), seen("a", "has", 0)];
   expect(cellsRead(length).map((one) => [one.aspect, afterIn(reads, one)])).toEqual([["size", after]]);
 });

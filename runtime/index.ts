@@ -113,7 +113,15 @@ export {
   deploy,
   issuingInstances,
 } from "./system/deployment.ts";
-export { type OwnedEntry, type Owner, entriesOf, isContainer, listEntries, ownersWithin } from "./system/ownership.ts";
+export {
+  listStrayEntries,
+  type OwnedEntry,
+  type Owner,
+  entriesOf,
+  isContainer,
+  listEntries,
+  ownersWithin,
+} from "./system/ownership.ts";
 export {
   type NodeSnapshot,
   type Snapshot,

@@ -38,7 +38,14 @@ function saltComponent(route: ComponentRoute, salt: number): ComponentRoute {
       : { ...share, owner: (keys: readonly unknown[]) => [salt, ownerOf(share, keys)] };
   const { state, timers = {} } = route;
   if (state === undefined) return route;
-  return { ...route, state: mapValues(state, saltShare), timers: mapValues(timers, saltShare) };
+  // A durable field keeps only the initial entries that `owners` assigns to its partition.
+  const owners = route.owners && mapValues(route.owners, (owner) => (keys: never) => [salt, owner(keys)]);
+  return {
+    ...route,
+    state: mapValues(state, saltShare),
+    timers: mapValues(timers, saltShare),
+    ...(owners && { owners }),
+  };
 }
 
 function mapValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {

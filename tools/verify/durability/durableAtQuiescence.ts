@@ -4,7 +4,7 @@
  *
  * The iteration order of Maps and Sets is ignored here; it matters only when it is read (conflictOrder.ts).
  */
-import { isDate, printPayload, type DeployedNode, type Deployment } from "../../../runtime/index.ts";
+import { isDate, listStrayEntries, printPayload, type DeployedNode, type Deployment } from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
 import { isReplicatedField } from "../replication.ts";
@@ -26,13 +26,16 @@ export function compareDurableAtQuiescence(
     const instances = (counterpart && run.durable.get(counterpart)) ?? [];
     const { now, initially } = storedBy(node);
     for (const [field, value] of now) {
-      const initial = treeOf(initially.get(field));
+      const initial = initially.get(field);
       const stored = instances.filter(({ fields }) => fields.has(field));
-      const values = stored.map(({ fields }) => treeOf(fields.get(field)));
+      const shares = stored.map(({ instance, fields }) => ({
+        before: treeOf(initial, listStrayEntries(run.deployment.table, instance, field, initial)),
+        now: treeOf(fields.get(field)),
+      }));
       const replicas = stored.filter(({ instance }) => isReplicatedField(run.deployment, instance, field));
       const difference =
         findDivergentReplica(run, field, replicas, treeOf(value)) ??
-        findDifference(field, merge(initial, values), treeOf(value));
+        findDifference(field, shares.length === 0 ? treeOf(initial) : merge(shares), treeOf(value));
       if (difference !== undefined)
         return { kind: "durability", summary: `At quiescence, ${node.id} has stored ${difference}.`, trace: [] };
     }
@@ -61,16 +64,23 @@ function findDivergentReplica(
 /** A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. */
 type Tree = { readonly text: string; readonly entries?: ReadonlyMap<string, Tree> } | undefined;
 
-function treeOf(value: unknown): Tree {
-  if (value instanceof Map)
-    return branch(
-      "Map",
-      [...value].map(([key, entry]) => [printPayload(key), entry]),
+/** @param omitted The entries to leave out. */
+function treeOf(value: unknown, omitted: ReturnType<typeof listStrayEntries> = []): Tree {
+  const isKept = (key: unknown): boolean =>
+    !omitted.some(({ container, keys }) => container === value && keys.at(-1) === key);
+  const branch = (kind: string, content: readonly (readonly [unknown, unknown])[]): Tree => {
+    const entries = new Map(
+      content
+        .filter(([key]) => isKept(key))
+        .map(([key, entry]) => [kind === "" ? String(key) : printPayload(key), treeOf(entry, omitted)] as const),
     );
+    return branchOf(kind, entries);
+  };
+  if (value instanceof Map) return branch("Map", [...value]);
   if (value instanceof Set)
     return branch(
       "Set",
-      [...value].map((element) => [printPayload(element), true]),
+      [...value].map((element) => [element, true]),
     );
   if (
     typeof value !== "object" ||
@@ -83,40 +93,42 @@ function treeOf(value: unknown): Tree {
   return branch("", Object.entries(value));
 }
 
-function branch(kind: string, content: readonly (readonly [string, unknown])[]): Tree {
-  const entries = new Map(content.map(([key, entry]) => [key, treeOf(entry)] as const));
+function branchOf(kind: string, entries: ReadonlyMap<string, Tree>): Tree {
   const texts = [...entries].map(([key, entry]) => `${key}: ${entry?.text ?? ""}`).sort();
   return { text: `${kind}{ ${texts.join(", ")} }`, entries };
 }
 
+/** The value that one instance started with, which lacks the initial entries of other partitions, and its value now. */
+interface Share {
+  readonly before: Tree;
+  readonly now: Tree;
+}
+
 /**
- * Merges the partitions' values of one field by taking each partition's changes to the initial value. If two partitions
+ * Merges the partitions' values of one field by taking each partition's changes to its initial value. If two partitions
  * changed the same entry differently, the result equals no value of the original.
  */
-function merge(initial: Tree, values: readonly Tree[]): Tree {
-  const [first, ...others] = values.filter((value) => value?.text !== initial?.text);
-  if (others.every((other) => other?.text === first?.text))
-    return values.length === 0 ? initial : (first ?? unchangedOrRemoved(initial, values));
-  if (values.some((value) => value !== undefined && value.entries === undefined))
+function merge(all: readonly Share[]): Tree {
+  const shares = all.filter(({ before, now }) => before !== undefined || now !== undefined);
+  const changed = shares.filter(({ before, now }) => before?.text !== now?.text);
+  const [first, ...others] = changed.length > 0 ? changed : shares;
+  const startedAlike = shares.every(({ before }) => before?.text === first?.before?.text);
+  if (startedAlike && others.every(({ now }) => now?.text === first?.now?.text)) return first?.now;
+  if (shares.some(({ now }) => now !== undefined && now.entries === undefined))
     return {
-      text: `conflicting values on different instances (${values.map((value) => value?.text ?? "nothing").join("; ")})`,
+      text: `conflicting values on different instances (${all.map(({ now }) => now?.text ?? "nothing").join("; ")})`,
     };
-  const keys = new Set([...values, initial].flatMap((value) => [...(value?.entries?.keys() ?? [])]));
+  const keys = new Set(
+    shares.flatMap(({ before, now }) => [now, before].flatMap((one) => [...(one?.entries?.keys() ?? [])])),
+  );
   const entries = new Map<string, Tree>();
   for (const key of keys) {
     const merged = merge(
-      initial?.entries?.get(key),
-      values.map((value) => value?.entries?.get(key)),
+      shares.map(({ before, now }) => ({ before: before?.entries?.get(key), now: now?.entries?.get(key) })),
     );
     if (merged !== undefined) entries.set(key, merged);
   }
-  const texts = [...entries].map(([key, entry]) => `${key}: ${entry?.text ?? ""}`).sort();
-  return { text: `{ ${texts.join(", ")} }`, entries };
-}
-
-/** Returns the initial value if no partition changed it, and undefined if some removed it. */
-function unchangedOrRemoved(initial: Tree, values: readonly Tree[]): Tree {
-  return values.every((value) => value?.text === initial?.text) ? initial : undefined;
+  return branchOf("", entries);
 }
 
 /** Describes the first entry in which two values differ. */

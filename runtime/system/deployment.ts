@@ -432,7 +432,11 @@ function deployAsk(
   if (milliseconds === undefined) return undefined;
   const findProblem = (value: unknown): string | undefined => {
     const mismatch = reply && findMismatch(reply, value, schema?.definitions);
-    return mismatch && printMismatch("reply", mismatch);
+    const isAbsent = value === undefined || value === null;
+    const fix = isAbsent
+      ? `. If that is intended, add \`| ${value === null ? "null" : "undefined"}\` to the type of the result`
+      : "";
+    return mismatch && printMismatch("reply", mismatch) + fix;
   };
   return { message, reply: replyHandler(message), deadline: milliseconds, findProblem };
 }

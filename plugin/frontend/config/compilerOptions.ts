@@ -88,6 +88,12 @@ export function uncheckedBy(options: CompilerOptions): string[] {
   return (["strictNullChecks", "noImplicitAny"] as const).filter((name) => !(options[name] ?? strict));
 }
 
+/** Tests whether the project lacks `strictNullChecks`, given the options of the analysis. */
+export function omitsNull(options: ts.CompilerOptions): boolean {
+  const off = options[DECLARED];
+  return Array.isArray(off) && off.some((name) => name === "strictNullChecks");
+}
+
 const lenientPrograms = new WeakMap<ts.Program, ts.Program>();
 
 /** Returns the program with the project's own strictness: only its errors are the author's to fix. */

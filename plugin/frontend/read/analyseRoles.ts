@@ -115,7 +115,7 @@ export function analyseClasses(
     if (replies.has(key)) return replies.get(key);
     const owner = roles.find(({ name }) => name === role)?.node;
     const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
-    return replies.set(key, type && describe(replyType(type, checker))).get(key);
+    return replies.set(key, type && describe(replyType(type, externals.has(role), program))).get(key);
   };
 
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {

@@ -21,7 +21,8 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
 
 /** Describes every payload type, durable field type and constructor parameter of a protocol. */
 export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const program = open.project.getProgram().compilerObject;
+  const checker = program.getTypeChecker();
   const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
   const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
   const senders = permittedSenders(open, protocol);
@@ -47,7 +48,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
       const permitted = senders(handler);
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
-      const reply = "replies" in handler.trigger && describe(replyType(typeOf(handler.name), checker));
+      const reply = "replies" in handler.trigger && describe(replyType(typeOf(handler.name), role.external, program));
       return {
         ...(payload && { payload }),
         ...(reply && { reply }),

@@ -100,6 +100,8 @@ describe.each([embedded, overTls])("a request (%p)", (open) => {
   it("rejects a reply of the wrong type, and tolerates undeclared properties", async () => {
     client.answer("confirm", () => ({ ok: 1 }) as never);
     await expect(submit("a")).rejects.toThrow(/reply of Client\/.* to confirm is invalid: reply.ok is 1, but must be/);
+    client.answer("confirm", () => null as never);
+    await expect(submit("a")).rejects.toThrow("add `| null` to the type of the result.");
     client.answer("confirm", () => ({ ok: true, more: 1 }));
     expect(await submit("a")).toEqual({ text: "A" });
   });

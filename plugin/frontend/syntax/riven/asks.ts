@@ -1,4 +1,5 @@
-import type { ClassDeclaration, ts } from "ts-morph";
+import { ts, type ClassDeclaration } from "ts-morph";
+import { omitsNull } from "../../config/compilerOptions.ts";
 import { lineageOf } from "../lineage.ts";
 import { decoratorOf } from "./decoratorOf.ts";
 import { roleDeclaration } from "./roleDeclarations.ts";
@@ -12,8 +13,15 @@ export function isAsk(role: ClassDeclaration, handler: string): boolean {
   });
 }
 
-/** Returns the type of the reply, given the type of the handler's method. */
-export function replyType(method: ts.Type, checker: ts.TypeChecker): ts.Type {
+/**
+ * Returns the type of a reply, on which the analysis relies and against which the runtime validates it. Without `strictNullChecks`,
+ * a method may return `null` or `undefined` whatever it declares. An external role's reply is input, and has exactly its declared type.
+ */
+export function replyType(method: ts.Type, isExternal: boolean, program: ts.Program): ts.Type {
+  const checker = program.getTypeChecker();
   const result = method.getCallSignatures()[0]?.getReturnType();
-  return (result && checker.getAwaitedType(result)) ?? checker.getUnknownType();
+  const declared = (result && checker.getAwaitedType(result)) ?? checker.getUnknownType();
+  return isExternal || !omitsNull(program.getCompilerOptions())
+    ? declared
+    : checker.getNullableType(checker.getNullableType(declared, ts.TypeFlags.Null), ts.TypeFlags.Undefined);
 }

@@ -105,6 +105,32 @@ describe("deriveSchema", () => {
     });
   });
 
+  it.each([true, false])("lets a role reply with nothing only without strictNullChecks (strict: %s)", (strict) => {
+    const source = `import { Ask, On, peer, Role } from "riven";
+      @Role({ external: true, asks: ["load"] }) export abstract class Disk { abstract load(m: {}): Promise<string>; }
+      @Role() export class Store {
+        private readonly names: Record<string, string> = {};
+        @Ask() async find(m: { id: string }): Promise<string> { return this.names[m.id]!; }
+      }
+      @Role() export class Audit { @On() record(m: { name: string }): void {} }
+      @Role() export class Front {
+        private readonly store = peer(() => Store);
+        private readonly audit = peer(() => Audit);
+        @On() async go(m: { id: string }): Promise<void> { this.audit.record({ name: await this.store.find(m) }); }
+      }`;
+    const root = writeTemporaryProject({ "protocol.ts": source }, { strict, exactOptionalPropertyTypes: false });
+    const roles = schemaOfFolder(root)?.roles ?? {};
+    rmSync(root, { recursive: true });
+    const admitted = (role: string, handler: string): readonly unknown[] => {
+      const reply = roles[role]?.handlers[handler]?.reply;
+      return ["a", 1, null, undefined].filter((value) => reply && findMismatch(reply, value) === undefined);
+    };
+    expect(admitted("Store", "find")).toEqual(strict ? ["a"] : ["a", null, undefined]);
+    expect(admitted("Disk", "load")).toEqual(["a"]);
+    // The analysis knows that the name may be missing, so the next receiver validates it.
+    expect(roles["Audit"]?.handlers["record"]?.unproven).toEqual(strict ? undefined : ["Front"]);
+  });
+
   it("counts a send inside a foreign decorator as one of the decorated role", () => {
     const { roles } = schemaOf(`@Role({ external: true }) export abstract class Client {}
       function audited(method: (this: Front, m: {}) => void, _: ClassMethodDecoratorContext) {

@@ -2,7 +2,7 @@
 import { printEffect, printSend, type HandlerBody } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
-import { printCell } from "../model/term.ts";
+import { printCell, printTerm, type Cell } from "../model/term.ts";
 
 export type RoleDescription = {
   readonly name: string;
@@ -72,13 +72,20 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
   return {
     name: handler.name,
     signature: printSignature(handler),
-    reads: body === undefined ? [] : distinct(body.reads.map(({ cell }) => printCell(cell))),
+    reads: body === undefined ? [] : distinct(body.reads.map(({ cell }) => printBriefly(cell))),
     writes: body === undefined ? [] : writes(body),
     sends: body === undefined ? [] : distinct(sends(handler.name, body)),
     effects: body === undefined ? [] : body.effects.map((effect) => printEffect(effect)),
     opaque: body === undefined ? [] : problems(body.opaque),
     mayThrow: body === undefined ? [] : problems(body.throws),
   };
+}
+
+const MAX_KEY_LENGTH = 100;
+
+/** Prints a cell without its long keys. The key of a shuffled entry, for example, has a history of several pages. */
+function printBriefly(cell: Cell): string {
+  return printCell(cell, (key) => (printTerm(key).length > MAX_KEY_LENGTH ? "a computed value" : printTerm(key)));
 }
 
 function printSignature({ name, trigger, payload, from }: Handler): string {
@@ -101,7 +108,7 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
 
 function writes({ effects }: HandlerBody): readonly string[] {
   return distinct(
-    effects.flatMap((effect) => (effect.kind === "write" ? [`${effect.operation} ${printCell(effect.cell)}`] : [])),
+    effects.flatMap((effect) => (effect.kind === "write" ? [`${effect.operation} ${printBriefly(effect.cell)}`] : [])),
   );
 }
 

@@ -170,7 +170,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this modifies a frozen object",
-    help: "build a new value, as in `{ ...m, count: m.count + 1 }` or `[...m.list, x]`.",
+    help: "build a new value, as in `{ ...m, count: m.count + 1 }`, `[...m.list, x]` or `[...m.list].sort()`.",
   },
   RVN124: {
     name: "ref-compared",

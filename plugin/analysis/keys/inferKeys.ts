@@ -13,7 +13,7 @@ import type { OpaqueConstruct } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { findRoutingProblem, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { keyProblem, type KeyProblem } from "./keyProblem.ts";
-import { explainMismatch, keylessBlocker, type KeyBlocker } from "./keyBlockers.ts";
+import { explainMismatch, keylessBlocker, severalKeysBlocker, type KeyBlocker } from "./keyBlockers.ts";
 import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 import { isIdentity, ownershipId, type Ownership } from "../dependencies/ownership.ts";
@@ -112,9 +112,10 @@ export function solveKeys(
     if (reason !== undefined) {
       const accesses = problem.footprints.get(name)?.accesses ?? [];
       const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
-      // Adding the column would not help a handler that accesses a whole collection.
-      const keyless = reason.kind === "missing" ? keylessBlocker(accesses, elsewhere) : undefined;
-      if (keyless !== undefined) return { policies: [], blocker: keyless };
+      // Adding the column would not help a handler that accesses a whole collection, or several of its entries.
+      const blocker =
+        reason.kind === "missing" ? (keylessBlocker(accesses, elsewhere) ?? severalKeysBlocker(accesses)) : undefined;
+      if (blocker !== undefined) return { policies: [], blocker };
       const access = accesses[0];
       return { policies: [], blocker: { kind: "column", handler: name, key, reason, access } };
     }

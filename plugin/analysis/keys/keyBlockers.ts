@@ -179,7 +179,36 @@ export function keylessBlocker(
   const keyed = elsewhere.find(
     ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isColumn(key)),
   );
-  return keyed === undefined ? { kind: "keyless", access } : { kind: "whole", access, keyed };
+  if (keyed === undefined) return { kind: "keyless", access };
+  // Once a handler replaces a collection, every access by key also reads the field itself, so the replacement is to blame.
+  const isLookUp = access.write === undefined && access.cell.aspect === "value";
+  const cause = elsewhere.find((one) => isLookUp && one.cell.field === access.cell.field && isReplacement(one));
+  return { kind: "whole", access: cause ?? access, keyed };
+}
+
+/** Tests whether an access assigns the field itself. */
+export function isReplacement({ cell, write }: StateAccess): boolean {
+  return write === "set" && cell.keys.length === 0;
+}
+
+/** Returns the blocker for a handler that uses several entries of a field, which no additional column could route. */
+export function severalKeysBlocker(accesses: readonly StateAccess[]): KeyBlocker | undefined {
+  const columnsOf = ({ cell }: StateAccess): readonly Term[] => cell.keys.filter((key) => isColumn(key));
+  for (const access of accesses) {
+    const [key] = access.cell.keys;
+    if (key === undefined) continue;
+    const columns = columnsOf(access);
+    if (columns.length === 0 && kindOfKey(key) === "per-element")
+      return { kind: "per-element", access, key, route: undefined };
+    const isElsewhere = (one: StateAccess): boolean =>
+      one.cell.field === access.cell.field &&
+      one.cell.keys[0] !== undefined &&
+      isColumn(one.cell.keys[0]) &&
+      !columnsOf(one).some((column) => columns.some((own) => sameTerm(own, column)));
+    const other = isColumn(key) ? accesses.find(isElsewhere) : undefined;
+    if (other !== undefined) return { kind: "two-keys", access, key, other };
+  }
+  return undefined;
 }
 
 type KeyKind = "exact" | "derived" | "from-state" | "per-element" | "constant" | "unknown";

@@ -83,7 +83,7 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
     );
 }
 
-/** Finds iterated fields with initial entries, which every partition would have. */
+/** Finds iterated fields with initial entries, which every partition would have. Clearing them on every partition does no harm. */
 export function findStartingEntries(
   protocol: Protocol,
   { state, replicated, others }: Division,
@@ -92,7 +92,10 @@ export function findStartingEntries(
   const used = new Set(
     concerned.flatMap((handler) =>
       inferFootprint(state.role, handler)
-        .accesses.map(({ cell }) => cell.field)
+        .accesses.filter(
+          ({ cell, write }) => write !== "clear" || cell.keys.length > 0 || !replicated.includes(handler),
+        )
+        .map(({ cell }) => cell.field)
         .filter((field) => state.fields.has(field)),
     ),
   );

@@ -20,6 +20,7 @@ import { desugarProgram } from "../desugar/desugarProgram.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
 import type { CachedReadings } from "../incremental/cachedReadings.ts";
 import type { RolePlace } from "../incremental/cachedRoles.ts";
+import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
@@ -115,7 +116,12 @@ export function analyseClasses(
     if (replies.has(key)) return replies.get(key);
     const owner = roles.find(({ name }) => name === role)?.node;
     const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
-    return replies.set(key, type && describe(replyType(type, externals.has(role), program))).get(key);
+    return replies
+      .set(
+        key,
+        type && describe(replyType(type, checker, externals.has(role) || !omitsNull(program.getCompilerOptions()))),
+      )
+      .get(key);
   };
 
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {

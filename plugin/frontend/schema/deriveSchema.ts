@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { omitsNull } from "../config/compilerOptions.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readProtocol } from "../read/readProtocol.ts";
@@ -48,7 +49,9 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
       const permitted = senders(handler);
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
-      const reply = "replies" in handler.trigger && describe(replyType(typeOf(handler.name), role.external, program));
+      const reply =
+        "replies" in handler.trigger &&
+        describe(replyType(typeOf(handler.name), checker, role.external || !omitsNull(program.getCompilerOptions())));
       return {
         ...(payload && { payload }),
         ...(reply && { reply }),

@@ -23,6 +23,11 @@ const later = "runs code after the handler has returned";
 const machine = "differs between processes";
 const outside = "performs I/O";
 const code = "runs code that the compiler cannot analyse";
+const PRINTS: Restriction = {
+  code: "RVN103",
+  because: outside,
+  help: "write a log through `console` or a `sink`. Send any other output to an external role.",
+};
 
 /** Forbidden globals by property path. The longest matching path applies. */
 const GLOBALS: { readonly [path: string]: Restriction } = {
@@ -31,8 +36,8 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   "crypto.subtle": { code: "RVN102", because: later },
   process: { code: "RVN102", because: machine },
   "process.hrtime": { code: "RVN102", because: machine, help: "use `performance.now()`." },
-  "process.stdout": { code: "RVN103", because: outside },
-  "process.stderr": { code: "RVN103", because: outside },
+  "process.stdout": PRINTS,
+  "process.stderr": PRINTS,
   "process.stdin": { code: "RVN103", because: outside },
   "process.exit": { code: "RVN103", because: "stops every node in the process" },
   "process.nextTick": { code: "RVN102", because: later, help: "use `queueMicrotask`." },

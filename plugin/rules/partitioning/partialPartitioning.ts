@@ -230,6 +230,7 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
   const everywhere = checks.filter((one) => !isKeyed(one));
   // No division allows a timer without a key, and the other rules explain that better.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
+  if (replicas.size === 0 && checks.every(({ blockers }) => blockers.length === 0)) return true;
   return everywhere.some(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||

@@ -1,5 +1,4 @@
 import { ts, type ClassDeclaration } from "ts-morph";
-import { omitsNull } from "../../config/compilerOptions.ts";
 import { lineageOf } from "../lineage.ts";
 import { decoratorOf } from "./decoratorOf.ts";
 import { roleDeclaration } from "./roleDeclarations.ts";
@@ -14,14 +13,15 @@ export function isAsk(role: ClassDeclaration, handler: string): boolean {
 }
 
 /**
- * Returns the type of a reply, on which the analysis relies and against which the runtime validates it. Without `strictNullChecks`,
- * a method may return `null` or `undefined` whatever it declares. An external role's reply is input, and has exactly its declared type.
+ * Returns the type of a reply, on which the analysis relies and against which the runtime validates it.
+ *
+ * @param isExact False if the method may return `null` or `undefined` whatever it declares, because the project lacks
+ *   `strictNullChecks`. An external role's reply is input, and always has exactly its declared type.
  */
-export function replyType(method: ts.Type, isExternal: boolean, program: ts.Program): ts.Type {
-  const checker = program.getTypeChecker();
+export function replyType(method: ts.Type, checker: ts.TypeChecker, isExact: boolean): ts.Type {
   const result = method.getCallSignatures()[0]?.getReturnType();
   const declared = (result && checker.getAwaitedType(result)) ?? checker.getUnknownType();
-  return isExternal || !omitsNull(program.getCompilerOptions())
+  return isExact
     ? declared
     : checker.getNullableType(checker.getNullableType(declared, ts.TypeFlags.Null), ts.TypeFlags.Undefined);
 }

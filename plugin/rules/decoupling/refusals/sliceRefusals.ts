@@ -30,8 +30,8 @@ export function refuseSlice(
   fragment: MovedFragment,
   { effect, blocker }: RefusedEffect,
 ): Diagnostic {
-  const { handler, request } = fragment;
-  const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, blocker);
+  const { handler, field, request } = fragment;
+  const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, field, blocker);
   const moved = `this ${effect.kind} would move to \`${component}\``;
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
     label,
@@ -44,7 +44,7 @@ export function refuseSlice(
   });
 }
 
-function reasonOf(move: Move, blocker: SliceBlocker): Reason {
+function reasonOf(move: Move, field: MovedFragment["field"], blocker: SliceBlocker): Reason {
   const { handler, component } = move;
   switch (blocker.kind) {
     case "unmovable": {
@@ -85,7 +85,10 @@ function reasonOf(move: Move, blocker: SliceBlocker): Reason {
         span: blocker.region.span,
         label: "several variants run this statement",
         notes: [`a forward would replace the statement for every variant, and not only for \`${handler}\`.`],
-        help: "move the statement into this variant's branch, or name the send without a variant to move it for all.",
+        help:
+          field === undefined
+            ? "move the statement into this variant's branch, or name the send without a variant to move it for all."
+            : `give each variant its own copy of the statement, in its branch, or keep \`${field}\` out of \`${component}\`.`,
       };
     case "assigns":
       return {

@@ -8,7 +8,7 @@ import type { DivisionBlocker } from "../../../analysis/replication/divisionBloc
 import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import { findHandler, memberOfField } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { refuseOpaquePartitioning } from "./keyRefusals.ts";
@@ -236,7 +236,12 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         help: `key \`${cell.field}\` and \`${blocker.other}\` in the same way.`,
       };
     }
-    case "initial-entries":
+    case "initial-entries": {
+      const member = memberOfField(blocker.field);
+      const injected =
+        member === blocker.field
+          ? ""
+          : ` An argument may come with entries, so let the role create \`${member}\` itself.`;
       return {
         code: "RVN340",
         summary: `\`${blocker.field}\` does not start empty`,
@@ -244,8 +249,9 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         scenario: [
           `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,
         ],
-        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`,
+        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.${injected}`,
       };
+    }
     case "recovery": {
       const { handler, effect, span } = blocker;
       const refusal = explainRecovery({

@@ -22,6 +22,7 @@ export class Store {
   @On() wipeRows(): void { this.rows.clear(); }
   @On() wipeBoth(): void { this.rows.clear(); this.tags.clear(); }
   @On() wipeFull(): void { this.full.clear(); }
+  @On() drainFull(): void { for (const key of this.full) this.full.delete(key); }
   @After("due") due(key: string): void { this.rows.delete(key); }
   @OnRecover() back(): void { ${recovery} }
 }`);
@@ -88,7 +89,8 @@ describe("a recovery handler may act only on the partition's own entries", () =>
 });
 
 it.each([
-  ["refused if a replicated handler uses all entries", ["wipeFull"], [], ["full"]],
+  ["refused if a replicated handler uses all entries", ["drainFull"], [], ["full"]],
+  ["accepted if a replicated handler only clears them", ["wipeFull"], [], []],
   ["refused if a recovery handler uses all entries", ["raise"], ["back"], ["full"]],
   ["accepted if each message uses one entry", ["raise", "wipeBoth"], ["put"], []],
 ])("checks for initial entries: %s", (_what, replicated, others, expected) => {

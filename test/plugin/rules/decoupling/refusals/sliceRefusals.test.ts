@@ -39,3 +39,20 @@ it.each([
   expect(diagnostics[0]?.help).toContain(help);
   expect(diagnostics[0]?.message).toContain(message);
 });
+
+it("offers a fix that works if variants share a statement that a moved field needs", () => {
+  const apply = (body: string) =>
+    applySource(
+      leader(`private readonly seen = new Set<string>();
+        @On() go(m: { type: "a"; id: string } | { type: "b"; id: string } | { type: "c" }): void {
+          if (m.type === "c") return;
+          ${body}
+        }`),
+      `plan(Leader, { out: { moves: ["seen"] }, idle: { moves: ["go:c"] } })`,
+    ).diagnostics;
+  const [refusal] = apply(`if (m.type === "a") this.n += 1; else this.n += 2; this.seen.add(m.id);`);
+  expect(refusal).toMatchObject({ code: "RVN209", help: expect.stringContaining("keep `seen` out of") as string });
+  expect(
+    apply(`if (m.type === "a") { this.n += 1; this.seen.add(m.id); } else { this.n += 2; this.seen.add(m.id); }`),
+  ).toEqual([]);
+});

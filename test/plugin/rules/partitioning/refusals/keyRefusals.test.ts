@@ -112,3 +112,77 @@ it("shortens a headline that long identifiers would make too long", () => {
   const body = `private ${name} = 0; @On() put(m: { id: string }): void { this.store.set(m.id, this.${name}++); }`;
   expect(refuse(body, '"id"')).toMatchObject({ code: "RVN301", message: "cannot partition `node`" });
 });
+
+it.each([
+  ["RVN308", "(m: { ids: string[] }): void { for (const id of m.ids) this.store.delete(id); }"],
+  ["RVN303", "(m: { a: string; b: string }): void { this.store.set(m.a, this.store.get(m.b) ?? 0); }"],
+  ["RVN305", "(m: { a: string }): void { this.store.set(m.a, this.store.get(m.a) ?? 0); }"],
+])("asks for a missing column only if one column could route the handler (%s)", (code, handler) => {
+  expect(refuse(`${PUT} @On() other${handler}`, '"id"').code).toBe(code);
+});
+
+it.each(['by: "id", ', ""])("blames the handler that replaces a collection, and not its readers (%s)", (by) => {
+  const { diagnostics } = applySource(
+    `@Role() export class Node {
+      private counts: Record<string, number> = {};
+      @On() async add(m: { id: string }): Promise<void> { this.counts[m.id] = ((await this.counts[m.id]) ?? 0) + 1; }
+      @On() async copy(m: { a: string }): Promise<void> { this.counts[m.a] = (await this.counts[m.a]) ?? 0; }
+      @On() reset(): void { this.counts = {}; }
+    }`,
+    `plan(Node, { node: { ${by}into: 3 } })`,
+  );
+  expect(diagnostics[0]?.message).toContain("`reset` writes all of `counts`");
+  expect(diagnostics[0]?.help).toContain("call `clear()`");
+});
+
+describe("a request that uses a whole collection", () => {
+  const SWEEP = "for (const [id, n] of this.store) if (n > 1) this.store.delete(id);";
+  const apply = (handler: string): readonly Diagnostic[] =>
+    applySource(
+      `import { Ask } from "riven";
+      @Role() export class Node {
+        private readonly store = new Map<number, number>();
+        @Ask() put(m: { id: number; n: number }): void { this.store.set(m.id, m.n); }
+        ${handler}
+      }`,
+      'plan(Node, { node: { by: "id", into: 3 } })',
+    ).diagnostics;
+
+  it.each([
+    ["clears `store`", "@Ask() all(): void { this.store.clear(); }", "@On() all(): void { this.store.clear(); }"],
+    ["treats each entry", `@Ask() all(): void { ${SWEEP} }`, `@Every(9) all(): void { ${SWEEP} }`],
+  ])("is accepted after the help for one that %s", (help, request, fixed) => {
+    expect(apply(request)).toMatchObject([{ code: "RVN302", help: expect.stringContaining(help) as string }]);
+    expect(apply(fixed)).toEqual([]);
+  });
+
+  it("is told to use an index if it only reads", () => {
+    const [refusal] = apply("@Ask() any(): boolean { return [...this.store.values()].includes(1); }");
+    expect(refusal?.help).toContain("an index in another role");
+  });
+
+  it("is not told to run everywhere if it also uses one key", () => {
+    const [refusal] = apply("@Ask() add(m: { id: number }): void { this.store.set(m.id, this.store.size); }");
+    expect(refusal?.help).toMatch(/^access one entry/);
+  });
+});
+
+it.each([
+  ["constructor(private readonly counts: Counts) {}", ["let the role create `counts` itself"]],
+  ["private readonly counts = new Counts();", []],
+])("explains a sweep over an object that may come with entries: %s", (member, helps) => {
+  const { diagnostics } = applySource(
+    `export class Counts {
+      private readonly byId = new Map<string, number>();
+      put(id: string, n: number): void { this.byId.set(id, n); }
+      sweep(): void { for (const [id, n] of this.byId) if (n > 1) this.byId.delete(id); }
+    }
+    @Role() export class Node {
+      ${member}
+      @On() put(m: { id: string; n: number }): void { this.counts.put(m.id, m.n); }
+      @Every(9) sweep(): void { this.counts.sweep(); }
+    }`,
+    'plan(Node, { node: { by: "id", into: 3 } })',
+  );
+  expect(diagnostics.map(({ help }) => help)).toEqual(helps.map((help) => expect.stringContaining(help) as string));
+});

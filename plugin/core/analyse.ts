@@ -308,16 +308,18 @@ function queriesOf(world: LoadedWorld, declarations: Declarations): Pick<Analysi
   };
 }
 
-function typeOf(
-  heap: Heap,
-  { definitions }: Declarations,
-  schema: Schema,
-  name: string,
-  span: Span,
-  open = false,
-): Type {
+/** Returns the values that unanalysed code may supply for a declared type. */
+function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name: string, span: Span): Type {
   const key = `${name} ${String(heap.idOf(span))}`;
-  return declaredType(schema, { heap, definitions: definitions(), key, origin: "restored", open, span });
+  return declaredType(schema, {
+    heap,
+    definitions: definitions(),
+    key,
+    origin: "restored",
+    open: true,
+    isUnvalidated: true,
+    span,
+  });
 }
 
 type LoadedWorld = World & { readonly loading: Loading };
@@ -356,7 +358,7 @@ function createWorld(
         ? value.objects[0]?.properties.get("prototype")
         : undefined;
     },
-    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site, true),
+    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(

@@ -28,6 +28,8 @@ export interface Declaration {
   readonly prototypeOf?: (name: string) => Type | undefined;
   /** The declaration describes one value, and not any number of them. */
   readonly isSingle?: boolean;
+  /** The runtime does not check the value, so one of unknown type need not be data. */
+  readonly isUnvalidated?: true;
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -60,7 +62,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     );
   switch (schema.kind) {
     case "unknown":
-      return heap.anyData(key, origin);
+      return heap.anyData(key, origin, declaration.isUnvalidated === true ? "unvalidated" : "plain");
     case "union":
       return schema.members
         .map((member, i) => declaredType(member, within(declaration, `|${String(i)}`)))

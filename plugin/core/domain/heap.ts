@@ -154,6 +154,13 @@ export function defaultPrototype(kind: ObjectKind): string | undefined {
   return PROTOTYPES[kind];
 }
 
+/** A value that nothing has validated may also be a function or have methods. */
+const KINDS_OF_DATA = {
+  json: ["record", "array"],
+  plain: ["record", "array", "map", "set", "bytes"],
+  unvalidated: ["record", "array", "map", "set", "bytes", "function"],
+} as const;
+
 export class Heap {
   /** Increases whenever a fact changes on which an earlier activation may have relied. */
   version = 0;
@@ -197,14 +204,14 @@ export class Heap {
   }
 
   /** Returns the type of all plain data. Objects of one `key` are distinct from all others. */
-  anyData(key: string, origin: Origin, isJson = false): Type {
+  anyData(key: string, origin: Origin, extent: keyof typeof KINDS_OF_DATA = "plain"): Type {
     const created: HeapObject[] = [];
-    const objects = (["record", "array", ...(isJson ? [] : (["map", "set", "bytes"] as const))] as const).map((kind) =>
+    const objects = KINDS_OF_DATA[extent].map((kind) =>
       this.object(`${key} any ${kind}`, kind, origin, (object) => created.push(object)),
     );
     const date = this.object(`${key} any date`, "instance", origin, (object) => (object.prototype = "Date"));
     for (const { flags } of [...objects, date]) flags.add("untyped");
-    const type = { bits: PRIMITIVE, objects: isJson ? objects : [...objects, date] };
+    const type = { bits: PRIMITIVE, objects: extent === "json" ? objects : [...objects, date] };
     for (const object of created) {
       if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
       if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);

@@ -24,6 +24,8 @@ function calleeOf(one: Case): Callee | undefined {
   return one.object.closure && { kind: "closure", closure: one.object.closure };
 }
 
+const UNKNOWN_FUNCTION = "a call of a function that is not known";
+
 /** Applies an operation to each function that a value may be. */
 function eachCallee(
   run: Activation,
@@ -32,8 +34,7 @@ function eachCallee(
   apply: (callee: Callee, one: Case) => Value,
 ): Value {
   const { discards, awaits } = run;
-  if ((bitsOf(run.refine(value)) & ~NULLISH) === 0)
-    return unanalysed(run, "a call of a function that is not known", operands);
+  if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
   return dispatch(run, required(run, value), (one) => {
     const [object] = one.kind === "data" ? one.objects : [];
     if (object?.escape !== undefined) {
@@ -44,9 +45,10 @@ function eachCallee(
     if (object !== undefined) inspect(run, [object], "call");
     const callee = calleeOf(one);
     [run.discards, run.awaits] = [discards, awaits];
-    return callee === undefined
-      ? run.fail("the value may not be a function, and then this throws")
-      : apply(callee, one);
+    if (callee !== undefined) return apply(callee, one);
+    return kindOf(one) === "function"
+      ? unanalysed(run, UNKNOWN_FUNCTION, operands)
+      : run.fail("the value may not be a function, and then this throws");
   });
 }
 
@@ -101,7 +103,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
   [run.discards, run.awaits] = [false, false];
-  return eachCallee(run, value, allArguments(args), (callee, one) => {
+  return eachCallee(run, value, [...allArguments(args), ...(target === undefined ? [] : [target])], (callee, one) => {
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
     const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;

@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
-import { isSender, isWritten, type HeapObject } from "../domain/heap.ts";
+import { isSender, isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
 import {
@@ -17,13 +17,13 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { regionsOf } from "../ir/uses.ts";
+import { instructionsOf, isAssignable, regionsOf, slotsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, gettersOf, peek } from "../memory/observe.ts";
-import { escape, globalBinding } from "../memory/publish.ts";
+import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable, visitLocals } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
@@ -122,6 +122,13 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
   if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
+  if (isExhausted(run))
+    abandon(run, own, code.region, {
+      why: TOO_LONG,
+      span: run.span,
+      reported: run.phase === "handler",
+      keepsClasses: true,
+    });
   if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.reachable) {
     const self = read(run, own, code.self);
     result = isPrimitive(result)
@@ -187,6 +194,31 @@ function contentOfOperands(run: Activation, frame: Frame, instruction: Instructi
   };
 }
 
+const TOO_LONG = "more code than the analysis can follow";
+
+function isExhausted({ steps, events }: Activation): boolean {
+  return steps > MAX_STEPS || events.length > MAX_EVENTS;
+}
+
+function takeAbandoned(run: Activation, next: Escape | undefined): Escape | undefined {
+  const { abandoned } = run;
+  run.abandoned = next;
+  return abandoned;
+}
+
+/** Treats code as unanalysed after the analysis has given up on it, for whatever reason: its operands and its variables escape. */
+function abandon(run: Activation, frame: Frame, code: Region, cause: Escape): void {
+  const all = instructionsOf(code);
+  const operands = all.flatMap(operandsOf).flatMap((temp) => (temp === undefined ? [] : (frame.temps[temp] ?? [])));
+  const variables = all.flatMap(slotsOf).flatMap((slot) => bindingOf(run, frame, slot)?.value ?? []);
+  loseTrack(run, [...operands, ...variables], cause);
+  const assigned = all.flatMap((one) => (one.op === "get" || one.op === "declare" ? [] : slotsOf(one)));
+  for (const slot of run.speculates ? [] : assigned.filter(isAssignable)) {
+    const binding = bindingOf(run, frame, slot);
+    if (binding !== undefined) binding.escape ??= cause;
+  }
+}
+
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
@@ -196,21 +228,23 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
-  if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) {
-    run.giveUp("more code than the analysis can follow");
+  if (isExhausted(run)) {
+    run.meetUnknown(TOO_LONG);
     return run.exit(undefined, run.never, run.span);
   }
   const { operands } = run.terms;
+  const execute = (): Value | undefined => {
+    const outer = takeAbandoned(run, undefined);
+    const result = evaluate(run, frame, instruction);
+    const cause = takeAbandoned(run, outer);
+    if (cause !== undefined) abandon(run, frame, { body: [instruction] }, cause);
+    return result ?? undefined;
+  };
   run.terms.operands = regionsOf(instruction).length > 0 ? undefined : contentOfOperands(run, frame, instruction);
   const value =
     run.phase === "handler" || run.speculates
-      ? evaluate(run, frame, instruction)
-      : superviseInstruction(
-          run,
-          instruction,
-          (temp) => use(run, frame, temp),
-          () => evaluate(run, frame, instruction) ?? undefined,
-        );
+      ? execute()
+      : superviseInstruction(run, instruction, (temp) => use(run, frame, temp), execute);
   run.terms.operands = operands;
   if (value === undefined || !("to" in instruction) || !run.reachable) return;
   // Without any value, no execution gets here. A later pass may find one.
@@ -329,10 +363,6 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
       escape(run, instruction.values.map(value), bindings, cause);
-      for (const slot of run.speculates ? [] : instruction.mentions) {
-        const binding = slot.mutable ? bindingOf(run, frame, slot) : undefined;
-        if (binding !== undefined) binding.escape ??= cause;
-      }
       // A function that is opaque as a whole is reported where it is called.
       const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;
       return run.giveUp(instruction.why, isWhole ? run.stack.at(-1) : run.span);
@@ -456,8 +486,11 @@ function read(run: Activation, frame: Frame, slot: Slot): Value {
   if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
     return run.giveUp(`the module variable ${slot.name}: every node in the process shares it`);
   }
-  if (binding?.escape !== undefined && (slot.mutable || binding.value === undefined))
+  if (binding?.escape !== undefined && (isAssignable(slot) || binding.value === undefined)) {
+    // The result may still be the value that the analysis knows.
+    escape(run, [], [binding], binding.escape);
     return useEscaped(run, { ...binding.escape, reported: false });
+  }
   const shared = sharedCell(run, slot, binding);
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);

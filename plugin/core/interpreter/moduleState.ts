@@ -14,6 +14,7 @@ import { Activation, type Coverage, type World } from "../memory/activation.ts";
 import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
+import { construct } from "./calls.ts";
 import { inline } from "./execute.ts";
 import { distrustUnreached } from "./unreachedCode.ts";
 
@@ -46,7 +47,9 @@ export function callExports(
     const known = [...objects];
     for (const object of known) {
       const { callee } = object;
-      // The library changes only its arguments, and a `pure` function nothing.
+      if (callee?.kind === "trusted" && callee.inner.kind === "data" && mayHoldCode(callee.result))
+        for (const inner of callee.inner.objects) objects.add(inner);
+      // The library changes only its arguments, and a `pure` function nothing, unless through a function that it returns.
       if (callee === undefined || callee.kind === "library" || callee.kind === "trusted") continue;
       if (callee.kind !== "closure") {
         const cause = { why: "a resolver that the application can call", span: world.terms.span, reported: false };
@@ -57,11 +60,14 @@ export function callExports(
       const { closure } = callee;
       const code = closure.code();
       // No caller can run a constructor on an object that already exists.
-      const hasReceiver = (code.self ?? object.self) !== undefined && code.kind !== "base" && code.kind !== "derived";
+      const isClass = code.kind === "base" || code.kind === "derived";
+      const hasReceiver = (code.self ?? object.self) !== undefined && !isClass;
       const owners = hasReceiver ? known.filter((one) => isOwner(one, object)) : [];
-      const parameters = code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
+      const constructs = isClass && coverage.lendsData === true;
+      const parameters = constructs || code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
       if (parameters === undefined) continue;
-      for (const one of callExport(world, coverage, object, closure, owners, parameters, isCalledByRoles(code)))
+      const receivers = constructs ? "new" : owners;
+      for (const one of callExport(world, coverage, object, closure, receivers, parameters, isCalledByRoles(code)))
         objects.add(one);
     }
   }
@@ -76,6 +82,7 @@ export function callExports(
 /**
  * Calls a function as the application might, and returns the objects that the application holds afterwards.
  *
+ * @param owners The objects that may be the receiver, or `new` to create an instance of a class.
  * @param isHelper The roles call it too. Its parameters then stand mostly for their callbacks, so passing them a table is no escape.
  */
 function callExport(
@@ -83,7 +90,7 @@ function callExport(
   coverage: Coverage,
   object: HeapObject,
   closure: Closure,
-  owners: readonly HeapObject[],
+  owners: readonly HeapObject[] | "new",
   parameters: readonly Type[],
   isHelper: boolean,
 ): readonly HeapObject[] {
@@ -101,7 +108,7 @@ function callExport(
     if (one.kind === "foreign" && one.origin === "restored") one.escape = cause;
   const unknown = run.foreign(cause);
   const self =
-    owners.length > 0
+    owners !== "new" && owners.length > 0
       ? run.anyOf(
           owners.map((owner) => argument(run, pointerTo(owner))),
           [],
@@ -110,7 +117,10 @@ function callExport(
   const bindings = new Map(closure.bindings);
   if (object.self !== undefined) bindings.set(object.self, run.binding(self));
   const args = argumentsOf(run, code, (i) => parameters[i] ?? unknown);
-  const result = inline(run, { ...closure, bindings }, self, args, self);
+  const result =
+    owners === "new"
+      ? construct(run, inline, argument(run, pointerTo(object)), args)
+      : inline(run, { ...closure, bindings }, self, args, self);
   run.guard = ALWAYS;
   // The heap does not describe what is stored in a module's object, so later calls could reach those values unnoticed.
   const write = run.events.find(
@@ -119,9 +129,19 @@ function callExport(
   const stored = argument(run, { bits: 0, objects: [...run.published] });
   if (write !== undefined)
     escape(run, [stored], [], { why: "a store in module state", span: write.span, reported: false });
+  // An unknown receiver may have kept a module's object, so the methods must run on real instances too.
+  const lent = reachable(run.lent.flatMap((value) => summarise(run, value).objects));
+  if (coverage.lendsData !== true && [...lent].some(({ origin, kind }) => origin === "module" && kind !== "function")) {
+    coverage.lendsData = true;
+    world.heap.version += 1;
+  }
   // A function that the call has created cannot be summarised, so it escapes.
   const received = [result, ...run.exits.map(({ value }) => value), ...run.lent];
   return [...received.map((value) => summarise(run, value)), ...parameters].flatMap(({ objects }) => objects);
+}
+
+function mayHoldCode({ objects }: Type): boolean {
+  return [...reachable(objects)].some(({ kind }) => kind === "foreign" || kind === "function");
 }
 
 const ARGUMENT = "an argument of an exported function";

@@ -23,6 +23,8 @@ export interface Slot {
    * name in terms; see `moduleName`.
    */
   readonly global?: string;
+  /** Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`. */
+  readonly isProperty?: true;
 }
 
 export type Constant = string | number | bigint | boolean | null | undefined;

@@ -12,6 +12,17 @@ export function instructionsOf({ body }: Region): readonly Instruction[] {
   return body.flatMap((one) => [one, ...regionsOf(one).flatMap(instructionsOf)]);
 }
 
+/** Lists the variables that an instruction itself names. */
+export function slotsOf(instruction: Instruction): readonly Slot[] {
+  if (instruction.op === "closure") return instruction.code().mentions;
+  return instruction.op === "opaque" ? instruction.mentions : "slot" in instruction ? [instruction.slot] : [];
+}
+
+/** Tests whether unanalysed code that mentions a variable may give it another value. */
+export function isAssignable({ mutable, isProperty }: Slot): boolean {
+  return mutable || isProperty === true;
+}
+
 /** Tests whether a function, and each that it creates, does nothing with a variable but load properties of its value. */
 export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
   const all = instructionsOf(code.region);

@@ -12,6 +12,13 @@ export const NEST_DECORATORS = `Injectable Controller Inject Optional Module Glo
   Get Post Put Patch Delete All Head Options HttpCode Header Body Param Query Headers
   UseGuards UsePipes UseFilters UseInterceptors`;
 
+/** The members that store their second argument, where `Reflect.getMetadata` finds it. */
+export const STORES_METADATA: ReadonlySet<string> = new Set([
+  "Reflect.defineMetadata",
+  "Reflect.metadata",
+  "@nestjs/common#SetMetadata",
+]);
+
 export const DECORATOR_ROWS: Entries = [
   ...rows("", "$decorate", { class: "memory", primitive: "decorate" }),
   ...rows("", `${INERT_DECORATOR} riven#inert Reflect.defineMetadata Reflect.metadata`, METADATA),

@@ -206,6 +206,8 @@ export interface Exit {
 export interface Coverage {
   readonly reached: Set<Instruction>;
   readonly calls: CoveredCall[];
+  /** Some call has given the application an object of a module through a callback or an unknown receiver. */
+  lendsData?: true;
 }
 
 /** A call of one of the author's functions, with the values that it has computed. */
@@ -253,6 +255,8 @@ export class Activation {
   entry: Guard = ALWAYS;
   /** The running callbacks that know more than the code that created them; see `Access.guardedBy`. */
   guardedBy: readonly Span[] = [];
+  /** Set if the analysis has given up on the current instruction. */
+  abandoned: Escape | undefined;
   /** The values that an exported function has passed to its caller's code. */
   readonly lent: Value[] = [];
   /** Set if the application makes the call. */
@@ -428,8 +432,14 @@ export class Activation {
     return this.events[this.#inexactAt]?.kind === "inexact";
   }
 
-  /** Records that a construct is not analysed, and returns its value. Initialisation may contain such constructs. */
-  giveUp(why: string, span = this.span, cause = span): Data {
+  /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
+  giveUp(why: string, span = this.span): Data {
+    this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
+    return this.meetUnknown(why, span);
+  }
+
+  /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
+  meetUnknown(why: string, span = this.span, cause = span): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
     return this.foreign({ why, span, reported: this.phase === "handler" });
   }

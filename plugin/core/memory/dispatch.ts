@@ -19,7 +19,7 @@ const MAX_ALTERNATIVES = 256;
 /** Applies an operation to each case of a value, under the condition of that case. */
 export function dispatch(run: Activation, given: Value, operation: (one: Case) => Value, writes = false): Value {
   const value = resolve(run, given, writes);
-  if (value.kind === "choice" && value.size > MAX_ALTERNATIVES) return run.giveUp("a value with too many alternatives");
+  if (value.kind === "choice" && value.size > MAX_ALTERNATIVES) return tooMany(run, value);
   const visit = (one: Value): Value => {
     const site = value.site === undefined ? {} : { site: value.site };
     if (one.kind === "local") return operation({ ...one, ...site });
@@ -34,6 +34,15 @@ export function dispatch(run: Activation, given: Value, operation: (one: Case) =
     );
   };
   return visit(value);
+}
+
+/** Lets the heap describe the alternatives, which merges them in the next pass. Gives up if it already does. */
+function tooMany(run: Activation, value: Value): Value {
+  const why = "a value with too many alternatives";
+  const { version } = run.heap;
+  for (const leaf of leavesOf(run.terms, value))
+    if (leaf.kind === "local" && leaf.object.kind === "record") run.heap.leaveToHeap(leaf.object.site);
+  return run.heap.version === version ? run.giveUp(why) : run.meetUnknown(why);
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   type Value,
 } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { onlyLoadsFrom } from "../ir/uses.ts";
+import { isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
@@ -125,7 +125,14 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   const type = pointerTo(site);
   if (run.storesFunctions && mode === "store" && isStorable(object)) return storeFunction(run, object);
   if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
-    escape(run, [{ kind: "local", object }], [], { why: "a stored function", span: run.span, reported: true });
+    // A method can reach the objects that hold it.
+    const lost = [object, ...(object.closure?.code().self === undefined ? [] : seen.keys())];
+    escape(
+      run,
+      lost.map((one) => ({ kind: "local", object: one })),
+      [],
+      { why: "a stored function", span: run.span, reported: true },
+    );
     return run.giveUp(
       `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class, or an arrow function that no loop has created`,
     );
@@ -403,7 +410,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
       if (object.callee?.kind !== "closure" || isRole(object)) continue;
       const { code, bindings: captured } = object.callee.closure;
       for (const slot of exposedBy(run, code()))
-        exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), slot.mutable);
+        exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), isAssignable(slot));
     }
   }
 
@@ -421,6 +428,23 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     for (const object of classes) heap.markEscaped(object, cause);
   }
   for (const binding of bindings) exposeBinding(binding, false);
+}
+
+/**
+ * Lets values escape that the analysis no longer follows. An opaque handler may access all of its role's state anyway, so only
+ * the objects of modules escape from that state, and the role's other handlers keep their descriptions.
+ */
+export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
+  const isInRole = run.phase === "handler" && run.instance.root !== undefined;
+  const shared = (leaf: Data): Data =>
+    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(({ origin }) => origin === "module") });
+  const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
+  escape(
+    run,
+    leaves.map((leaf) => (isInRole && leaf.kind === "data" ? shared(leaf) : leaf)),
+    [],
+    cause,
+  );
 }
 
 /** Lists the variables whose values a function may change or give away. */
@@ -459,7 +483,8 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
     object.exposure ??= cause;
     return;
   }
-  const isPrototype = flags.has("hidden") && [...object.properties.values()].every(holdsCode);
+  const isPrototype =
+    flags.has("hidden") && object.properties.has("constructor") && [...object.properties.values()].every(holdsCode);
   // Elsewhere, the flag only says that some objects of the site may be frozen.
   const isFrozen = flags.has("frozen") && object.origin === "message";
   if (kind === "accessor" || isPrototype || isFrozen) return;

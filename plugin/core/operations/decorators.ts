@@ -8,12 +8,12 @@ import { leavesOf } from "../domain/choices.ts";
 import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
-import { INERT_DECORATOR } from "../library/decoratorRows.ts";
+import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Event, Mark, World } from "../memory/activation.ts";
 import { contentsOf } from "../memory/observe.ts";
 import { partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
-import { allocate, libraryValue } from "./objects.ts";
+import { allocate, libraryValue, storeMetadata } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
 import { define, load } from "./properties.ts";
 
@@ -33,6 +33,7 @@ const applications = new WeakMap<Activation, readonly Application[]>();
 export function inertDecorator(run: Activation, name: string, args: Given): Value {
   if (run.phase === "handler") return unanalysed(run, "a decorator that a handler calls", allArguments(args));
   const inert = libraryValue(run, INERT_DECORATOR);
+  if (STORES_METADATA.has(name)) storeMetadata(run, [argumentAt(run, args, 1)]);
   const combines = name.endsWith("#applyDecorators");
   if (combines && !allArguments(args).every((one) => isNothing(run, one)))
     return unanalysed(run, "`applyDecorators` of a decorator that is not known to be inert", allArguments(args));

@@ -4,6 +4,7 @@ import {
   defaultPrototype,
   isWritten,
   type Callee,
+  type Escape,
   type Handle,
   type HeapObject,
   type ObjectKind,
@@ -13,7 +14,7 @@ import { NUMBER, pointerTo, primitive, STRING, union } from "../domain/types.ts"
 import type { Data, Local, Value } from "../domain/values.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
-import { describeAsEmpty, summarise } from "../memory/publish.ts";
+import { describeAsEmpty, escape, summarise } from "../memory/publish.ts";
 
 /**
  * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
@@ -65,7 +66,22 @@ export function libraryValue(run: Activation, given: string): Data {
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``
     : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
-  return run.foreign({ why, span: run.span, reported: false, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
+  const cause: Escape = { why, span: run.span, reported: false };
+  if (/^Reflect\.get(?:Own)?Metadata$/.test(name)) storeMetadata(run, [], { ...cause, keepsClasses: true });
+  return run.foreign({ ...cause, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
+}
+
+const metadata = new WeakMap<
+  Activation["heap"],
+  { readonly values: readonly Value[]; readonly reader: Escape | undefined }
+>();
+
+/** Notes values of metadata, or code that can read them. They escape once there are both. */
+export function storeMetadata(run: Activation, added: readonly Value[], cause?: Escape): void {
+  const { values = [], reader = cause } = metadata.get(run.heap) ?? {};
+  const all = [...values, ...added];
+  metadata.set(run.heap, { values: all, reader });
+  if (reader !== undefined) escape(run, cause === undefined ? added : all, [], reader);
 }
 
 /** The classes of the library that this process knows, which tell a missing member from one without a row. */
@@ -91,6 +107,15 @@ export function libraryMember(run: Activation, owner: string, name: string): Dat
     name in Object.prototype &&
     (real === undefined || (name !== "__proto__" && Reflect.get(real, name) === Reflect.get(Object.prototype, name)));
   return libraryValue(run, isInherited ? `Object.prototype.${name}` : own);
+}
+
+/** Tests whether a member is an accessor of a class of the library, such as the `buffer` of bytes. */
+export function isLibraryAccessor(owner: string, name: string): boolean {
+  for (let one = prototypeOf(owner) ?? null; one !== null; one = Reflect.getPrototypeOf(one)) {
+    const descriptor = Reflect.getOwnPropertyDescriptor(one, name);
+    if (descriptor !== undefined) return "get" in descriptor;
+  }
+  return false;
 }
 
 export function handleValue(run: Activation, object: HeapObject, term?: Term): Data {
@@ -175,7 +200,7 @@ export function handleMember(
             : idOf(run, term),
       );
     case "self":
-      return name === "id" ? text(terms.named("self")) : undefined;
+      return name === "id" ? text(terms.named("self")) : libraryMember(run, "Object", name);
     case "journal":
       return libraryMember(run, "Journal", name);
     case "timers":

@@ -269,6 +269,8 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   }
   // A class may define `Symbol.hasInstance`, which makes it escape.
   inspect(run, objectsOf(run, type), "prototype");
+  const custom = objectsOf(run, type).find((one) => one.kind === "function" && one.escape !== undefined)?.escape;
+  if (custom !== undefined) escape(run, [value], [], custom);
   if (prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one)))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;
   if (bitsOf(type) !== types.FUNCTION || !leavesOf(run.terms, type).every(isClass))
@@ -305,5 +307,6 @@ export function prototypesOf(run: Activation, value: Value): readonly (readonly 
 }
 
 export function isArray(run: Activation, value: Value): Term {
+  if (objectsOf(run, value).some(isNamespaceObject)) return run.giveUp("a test of a namespace of the library").term;
   return test(run, value, types.ARRAY, ({ term }) => run.terms.pure("Array.isArray", [term]));
 }

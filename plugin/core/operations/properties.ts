@@ -34,9 +34,9 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { escape, publish } from "../memory/publish.ts";
+import { escape, loseTrack, publish } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
-import { handleMember, libraryMember, libraryValue } from "./objects.ts";
+import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import { boolean, isRolePrototype, noteClassTest, objectsOf, operand, toText, unanalysed } from "./operators.ts";
 import { helperOf, pathTo } from "../memory/helpers.ts";
 
@@ -139,7 +139,7 @@ function access(
       const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
       if (name?.objects.length === 0) return operation(one, name);
       const result = cause === undefined ? name : useEscaped(run, cause);
-      if (operands.length > 0) unanalysedQuietly(run, operands, result);
+      if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       return result ?? run.never;
     },
     writes,
@@ -369,11 +369,8 @@ function prototypeOf(one: Case): Local["prototype"] | Type {
 function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
   const [name, prototype] = [nameOf(key), prototypeOf(heir)];
   if (prototype === undefined) return undefined;
-  // The slice of a buffer shares its memory.
-  if (name === "slice" && heir.kind === "data" && heir.objects.some(({ flags }) => flags.has("mayBeBuffer")))
-    return libraryMember(run, "Uint8Array", "subarray");
   if (typeof prototype === "string")
-    return name === undefined || INDEX.test(name) ? undefined : libraryMember(run, prototype, name);
+    return name === undefined || INDEX.test(name) ? undefined : fromLibrary(run, heir, prototype, name);
   // The objects of one allocation site may have different classes.
   const termOf = ({ objects: [only, other] }: Type): Term =>
     other === undefined
@@ -385,6 +382,19 @@ function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
   const found = dispatch(run, value, (one) => find(run, one, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
+}
+
+/** Finds a member that an object inherits from a class of the library. */
+function fromLibrary(run: Activation, heir: Case, owner: string, name: string): Value | undefined {
+  const mayBeBuffer = heir.kind === "data" && heir.objects.some(({ flags }) => flags.has("mayBeBuffer"));
+  // The slice of a buffer shares its memory.
+  const own = libraryMember(run, owner, mayBeBuffer && name === "slice" ? "subarray" : name);
+  const member = own ?? (mayBeBuffer ? libraryMember(run, "Buffer", name) : undefined);
+  // An accessor without a row may return another name for its receiver's content.
+  const cause = member?.objects[0]?.escape;
+  if (cause !== undefined && isLibraryAccessor(own === undefined ? "Buffer" : owner, name))
+    loseTrack(run, [heir], cause);
+  return member === own || member === undefined ? member : run.anyOf([member, run.undefined], [peek(run, heir)]);
 }
 
 /** Finds the accessors that a store to a key may meet. */

@@ -241,7 +241,7 @@ function typeOf(run: Activation, result: Result): Type {
     case "data":
       return run.heap.anyData(String(run.site("record", "data").id), run.phase);
     case "json":
-      return run.heap.anyData(String(run.site("record", "json").id), run.phase, true);
+      return run.heap.anyData(String(run.site("record", "json").id), run.phase, "json");
     case "record": {
       const objects = typeOf(run, "data").objects.filter(({ kind }) => kind === "record");
       // A clone keeps the cycles of its original, so a write to the record may also change a part of it.

@@ -194,7 +194,13 @@ export class Bindings {
     const mutable = ts.isParameter(root) || (ts.isVariableDeclaration(root) && !isConstant);
     const scope = scopeOf(root);
     const isGlobal = ts.isSourceFile(scope) || ts.isModuleBlock(scope);
-    const slot = isGlobal ? { name, mutable, global: this.globalName(declaration, name, symbol) } : { name, mutable };
+    const isProperty =
+      ts.isModuleBlock(scope) &&
+      ts.isVariableDeclaration(root) &&
+      hasModifier(root.parent.parent, ts.SyntaxKind.ExportKeyword);
+    const slot = isGlobal
+      ? { name, mutable, global: this.globalName(declaration, name, symbol), ...(isProperty && { isProperty }) }
+      : { name, mutable };
     if (!isGlobal) this.scopes.set(slot, scope);
     this.slots.set(declaration, slot);
     return slot;

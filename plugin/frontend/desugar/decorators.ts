@@ -2,13 +2,15 @@
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { isStatic, literalKey } from "./nodes.ts";
+import { isStatic, literalKey, unwrap } from "./nodes.ts";
 
 /** Applies those of a class, of its members and of their parameters. On one declaration, the last comes first. */
 export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, constructs: Temp, prototype: Temp): void {
   const isLegacy = b.bindings.program.getCompilerOptions().experimentalDecorators === true;
   const apply = (part: ts.Node, member: ts.ClassElement | undefined): void => {
     const decorators = ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : [];
+    for (const option of decorators.filter((one) => b.unit.mentions.isRivenDecorator(one)).flatMap(computedOptions))
+      b.opaque(option, "an option of a decorator that runs code");
     for (const decorator of decorators.filter((one) => !b.unit.mentions.isRivenDecorator(one)).reverse()) {
       const name = member?.name && literalKey(member.name);
       // Without its name, a method cannot be replaced.
@@ -25,6 +27,20 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
     apply(member, member);
   }
   apply(node, undefined);
+}
+
+/** Lists the options of one of Riven's decorators that do more than name constants and classes. No analysis executes them. */
+function computedOptions({ expression }: ts.Decorator): readonly ts.Node[] {
+  const onlyNames = (node: ts.Node): boolean => {
+    if (ts.isObjectLiteralExpression(node)) return node.properties.every(onlyNames);
+    if (ts.isArrayLiteralExpression(node)) return node.elements.every(onlyNames);
+    if (ts.isPropertyAssignment(node)) return !ts.isComputedPropertyName(node.name) && onlyNames(node.initializer);
+    if (ts.isArrowFunction(node)) return node.parameters.length === 0 && onlyNames(node.body);
+    if (ts.isPropertyAccessExpression(node)) return onlyNames(node.expression);
+    return ts.isToken(node);
+  };
+  const options = ts.isCallExpression(expression) ? expression.arguments.map(unwrap) : [];
+  return options.filter((one) => ts.isObjectLiteralExpression(one) && !onlyNames(one));
 }
 
 /** Returns the `kind` of a decorator's context. */

@@ -122,13 +122,6 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
   if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
   if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
-  if (isExhausted(run))
-    abandon(run, own, code.region, {
-      why: TOO_LONG,
-      span: run.span,
-      reported: run.phase === "handler",
-      keepsClasses: true,
-    });
   if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.reachable) {
     const self = read(run, own, code.self);
     result = isPrimitive(result)
@@ -194,10 +187,14 @@ function contentOfOperands(run: Activation, frame: Frame, instruction: Instructi
   };
 }
 
-const TOO_LONG = "more code than the analysis can follow";
-
-function isExhausted({ steps, events }: Activation): boolean {
-  return steps > MAX_STEPS || events.length > MAX_EVENTS;
+/** Ends an execution that is too long. The code that remains may change anything in the modules. */
+function stop(run: Activation): void {
+  const { span, world } = run;
+  const cause = { why: "more code than the analysis can follow", span, reported: false };
+  escape(run, [], [...world.globals.values()], cause);
+  for (const [slot, binding] of run.speculates ? [] : world.globals) if (isAssignable(slot)) binding.escape ??= cause;
+  run.meetUnknown(cause.why);
+  run.exit(undefined, run.never, span);
 }
 
 function takeAbandoned(run: Activation, next: Escape | undefined): Escape | undefined {
@@ -206,9 +203,9 @@ function takeAbandoned(run: Activation, next: Escape | undefined): Escape | unde
   return abandoned;
 }
 
-/** Treats code as unanalysed after the analysis has given up on it, for whatever reason: its operands and its variables escape. */
-function abandon(run: Activation, frame: Frame, code: Region, cause: Escape): void {
-  const all = instructionsOf(code);
+/** Treats an instruction as unanalysed after the analysis has given up on it, for whatever reason: its operands and its variables escape. */
+function abandon(run: Activation, frame: Frame, instruction: Instruction, cause: Escape): void {
+  const all = instructionsOf({ body: [instruction] });
   const operands = all.flatMap(operandsOf).flatMap((temp) => (temp === undefined ? [] : (frame.temps[temp] ?? [])));
   const variables = all.flatMap(slotsOf).flatMap((slot) => bindingOf(run, frame, slot)?.value ?? []);
   loseTrack(run, [...operands, ...variables], cause);
@@ -228,16 +225,13 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
   run.steps += 1;
-  if (isExhausted(run)) {
-    run.meetUnknown(TOO_LONG);
-    return run.exit(undefined, run.never, run.span);
-  }
+  if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
     const outer = takeAbandoned(run, undefined);
     const result = evaluate(run, frame, instruction);
     const cause = takeAbandoned(run, outer);
-    if (cause !== undefined) abandon(run, frame, { body: [instruction] }, cause);
+    if (cause !== undefined) abandon(run, frame, instruction, cause);
     return result ?? undefined;
   };
   run.terms.operands = regionsOf(instruction).length > 0 ? undefined : contentOfOperands(run, frame, instruction);

@@ -22,6 +22,11 @@ export type ObjectKind =
   /** Any value at all, produced by code that is not analysed. */
   | "foreign";
 
+/** Tests whether a prototype of the library has a member. A host that has run in this process has removed `__proto__`. */
+export function hasMember(prototype: object, name: string): boolean {
+  return name === "__proto__" || name in prototype;
+}
+
 /** The phase of the program that created an object. */
 export type Origin = "library" | "module" | "constructor" | "message" | "restored" | "handler";
 

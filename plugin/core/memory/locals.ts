@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { at, flatten, under } from "../domain/choices.ts";
 import { conjunct, holds, type Conjunct } from "../domain/guard.ts";
-import { INDEX, isWritten, type Name } from "../domain/heap.ts";
+import { hasMember, INDEX, isWritten, type Name } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/types.ts";
 import { isPrimitive, loopsOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
@@ -159,7 +159,7 @@ export function lookup(
         if (isEmpty(present(type))) break;
         // If no older write sets the key, the copy has the source's value even where that is missing.
         const isOnly = name !== undefined && i === 0 && entry.conjuncts.length === 0 && loops.length === 0 && !isMoved;
-        if (isOnly && type.bits & ABSENT && !(name in Object.prototype) && found(run.never) === run.never) {
+        if (isOnly && type.bits & ABSENT && !hasMember(Object.prototype, name) && found(run.never) === run.never) {
           const value = copied(run, entry.source, key, {
             ...present(type),
             bits: (type.bits & ~ABSENT) | run.undefined.bits,

@@ -2,6 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import {
   defaultPrototype,
+  hasMember,
   isWritten,
   type Callee,
   type Escape,
@@ -102,9 +103,9 @@ export function libraryMember(run: Activation, owner: string, name: string): Dat
   const own = `${owner}.prototype.${name}`;
   const isOwn = OWN_PROPERTIES.has(`${isError ? "Error" : owner}.${name}`);
   if (findRow(own) !== undefined || isOwn) return libraryValue(run, own);
-  if (real !== undefined && !(name in real)) return undefined;
+  if (real !== undefined && !hasMember(real, name)) return undefined;
   const isInherited =
-    name in Object.prototype &&
+    hasMember(Object.prototype, name) &&
     (real === undefined || (name !== "__proto__" && Reflect.get(real, name) === Reflect.get(Object.prototype, name)));
   return libraryValue(run, isInherited ? `Object.prototype.${name}` : own);
 }
@@ -115,7 +116,7 @@ export function isLibraryAccessor(owner: string, name: string): boolean {
     const descriptor = Reflect.getOwnPropertyDescriptor(one, name);
     if (descriptor !== undefined) return "get" in descriptor;
   }
-  return false;
+  return name === "__proto__";
 }
 
 export function handleValue(run: Activation, object: HeapObject, term?: Term): Data {

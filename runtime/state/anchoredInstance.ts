@@ -8,7 +8,7 @@ import { OPAQUE } from "../../decorators/ambient.ts";
 import { sink } from "../../decorators/sink.ts";
 import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
-import { interceptLateProperties } from "./membraneFields.ts";
+import { declaredPrototypeOf, interceptLateProperties } from "./membraneFields.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
@@ -63,7 +63,7 @@ function canAnchor(value: object): boolean {
 /** Anchors an instance, and returns the copy that must replace it in the state. */
 export function anchor(instance: object, tracker: StateTracker): RawRecord {
   const properties = Object.getOwnPropertyDescriptors(instance);
-  const raw = Object.create(Object.getPrototypeOf(instance) as object, properties) as RawRecord;
+  const raw = Object.create(declaredPrototypeOf(instance), properties) as RawRecord;
   const state: Anchor = { raw, tracker, traps: new TrackedRecord(raw, tracker, undefined) };
   const read = (name: string): unknown =>
     state.traps === undefined ? raw[name] : state.traps.get(raw, name, instance);

@@ -3,7 +3,7 @@ import toFastProperties from "to-fast-properties";
 import { isLattice } from "../../decorators/lattice.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { quickViewOf, rawOf } from "./membraneViews.ts";
-import { isAccessor } from "./trackedRecord.ts";
+import { isAccessor, methodGetters } from "./trackedRecord.ts";
 
 /** The storage behind a field's accessor. */
 export class FieldSlot {
@@ -131,6 +131,14 @@ interface LateProperties {
 
 const late = new WeakMap<object, LateProperties>();
 const prototypes = new WeakMap<object, object>();
+/** The inverse of {@link prototypes}. */
+const declared = new WeakMap<object, object>();
+
+/** Returns the prototype of an object's class. A copy of an instance may have inherited the membrane's replacement. */
+export function declaredPrototypeOf(instance: object): object | null {
+  const prototype = Object.getPrototypeOf(instance) as object | null;
+  return prototype && (declared.get(prototype) ?? prototype);
+}
 
 /**
  * Intercepts the first assignment to a field that does not exist yet. Without `useDefineForClassFields`, that is true
@@ -150,10 +158,11 @@ export function installLateFields(instance: object, tracker: StateTracker): void
 export function interceptLateProperties(instance: object, properties: LateProperties): void {
   late.set(instance, properties);
   toFastProperties(instance); // Redefining fields put V8 in dictionary mode, which is five times slower.
-  const prototype: unknown = Object.getPrototypeOf(instance);
-  if (typeof prototype !== "object" || prototype === null) return;
+  const prototype = declaredPrototypeOf(instance);
+  if (prototype === null) return;
   const known = prototypes.get(prototype) ?? lateFieldPrototype(prototype);
   prototypes.set(prototype, known);
+  declared.set(known, prototype);
   Object.setPrototypeOf(instance, known);
 }
 
@@ -182,9 +191,11 @@ function lateFieldPrototype(prototype: object): object {
     // Printers read the constructor from its descriptor.
     if (writable !== true || name === "constructor") continue;
     // An assignment would hide a plain method behind a property that nothing tracks. V8 inlines the getter.
+    const get = (): unknown => value;
+    methodGetters.add(get);
     Object.defineProperty(methods, name, {
       enumerable,
-      get: (): unknown => value,
+      get,
       set(this: object, next: unknown) {
         Reflect.set(fallback, name, next, this);
       },

@@ -94,8 +94,9 @@ export function restoreRecord(record: RawRecord, content: readonly unknown[]): v
   for (let at = 0; at < content.length; at += 2) {
     const name = String(content[at]);
     const property = properties.get(name);
-    if (property === undefined || "value" in property) define(record, name, content[at + 1]);
-    else Reflect.defineProperty(record, name, property);
+    const value = content[at + 1];
+    if (property === undefined) define(record, name, value);
+    else Reflect.defineProperty(record, name, "value" in property ? { ...property, value } : property);
   }
 }
 
@@ -104,12 +105,14 @@ export function define(record: RawRecord, name: string, value: unknown): boolean
   return Reflect.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
 }
 
+/** The getters that the membrane has put in place of methods. A copy of an instance may inherit them. */
+export const methodGetters = new WeakSet<object>();
+
 export function isAccessor(object: object | null, name: string): boolean {
   if (object === null) return false;
   const property = Object.getOwnPropertyDescriptor(object, name);
-  return property === undefined
-    ? isAccessor(Object.getPrototypeOf(object) as object | null, name)
-    : !("value" in property);
+  if (property === undefined) return isAccessor(Object.getPrototypeOf(object) as object | null, name);
+  return !("value" in property) && !methodGetters.has(Reflect.get(property, "get") as object);
 }
 
 export function isOwnAccessor(object: object, name: string): boolean {

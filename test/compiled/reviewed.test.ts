@@ -69,6 +69,10 @@ it.each(
         class Count extends Base { add() { return ++this.n; } }`,
       body: "for (const kind of [Append] as { run(list: number[]): void }[]) kind.run(this.list); (this.counter ??= Count.create()).add();",
     },
+    "`new` before a literal with a spread": {
+      declarations: "class Count { n = 0; add() { return ++this.n; } }",
+      body: "this.n += new { ...m.part, Count }.Count().add();",
+    },
     "a payload that is an array": {
       body: "m.forEach(({ part }) => { this.n += part.n; });",
       payload: ["readonly { part: { n: number } }[]", "[{ part: { n } }, { part: { n } }]"],

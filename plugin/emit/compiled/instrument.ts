@@ -143,7 +143,7 @@ export class Instrumenter {
     this.text.prependLeft(end.end, ")");
   }
 
-  /** `{ ...a, b: c }` becomes `site.fill(site.copy(a), { b: c })`. */
+  /** `{ ...a, b: c }` becomes `(site.fill(site.copy(a), { b: c }))`. Without the parentheses, a `new` would apply to `fill`. */
   private expandSpread(node: ts.ObjectLiteralExpression): void {
     const [spread, ...added] = node.properties;
     const names = added.flatMap((one) =>
@@ -156,9 +156,9 @@ export class Instrumenter {
     if (new Set(names).size !== added.length || names.some((name) => name in Object.prototype)) return;
     const site = this.variable(`Spread${String(this.variables.size)}`);
     const create = `(${site} ??= ${this.runtime}.spreadSite(${JSON.stringify(names)}))`;
-    this.text.update(node.getStart(), spread.expression.pos, `${create}.fill(${site}.copy(`);
+    this.text.update(node.getStart(), spread.expression.pos, `(${create}.fill(${site}.copy(`);
     this.text.update(spread.end, first.pos, "), {");
-    this.text.prependLeft(node.end, ")");
+    this.text.prependLeft(node.end, "))");
   }
 
   private variable(suffix: string): string {

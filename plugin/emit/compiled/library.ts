@@ -23,6 +23,9 @@ export const VALUES = words(`
   Boolean Number String BigInt Array Map Set Uint8Array Error RangeError TypeError
 `);
 
+/** Those of them whose `from` and `of` construct any receiver, and fill the result. That could be a container of the state. */
+export const WITH_FACTORIES = words("Array Uint8Array");
+
 /** The globals whose members may be used, with those members. Every member of the ones without a list is harmless. */
 export const NAMESPACES: ReadonlyMap<string, ReadonlySet<string> | undefined> = new Map([
   ["Math", undefined],
@@ -42,6 +45,15 @@ export const RIVEN_CALLS = words("peers peer self component journal timers pure 
 /** Tests whether a built-in object that a handler can obtain has a member of this name, whatever the types say. */
 export function isBuiltInMember(name: string): boolean {
   return BUILT_INS.some((prototype) => name in prototype);
+}
+
+/** Tests whether one of those members is a method, which a handler could pass as a callback together with its receiver. */
+export function isBuiltInMethod(name: string): boolean {
+  const hasMethod = (owner: object | null): boolean =>
+    owner !== null &&
+    (typeof Object.getOwnPropertyDescriptor(owner, name)?.value === "function" ||
+      hasMethod(Object.getPrototypeOf(owner) as object | null));
+  return BUILT_INS.some(hasMethod);
 }
 
 /** Tests for a method by which a `Buffer` changes bytes. A `Buffer` fits the type of a class that has only such methods. */

@@ -4,7 +4,17 @@
  */
 import { ts } from "ts-morph";
 import type { Sources } from "../source/sources.ts";
-import { isBuiltInMember, MUTATORS, NAMESPACES, READERS, RIVEN_CALLS, VALUES, writesBytes } from "./library.ts";
+import {
+  isBuiltInMember,
+  isBuiltInMethod,
+  MUTATORS,
+  NAMESPACES,
+  READERS,
+  RIVEN_CALLS,
+  VALUES,
+  WITH_FACTORIES,
+  writesBytes,
+} from "./library.ts";
 import { isWritten, lastOptional, outermost, skipWrappers, visitEvaluated } from "./syntax.ts";
 import {
   isData,
@@ -140,6 +150,8 @@ class Reach implements ReachedCode {
   private assignsUnlisted = false;
   /** True if the code uses the hosted instance other than to name one of its members. */
   private exposesRole = false;
+  /** The members that the hosted instance calls on itself. Any but its own method may hand it on as `this`. */
+  private readonly calledOnRole = new Set<string>();
   /** The hosted class and its base classes. */
   private readonly roleClasses = new Set<ts.Node>();
   /** The names of the methods of the hosted class and of its base classes. */
@@ -154,8 +166,11 @@ class Reach implements ReachedCode {
     this.checker = program.sources.checker;
   }
 
-  readonly mayAssign = (field: string): boolean =>
-    this.assigned.has(field) || (this.assignsUnlisted && this.exposesRole);
+  readonly mayAssign = (field: string): boolean => {
+    const isForeign = (name: string): boolean => !this.roleMethods.has(name) || this.assigned.has(name);
+    const isExposed = this.exposesRole || [...this.calledOnRole].some(isForeign);
+    return this.assigned.has(field) || (this.assignsUnlisted && isExposed);
+  };
 
   /**
    * Adds the instance members of a class and of its base classes.
@@ -269,7 +284,11 @@ class Reach implements ReachedCode {
   private checkIdentifier(node: ts.Identifier): void {
     if (!isReference(node)) return;
     const global = this.globalName(node);
-    if (global !== undefined && VALUES.has(global)) return;
+    if (global !== undefined && VALUES.has(global)) {
+      if (WITH_FACTORIES.has(global) && !isConstructedOrTested(node) && !isCalled(node))
+        refuse(`\`${global}\` as a value`, node);
+      return;
+    }
     if (global !== undefined) refuse(`\`${global}\``, node);
     const declarations = this.declarationsOf(node);
     if (declarations.length === 0) refuse(`\`${node.text}\``, node);
@@ -350,9 +369,10 @@ class Reach implements ReachedCode {
     );
     if (member === undefined || !ts.isClassDeclaration(member.parent)) return;
     if (isStatic(member)) return this.addClass(member.parent, false, true);
-    // `valueOf` returns its receiver.
-    const namesMember = ts.isPropertyAccessExpression(node.parent) && !(node.parent.name.text in Object.prototype);
-    this.exposesRole ||= !namesMember && this.roleClasses.has(member.parent);
+    if (this.roleClasses.has(member.parent)) {
+      if (!ts.isPropertyAccessExpression(node.parent)) this.exposesRole = true;
+      else if (isCalled(node.parent)) this.calledOnRole.add(node.parent.name.text);
+    }
     const isData =
       this.helpers.has(member.parent) && !this.errors.has(member.parent) && !member.parent.members.some(isOnPrototype);
     const isContained = ts.isPropertyAccessExpression(node.parent)
@@ -384,6 +404,7 @@ class Reach implements ReachedCode {
         isWritten(node) ||
         name.text === "prototype" ||
         name.text in Function.prototype ||
+        (WITH_FACTORIES.has(global) && name.text !== "isArray" && !isCalled(node)) ||
         !(isAllowed || freezesLiteral(global, node))
       )
         refuse(`\`${excerpt(node)}\``, node);
@@ -432,9 +453,12 @@ class Reach implements ReachedCode {
     const isListed = READERS.has(name) || (isCallee && MUTATORS.has(name));
     const isMethod = declarations.length > 0 && declarations.every(ts.isMethodDeclaration);
     const isOnThis = ts.isPropertyAccessExpression(use) && use.expression.kind === Kind.ThisKeyword;
+    const mayBeBuiltIn = isBuiltInMember(name) && !(isMethod && (isOnThis || !writesBytes(name)));
     const isDangerous = isCallee
-      ? isBuiltInMember(name) && !(isMethod && (isOnThis || !writesBytes(name)))
-      : name === "constructor" || (MUTATORS.has(name) && !isPrimitive(this.checker.getTypeAtLocation(use)));
+      ? mayBeBuiltIn
+      : name === "constructor" ||
+        (MUTATORS.has(name) && !isPrimitive(this.checker.getTypeAtLocation(use))) ||
+        (mayBeBuiltIn && isBuiltInMethod(name) && mayBeFunction(this.checker.getTypeAtLocation(use)));
     const isPlain = foreign.length === 0 && !isDangerous;
     if (owners.includes("other") || !(isListed || isPlain || (isCallee && this.isSend(use))))
       refuse(`the member \`${name}\``, use);

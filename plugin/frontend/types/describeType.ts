@@ -24,6 +24,9 @@ const PRIMITIVES = [
   [ts.TypeFlags.Undefined | ts.TypeFlags.Void, "undefined"],
 ] as const;
 
+/** An array of a fixed length is described element by element, up to this length. */
+const LONGEST_TUPLE = 1024;
+
 const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
 
 /**
@@ -82,6 +85,8 @@ export function createTypeDescriber(
     if (primitive !== undefined) return { kind: primitive[1] };
     if (type.flags & ts.TypeFlags.Never) return { kind: "union", members: [] };
     if (type.isUnion()) return unionOf(type.types.map(describe));
+    // A schema is stored as JSON, which would hold null instead.
+    if (type.isNumberLiteral() && !Number.isFinite(type.value)) return opaque(type);
     if (type.flags & ts.TypeFlags.EnumLiteral && (type.isNumberLiteral() || type.isStringLiteral()))
       return { kind: "literal", value: type.value, member: type.symbol.name };
     if (type.isLiteral()) return literalOf(type.value);
@@ -107,9 +112,13 @@ export function createTypeDescriber(
 
   function intersectionOf(type: ts.IntersectionType): Schema {
     // `object` adds nothing to another object type.
-    const members = type.types.filter(({ flags }) => (flags & ts.TypeFlags.NonPrimitive) === 0).map(describe);
+    const members = type.types.filter(({ flags }) => (flags & ts.TypeFlags.NonPrimitive) === 0);
     // In a branded type such as `string & { brand: "id" }`, the object exists only for the checker.
-    const carriers = members.filter(({ kind }) => kind !== "object" && kind !== "reference" && kind !== "unknown");
+    const isBranded = members.some(({ flags }) => (flags & (ts.TypeFlags.Object | ts.TypeFlags.TypeVariable)) === 0);
+    const carriers = members
+      .filter(({ flags }) => !isBranded || (flags & ts.TypeFlags.Object) === 0)
+      .map(describe)
+      .filter(({ kind }) => kind !== "object" && kind !== "reference" && kind !== "unknown");
     const carrier = carriers.find(({ kind }) => kind !== "string" && kind !== "array") ?? carriers[0];
     if (carrier?.kind !== "array") return carrier ?? objectOf(type);
     // `T[] & { 0: T }` is an array that is not empty.
@@ -117,6 +126,21 @@ export function createTypeDescriber(
     for (let next; (next = type.getProperty(String(elements.length))) && !(next.flags & ts.SymbolFlags.Optional);)
       elements.push(describe(checker.getTypeOfSymbol(next)));
     const element = describe(type.getNumberIndexType() ?? checker.getUnknownType());
+    // `T[] & { length: 2 }` is a pair.
+    const length = type.getProperty("length");
+    const lengthType = length && checker.getTypeOfSymbol(length);
+    const lengths = lengthType?.isUnion() === true ? lengthType.types : lengthType ? [lengthType] : [];
+    if (
+      lengths.length > 0 &&
+      lengths.every((one): one is ts.NumberLiteralType => one.isNumberLiteral() && one.value <= LONGEST_TUPLE)
+    ) {
+      const tupleFor = ({ value }: ts.NumberLiteralType): Schema => ({
+        kind: "tuple",
+        elements: Array.from({ length: value }, (_, at) => elements[at] ?? element),
+        required: value,
+      });
+      return unionOf(lengths.map(tupleFor));
+    }
     if (elements.length === 0) return { kind: "array", element };
     return { kind: "tuple", elements, required: elements.length, rest: { element, trailing: [] } };
   }

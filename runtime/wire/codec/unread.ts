@@ -39,6 +39,8 @@ export function skipItem(source: Uint8Array, start: number, depth: number): numb
     const end = position + (1 << (argument - 24));
     if (end > source.length) return -1;
     for (argument = 0; position < end; position++) argument = argument * 0x100 + (source[position] ?? 0);
+    // A head that is longer than necessary could make the copy exceed a size limit that the decoded value fits.
+    if (argument < (end - start === 2 ? 24 : 1 << (4 * (end - start - 1)))) return -1;
   }
   if (major < 2) return position;
   if (argument > source.length - position) return -1;

@@ -38,6 +38,13 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
   ["the member `constructor`", "(m as any).constructor.assign(this.list, [1]);"],
   ["the member `writeUInt8`", "(m.part as any).writeUInt8(1);"],
   ["the member `write`", "(m.part as unknown as Writer).write();", "class Writer { write() {} }"],
+  [
+    "the member `writeUInt8`",
+    "const it = m.part as unknown as { writeUInt8: (n: number) => void }; [1].forEach(it.writeUInt8, it);",
+  ],
+  ["`Array.of`", "const { list } = this; [1].forEach(Array.of, function () { return list; });"],
+  ["`Array` as a value", "const it: { of: (n: number) => unknown } = Array; [1].forEach(it.of);"],
+  ["`Uint8Array` as a value", "const it: { of: (n: number) => unknown } = Uint8Array; [1].forEach(it.of);"],
   ["a call of a computed member", 'this.list["push"](1);'],
   ["a write to a typed array", "this.bytes[0] = 1;", "", "private bytes = new Uint8Array(1);"],
   ["a private name", "this.#n++;", "", "#n = 0;"],
@@ -176,6 +183,12 @@ it.each([
   ["{}", "constructor(out: Ref<Client>) { const it: { out: Ref<Client> } = this; it.out = out; }"],
   ["{}", "put<K extends keyof this>(key: K, value: this[K]) { this[key] = value; }"],
   ["{}", "put(key: string, value: number) { (this.valueOf() as Record<string, number>)[key] = value; }"],
+  ["{}", "get?: () => Record<string, number>; put(key: string) { this.get!()[key] = 1; }"],
+  [
+    "{}",
+    "get() { return {} as Record<string, number>; } put(key: string, f: () => {}) { this['get'] = f; this.get()[key] = 1; }",
+  ],
+  ['{"step":[]}', "get() { return {} as Record<string, number>; } put(key: string) { this.get()[key] = 1; }"],
   ['{"step":[]}', "counts: Record<string, number> = {}; put(key: string) { this.counts[key] = 1; }"],
 ])("lists %s as read for a send through a field, with: %s", (reads, member) => {
   const source = sourceOf("this.out.told({ what: m.part });", "", `readonly out = peer(() => Client); ${member}`);

@@ -27,3 +27,16 @@ it("refuses NaN and truncated bytes in a part that the handler does not read", (
   const bytes = encodePayload({ part: { a: ["text", 70_000, { b: true }] }, n: 1 });
   for (let end = 0; end < bytes.length; end++) expect(() => decode(bytes.subarray(0, end))).toThrow("not a payload");
 });
+
+it.each([
+  ["1817", false],
+  ["1818", true],
+  ["1900ff", false],
+  ["190100", true],
+  ["1a0000ffff", false],
+  ["1a00010000", true],
+  ["9800", false],
+])("leaves a part with the item %s encoded only if no head is longer than necessary", (item, isUnread) => {
+  const bytes = Buffer.from(`a2647061727481${item}616e01`, "hex");
+  expect(holdsUnread(passingDecoder()(bytes))).toBe(isUnread);
+});

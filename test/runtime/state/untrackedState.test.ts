@@ -103,3 +103,28 @@ it("inspects a large new structure once, however many new entries share it", () 
   run(createMembrane(node, {}), "commit", () => shared.forEach((_, key) => node.entries.set(key, { shared })));
   expect(reads).toBe(shared.length);
 });
+
+it("keeps a property read-only after a rollback", () => {
+  const node = { limits: Object.defineProperty({ low: 1, high: 2 }, "high", { writable: false }) };
+  const membrane = createMembrane(node, {});
+  run(membrane, "rollback", () => (node.limits.low = 0));
+  run(membrane, "rollback", () => expect(() => (node.limits.high = 3)).toThrow(TypeError));
+});
+
+it("rolls back an assignment over a method in a copy of an instance with an arrow member", () => {
+  class Helper {
+    readonly arrow = (): number => 0;
+    level(): number {
+      return 1;
+    }
+  }
+  const node = { helper: new Helper(), copy: undefined as Helper | undefined };
+  const membrane = createMembrane(node, {});
+  run(membrane, "commit", () => (node.copy = Object.create(Object.getPrototypeOf(node.helper) as object) as Helper));
+  run(membrane, "rollback", () => node.copy && (node.copy.level = () => 2));
+  expect(node.copy?.level()).toBe(1);
+  // The function makes the next access anchor the copy.
+  run(membrane, "commit", () => node.copy && (node.copy.level = () => 3));
+  run(membrane, "rollback", () => node.copy && (node.copy.level = () => 4));
+  expect([node.copy?.level(), node.copy?.arrow]).toEqual([3, undefined]);
+});

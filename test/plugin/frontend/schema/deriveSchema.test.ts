@@ -53,6 +53,8 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
   ["Nest<string>", [{ inner: { value: ["a"] } }], [{ inner: { value: "a" } }]],
   ["{ id: string } & object", [{ id: "a" }], [{ id: 1 }, []]],
   ["string[] & { 0: string }", [["a"], ["a", "b"]], [[], ["a", 1]]],
+  ["number[] & { length: 1 | 2 }", [[1], [1, 2]], [[], [1, 2, 3], ["a"]]],
+  ["Record<string & { brand(): void }, number>", [{ a: 1 }], [{ a: "1" }]],
   ["`${number}`", [".5", "1E3", "-2."], ["", "."]],
   ["Box<Box<Box<Box<Box<Box<Box<1>>>>>>>", [[[[[[[[1]]]]]]]], [[[[[[[null]]]]]]]],
   ["unknown", [1, null, {}], []],
@@ -166,4 +168,11 @@ it("admits no value of a type that does not resolve, but every value of `any`", 
   const { roles } = schemaOf(`import type { Gone } from "./gone.ts";
     @Role() export class Node { @Durable() private a?: any; @Durable() private b = new Map<string, Gone>(); }`);
   expect(roles["Node"]?.durable).toMatchObject({ a: { kind: "unknown" }, b: { value: { kind: "opaque" } } });
+});
+
+it("describes an infinite literal as opaque, because JSON would turn it into null", () => {
+  const schema = schemaOf("@Role() export class Server { @On() step(_: { value: 1e999 }): void {} }");
+  expect(schema.roles["Server"]?.handlers["step"]?.payload).toMatchObject({
+    properties: [{ schema: { kind: "opaque" } }],
+  });
 });

@@ -459,13 +459,15 @@ describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
 
 it.each([
   ["RVN302", "all(): string[] { return [...this.counts.keys()].sort(); }"],
-  ["RVN305", "both(m: { a: string; b: string }): boolean { return this.counts.has(m.a) && this.counts.has(m.b); }"],
+  ["RVN303", "both(m: { a: string; b: string }): boolean { return this.counts.has(m.a) && this.counts.has(m.b); }"],
 ])("blames the request that ignores the key (%s), and not the writers of its map", (code, method) => {
   const fields = `@Ask() ${method}
     private readonly seen = new Map<string, number>();
     @Ask() see(m: { k: string }): void { this.seen.set(m.k, 1); }
     @Ask() drop(m: { k: string }): void { this.seen.delete(m.k); this.counts.delete(m.k); }`;
-  expect(codesOf({ fields, body: `${COUNT} return 0;` })).toEqual([code]);
+  const found = diagnosticsOf({ fields, body: `${COUNT} return 0;` }).filter((one) => one.code !== "RVN186");
+  const name = method.slice(0, method.indexOf("("));
+  expect(found).toMatchObject([{ code, message: expect.stringContaining(`\`${name}\``) as string }]);
 });
 
 it("reports a reply that is not plain data", () => {

@@ -84,8 +84,12 @@ function isKnown(value: object): boolean {
   if (value instanceof Error || isProxy(value)) return false;
   if (!isRecord(value) && !CONTAINERS.has(Object.getPrototypeOf(value))) return false;
   if (ArrayBuffer.isView(value)) return true;
-  // A method can fail halfway through a sealed array.
-  if (!Object.isExtensible(value) && !Object.isFrozen(value)) return false;
+  // A method can fail halfway through a sealed array, or at a single fixed property.
+  const isFrozen = Object.isFrozen(value);
+  if (!Object.isExtensible(value) && !isFrozen) return false;
   if (Object.getOwnPropertySymbols(value).length > 0) return false; // A compiled spread copies only names.
-  return Object.values(Object.getOwnPropertyDescriptors(value)).every((property) => "value" in property);
+  return Object.entries(Object.getOwnPropertyDescriptors(value)).every(([name, property]) => {
+    const isFree = property.writable === true && (property.configurable === true || name === "length");
+    return "value" in property && (isFrozen || isFree);
+  });
 }

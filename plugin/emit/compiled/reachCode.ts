@@ -414,7 +414,9 @@ class Reach implements ReachedCode {
     const declarations = this.declarationsOf(name);
     const holder = this.declarationsOf(receiver);
     if (holder.some(ts.isSourceFile) || holder.some(ts.isClassDeclaration)) {
-      if (isWritten(node) || declarations.length === 0) refuse(`\`${excerpt(node)}\``, node);
+      // The receiver is not visited, so it must run no code.
+      const isComputed = ts.isPropertyAccessExpression(receiver) && !this.namesModule(receiver.expression);
+      if (isWritten(node) || declarations.length === 0 || isComputed) refuse(`\`${excerpt(node)}\``, node);
       for (const declaration of declarations) this.addMember(declaration, node);
       // An inherited member finds the subclass in `this`.
       for (const one of holder.filter(ts.isClassDeclaration))
@@ -424,6 +426,11 @@ class Reach implements ReachedCode {
     }
     if (!this.isBehindSink(receiver)) this.checkMember(name.text, declarations, node, isCalled(node));
     return true;
+  }
+
+  private namesModule(node: ts.Expression): boolean {
+    const isName = ts.isIdentifier(node) || (ts.isPropertyAccessExpression(node) && this.namesModule(node.expression));
+    return isName && this.declarationsOf(node).some((one) => ts.isSourceFile(one) || ts.isModuleDeclaration(one));
   }
 
   /** Adds an export of a module, or a static member of a class. */

@@ -19,12 +19,23 @@ ${declarations}
 }
 
 /** Compiles without the verdict of the analysis, which refuses much of the same code and would hide a gap in the allow-list. */
-function compileAlone(source: string): HotPath {
-  const open = openInMemory({ "protocol.ts": source });
+function compileAlone(source: string, others: Readonly<Record<string, string>> = {}): HotPath {
+  const open = openInMemory({ "protocol.ts": source, ...others });
   const read = readProtocol(open);
   const roles = read.roles.map((role) => ({ ...role, opaque: [], handlers: [], foreignDecorators: [] }));
   return compileHotPath(open, { protocol: { ...read, roles }, rewrite: { roles: [] }, files: [], folder: "" });
 }
+
+it.each([
+  ["limits", false],
+  ["pick(Object.assign(this.list, [1]))", true],
+])("refuses a static member only if its receiver runs code: %s", (receiver, isRefused) => {
+  const top =
+    'import * as limits from "./limits.ts"; const pick = (_: unknown): Pick<typeof limits, "Limits"> => limits;';
+  const source = sourceOf(`from.told({ what: ${receiver}.Limits.MOST });`, top);
+  const { classes } = compileAlone(source, { "limits.ts": "export class Limits { static readonly MOST = 1; }" });
+  expect(classes.map(({ blocker }) => blocker !== undefined)).toEqual([isRefused]);
+});
 
 it.each<readonly [what: string, body: string, declarations?: string, members?: string]>([
   ["`Object.assign`", "Object.assign(this.list, [1]);"],

@@ -108,6 +108,15 @@ it("keeps the membrane for an observer, a subclass, and an argument with code th
   expect(hostOf(Store, [new Helper()]).host.isCompiled).toBe(true);
 });
 
+it.each([
+  ["length", { writable: false }],
+  ["1", { writable: false }],
+  ["1", { configurable: false }],
+])("keeps the membrane for an argument whose property %s is fixed (%j)", (name, attributes) => {
+  expect(hostOf(Store, [[1, 2, 3]]).host.isCompiled).toBe(true);
+  expect(hostOf(Store, [Object.defineProperty([1, 2, 3], name, attributes)]).host.isCompiled).toBe(false);
+});
+
 it("keeps the membrane while a compiled class has a method that is not its own", () => {
   class Helper {
     touch(): void {}

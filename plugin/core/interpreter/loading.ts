@@ -118,7 +118,7 @@ export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
       return event.objects;
     case "assign":
       return event.binding.isPlace === true || event.before === undefined ? [] : [event.binding];
-    // What unanalysed code can change has escaped.
+    // The objects that unanalysed code can change are already marked as escaped.
     case "opaque":
     case "continues":
     // Only a handler has state.

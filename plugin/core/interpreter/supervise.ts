@@ -16,7 +16,7 @@ import { contentsOf, peek } from "../memory/observe.ts";
 import { UNSTABLE } from "../memory/state.ts";
 import { subjectsOf } from "./loading.ts";
 
-/** What an initialisation has met so far. */
+/** The unknown values and conditional exits that an initialisation has encountered so far. */
 interface Met {
   /** The inputs, and the other terms that may depend on anything. */
   readonly unknowns: Term[];

@@ -11,7 +11,7 @@ import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredType
 import { Heap, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
-import { isPrimitive, type Binding, type Data, type Value } from "./domain/values.ts";
+import { type Binding, type Data, type Value } from "./domain/values.ts";
 import { startedBy } from "./interpreter/asynchronous.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
@@ -20,6 +20,7 @@ import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
 import { distrustLateChanges, type Imports, type Loading } from "./interpreter/loading.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
+import { reply } from "./interpreter/asynchronous.ts";
 import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Program, Slot } from "./ir/ir.ts";
@@ -27,11 +28,10 @@ import { Activation, type FrozenWrite, type Instance, type World } from "./memor
 import { observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
-import { awaitValue } from "./operations/continuations.ts";
 import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
-import { encoded, timerKey } from "./operations/rivenCalls.ts";
+import { timerKey } from "./operations/rivenCalls.ts";
 import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
@@ -614,22 +614,6 @@ function activate(
     if (what !== undefined) noteFailing(run, name, `the field may hold ${what}, which the log cannot store`);
   }
   return run;
-}
-
-/** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
-function reply(run: Activation, result: Value): void {
-  run.inexact("the reply of an `@Ask` handler");
-  const value = run.reachable ? awaitValue(run, result) : run.never;
-  if (run.reachable) encoded(run, value);
-  const errors = run.exits.splice(0);
-  for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
-    // The asker receives these properties of an error; see `describeError` in the runtime.
-    for (const name of ["name", "message", "code"]) {
-      [run.guard, run.reachable] = [guard, true];
-      load(run, error, run.constant(name));
-    }
-  }
-  run.exits.unshift(...errors);
 }
 
 /** Returns an activation that may do anything. */

@@ -10,6 +10,8 @@ import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinte
 export interface Access {
   readonly cell: Cell;
   readonly span: Span;
+  /** The read only fetches the object in a field that handlers replace. Further reads list what the code observes of that object. */
+  readonly onlyLocates?: true;
   /** The number of preceding effects: the read observes all effects with smaller ids. Absent if unknown. */
   readonly after?: number;
   /**
@@ -337,6 +339,17 @@ export interface UntrackedWrite {
   readonly span: Span;
 }
 
+/** The outcome of an `@Ask` handler. */
+export interface Reply {
+  /** The result, unless the handler throws. */
+  readonly value: Term;
+  readonly span: Span;
+  /** The reads that the result observes. */
+  readonly reads: readonly Access[];
+  /** The reads that may precede an exception, or describe it. The text of a rejection can depend on no others. */
+  readonly rejectionReads: readonly Access[];
+}
+
 /** The result of lowering a handler. */
 export interface HandlerBody {
   readonly effects: readonly Effect[];
@@ -362,6 +375,14 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
+  /** Present if the handler replies or is `async`. See `sequentially`. */
+  readonly sequence?: {
+    /** The constructs of `inexact` other than the reply and `async` code that waits for no promise. */
+    readonly inexact: readonly OpaqueConstruct[];
+    /** True if an `async` function runs, so that an exception may undo nothing. */
+    readonly isAsync: boolean;
+    readonly reply: Reply | undefined;
+  };
   /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */
   readonly untracked?: readonly UntrackedWrite[];
   readonly throws: readonly ThrowSite[];

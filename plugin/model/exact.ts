@@ -36,3 +36,14 @@ export function exactly(code: Code): Code | OpaqueConstruct {
   }
   return code;
 }
+
+/**
+ * Like {@link exactly}, but also admits a reply, and `async` code that waits for no promise. Such a handler runs in program order and
+ * ends within its activation, so its guards and terms are exact. The caller must account for `body.sequence`, and must not slice it.
+ */
+export function sequentially(handler: Handler): Exact<Handler> | Inexact {
+  const { body } = handler;
+  return exactly(
+    body?.sequence === undefined ? handler : { ...handler, body: { ...body, inexact: body.sequence.inexact } },
+  );
+}

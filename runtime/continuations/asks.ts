@@ -105,10 +105,9 @@ export function readReply(
  */
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
   const payload = encodePayload("error" in outcome ? { error: describeError(outcome.error) } : outcome);
+  // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)
-    throw new RangeError(
-      `The reply has ${String(payload.length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}.`,
-    );
+    throw new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
   const destination = asker.instances[address.component]?.[address.partition];
   return destination && { destination, handler: ask.reply, from, payload, internal: false, ask: address };
 }

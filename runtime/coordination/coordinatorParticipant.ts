@@ -2,7 +2,7 @@
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference } from "../system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
@@ -17,6 +17,8 @@ interface Input {
   readonly handler: string;
   readonly from: DeployedNode;
   readonly payload: Uint8Array;
+  /** Present on a request. The log omits it, so a round that is repeated after a crash does not reply twice. */
+  readonly ask?: ReplyAddress | undefined;
   /** The time of the decision, if the handler reads the clock. */
   readonly clock?: number | undefined;
 }
@@ -134,8 +136,8 @@ export class CoordinatorParticipant implements Participant {
     done();
   }
 
-  begin(_: Incoming, method: Method): Method {
-    return method;
+  begin({ handler, ask }: Incoming, method: Method): Method {
+    return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
   }
 
   sendingOf(): Sending {
@@ -150,7 +152,7 @@ export class CoordinatorParticipant implements Participant {
     return undefined;
   }
 
-  #input(handler: string): Method {
+  #input(handler: string, ask?: ReplyAddress): Method {
     return (payload, from) => {
       if (this.#onSettled !== undefined) return;
       const sender = from === undefined ? this.#context.instance.node : NodeReference.targetOf(from).node;
@@ -158,6 +160,7 @@ export class CoordinatorParticipant implements Participant {
         handler,
         from: sender ?? this.#context.instance.node,
         payload: payload instanceof Uint8Array ? payload.slice() : encodePayload(undefined),
+        ask,
       };
       const round = this.#coordinator.begin(input);
       this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
@@ -170,7 +173,7 @@ export class CoordinatorParticipant implements Participant {
     const { handler, from, payload } = decided.input;
     const readsClock = this.#context.role.handlers.get(handler)?.replicated?.readsClock === true;
     const clock = readsClock ? this.#context.readClock() : undefined;
-    const input = { handler, from, payload, clock };
+    const input = { ...decided.input, clock };
     if (this.own.length > 0) {
       this.#decisions.add(round, input);
       this.#written.add(
@@ -182,10 +185,10 @@ export class CoordinatorParticipant implements Participant {
     this.#commit({ round, input });
   }
 
-  #commit({ round, input: { handler, from, payload, clock } }: Decided<Input>): void {
+  #commit({ round, input: { handler, from, payload, clock, ask } }: Decided<Input>): void {
     if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
       this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
-    this.#broadcast(handler, payload, round, from);
+    this.#broadcast(handler, payload, round, from, ask);
   }
 
   #broadcast(
@@ -193,9 +196,10 @@ export class CoordinatorParticipant implements Participant {
     payload: Uint8Array,
     round: number | undefined,
     from: DeployedNode = this.#context.instance.node,
+    ask?: ReplyAddress,
   ): void {
     for (const destination of this.#partitions) {
-      this.#context.forward({ destination, handler, from, payload, internal: true, round });
+      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
     }
   }
 }
@@ -205,8 +209,9 @@ export interface Vote {
   readonly partition: number;
 }
 
-function describeInput({ handler, from, payload }: Input): Description {
-  return [handler, printLogical(from), Buffer.from(payload).toString("latin1")];
+function describeInput({ handler, from, payload, ask }: Input): Description {
+  const address = ask === undefined ? [] : [ask.component, ask.partition, ask.id];
+  return [handler, printLogical(from), Buffer.from(payload).toString("latin1"), ...address];
 }
 
 function fail(instance: DeployedInstance, reason: string): never {

@@ -1,5 +1,6 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
+import type { SealedColumns } from "../system/coordinationLayout.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { describeMessage, type Description } from "../wire/description.ts";
 import type { Incoming } from "../wire/message.ts";
@@ -21,6 +22,8 @@ export interface FragmentCounters {
 export interface FragmentIntakeOptions {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
+  /** The columns of the replies that arrive in fragments. @defaultValue none */
+  readonly replies?: SealedColumns | undefined;
   readonly counters: FragmentCounters;
   readonly onDrop: (line: string) => void;
   /** Copies a message so that it can be retained. @defaultValue the identity function */
@@ -49,9 +52,10 @@ export class FragmentIntake {
   accept(message: Incoming): Incoming | undefined {
     const { fragment } = message;
     if (fragment === undefined) return message;
-    const { counters, role, keep } = this.#options;
+    const { counters, role, replies, keep } = this.#options;
     counters.fragments++;
-    const columns = role.handlers.get(message.handler)?.sealedBy?.get(`${message.from.role}.${fragment.by}`);
+    const sealedBy = message.ask === undefined ? role.handlers.get(message.handler)?.sealedBy : replies;
+    const columns = sealedBy?.get(`${message.from.role}.${fragment.by}`);
     if (columns === undefined) {
       this.#drop([message], "the routing table does not say how to merge them");
       return undefined;

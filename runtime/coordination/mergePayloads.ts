@@ -5,7 +5,7 @@ import type { SealedColumn } from "../routing/routingTable.ts";
 
 /**
  * Merges the payloads of a sealed message. In each sealed column, arrays are concatenated in partition order, and Maps,
- * Sets and records are united; the result is sorted if the column has an order. All other columns must be equal.
+ * Sets and records are united; the result is sorted if the column has an order. Counts are added. All other columns must be equal.
  *
  * @param fragments At least one encoded payload, in partition order.
  * @throws Error when the payloads are incompatible.
@@ -27,6 +27,7 @@ export function mergePayloads(fragments: readonly Uint8Array[], columns: readonl
 function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unknown {
   const [first] = pieces;
   if (pieces.every((piece) => piece === undefined)) return undefined;
+  if (pieces.every((piece) => typeof piece === "number")) return pieces.reduce((sum, count) => sum + count);
   const sorted = <T>(all: T[]): T[] => (order === undefined ? all : all.sort(order as (a: T, b: T) => number));
   if (pieces.every((piece): piece is readonly unknown[] => Array.isArray(piece))) return sorted(pieces.flat());
   if (pieces.every((piece): piece is Map<unknown, unknown> => piece instanceof Map))

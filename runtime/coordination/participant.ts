@@ -64,6 +64,8 @@ export interface Participant extends HostCoordination {
   end(message: Incoming): void;
   /** Decides how to treat a message that the running activation sends. */
   sendingOf(role: string, message: string): Sending;
+  /** Decides how to treat the reply of the running activation, or its rejection. By default the instance sends it whole. */
+  replyingOf?(isRejection: boolean): Sending;
   /**
    * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without
    * durable state, it calls `done` immediately.

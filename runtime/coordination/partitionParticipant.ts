@@ -6,6 +6,7 @@ import { describeMessage, type Description } from "../wire/description.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
 import type { ChangeListener } from "../state/membraneTracker.ts";
 import type { Incoming } from "../wire/message.ts";
+import type { ReplicatedSend } from "../routing/routingTable.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
@@ -125,11 +126,18 @@ export class PartitionParticipant implements Participant {
   }
 
   sendingOf(role: string, message: string): Sending {
+    return this.#sending(this.#running?.handler.replicated?.sends[`${role}.${message}`]);
+  }
+
+  replyingOf(isRejection: boolean): Sending {
+    return this.#sending(isRejection ? undefined : this.#running?.handler.replicated?.sends["reply"]);
+  }
+
+  #sending(send: ReplicatedSend | undefined): Sending {
     const running = this.#running;
     if (running === undefined || this.#partitions === 1) return SEND_WHOLE;
     const { handler, round } = running;
     const { partition } = this.#context.instance;
-    const send = handler.replicated?.sends[`${role}.${message}`];
     if (send === undefined) return { leaves: partition === 0 };
     if (send === "each") return SEND_WHOLE;
     const ordinal = ++running.sealedMessages;

@@ -1,6 +1,6 @@
 /** Runs the activations of one instance. The writes, messages, timers and log record of each take effect together or not at all. */
 import { saveError } from "../compiled/saveError.ts";
-import { OutcomeUnknown, replyTo, type Request } from "../continuations/asks.ts";
+import { OutcomeUnknown, type Request } from "../continuations/asks.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import type { DrawTest } from "../continuations/drawnKeys.ts";
 import { HostedPromise, NATIVE_PROMISE } from "../continuations/hostedPromise.ts";
@@ -211,13 +211,13 @@ export class Activations {
    * @param isFatal True if the activation has run continuations, which cannot be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
-    const { options, counters, membrane, durability, channels } = this.#parts;
+    const { counters, membrane, durability, channels } = this.#parts;
     const violation = this.#parts.ownership?.violation;
     if (this.#parts.isServer) restoreBuiltIns();
     this.#parts.outbox.close(); // A getter of the error must not send.
     // Compiled code logs its writes to the error too, so the rollback could change it.
     const rejection =
-      request && violation === undefined ? replyTo(request, options.instance.node, { error }) : undefined;
+      request && violation === undefined ? this.#parts.outbox.shareOfReply(request, { error }) : undefined;
     const saved = membrane.compiledLog() === undefined ? undefined : saveError(error);
     this.#undo();
     // The log is left alone, because it would record a replicated round as applied.
@@ -232,7 +232,7 @@ export class Activations {
       else durability.release([rejection], activations);
     }
     // The outbox has reported an InputError.
-    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, rejection !== undefined);
+    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, request !== undefined);
   }
 
   #undo(): void {

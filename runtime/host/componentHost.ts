@@ -20,6 +20,7 @@ import {
   type DeployedNode,
   type LogicalAddress,
 } from "../wire/address.ts";
+import { sealedReplies, type SealedColumns } from "../system/coordinationLayout.ts";
 import { initialTrimmer } from "../system/ownership.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
@@ -195,7 +196,8 @@ export class ComponentHost {
     );
     const hasChannels = isEndOfChannels(role, component, forwardsTo);
     const waits = handlers.some(({ parks, wakes, sealedBy }) => (parks ?? wakes ?? sealedBy) !== undefined);
-    this.channels = hasChannels || waits ? this.#openChannels() : undefined;
+    const replies = role.external || continues ? sealedReplies(deployment.table) : undefined;
+    this.channels = hasChannels || waits || replies !== undefined ? this.#openChannels(replies) : undefined;
     const emit = this.channels?.pass ?? options.emit;
     this.hasVolatileState =
       !role.external &&
@@ -264,7 +266,7 @@ export class ComponentHost {
         const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
         const needed = Object.hasOwn(reads, message) ? reads[message] : undefined;
         const decode = isRelayed ? undecoded : outbox.decoderOf(name, forwarded.has(name), needed);
-        const [ask, scope] = [role.handlers.get(name)?.ask, ownership?.scopeOf(name)];
+        const [ask, scope] = [isRelayed ? undefined : role.handlers.get(name)?.ask, ownership?.scopeOf(name)];
         const [drawTest, isOneShot] = [drawTests.get(name), oneShotHandlers.includes(name)];
         return [name, { name, message, ask, method, decode, scope, drawTest, isOneShot }];
       }),
@@ -498,11 +500,12 @@ export class ComponentHost {
     return createCoordination({ ...context, awaitLog, dropTimers, onDisagreement }, component);
   }
 
-  #openChannels(): HostChannels {
+  #openChannels(replies: SealedColumns | undefined): HostChannels {
     const { instance, emit, channels } = this.#options;
     return new HostChannels({
       instance,
       role: this.#role,
+      replies,
       counters: this.counters,
       emit,
       peek: (field) => this.#membrane.peek(field),

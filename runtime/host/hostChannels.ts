@@ -1,6 +1,6 @@
 /** Combines an instance's channel sender, channel receiver, parking and fragment intake for its host. */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { FragmentIntake, type FragmentCounters } from "../coordination/fragmentIntake.ts";
+import { FragmentIntake, type FragmentCounters, type FragmentIntakeOptions } from "../coordination/fragmentIntake.ts";
 import type { PartitionGate } from "../coordination/partitionGate.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
@@ -32,7 +32,7 @@ export interface ChannelCounters extends FragmentCounters {
   stoppedDropped: number;
 }
 
-export interface HostChannelsOptions {
+export interface HostChannelsOptions extends Pick<FragmentIntakeOptions, "replies"> {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
   readonly counters: ChannelCounters;

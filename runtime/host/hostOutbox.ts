@@ -133,8 +133,17 @@ export class HostOutbox implements Outbox {
   }
 
   reply(request: Request, outcome: Outcome): void {
-    const reply = replyTo(request, this.#instance.node, outcome);
+    const reply = this.shareOfReply(request, outcome);
     if (reply !== undefined) this.#messages?.push(reply);
+  }
+
+  /** Returns the reply, this partition's fragment of it, or undefined if this instance sends nothing. */
+  shareOfReply(request: Request, outcome: Outcome): Outgoing | undefined {
+    // Encoding may throw, so it runs even if another partition replies.
+    const reply = replyTo(request, this.#instance.node, outcome);
+    const sending = this.#host.coordination?.replyingOf?.("error" in outcome);
+    if (reply === undefined || sending?.leaves === false) return undefined;
+    return sending?.fragment === undefined ? reply : { ...reply, fragment: sending.fragment };
   }
 
   /** Sends a message of the coordination protocol. */

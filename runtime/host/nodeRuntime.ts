@@ -55,7 +55,7 @@ export class NodeRuntime implements Backlog {
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
   /** Takes the requests and replies for a client that handles them itself. */
-  onAsk: ((delivery: Delivery) => void) | undefined;
+  onAsk: ((message: Incoming) => void) | undefined;
   #incarnation = 0;
   #recovers: boolean | undefined;
   #problems = 0;
@@ -243,7 +243,8 @@ export class NodeRuntime implements Backlog {
     const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
     const { from, stamp } = delivery;
-    if (delivery.ask !== undefined && this.onAsk !== undefined) return this.onAsk(delivery);
+    if (delivery.ask !== undefined && this.onAsk !== undefined)
+      return (host.channels?.accept(delivery) ?? [delivery]).forEach(this.onAsk);
     const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
     if (isUntrusted && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);

@@ -75,8 +75,8 @@ export type InternalChannel = "repeatable" | "ordered" | "acknowledged";
 export type Bound = number | bigint | string | readonly Bound[];
 
 /**
- * Describes the sends of a replicated activation, by `Role.handler`. Only the first partition sends an unlisted
- * message.
+ * Describes the sends of a replicated activation, by `Role.handler`, and its reply, as `reply`. Only the first partition
+ * sends an unlisted message.
  */
 export interface ReplicatedRoute {
   readonly sends?: { readonly [message: string]: ReplicatedSend };
@@ -91,7 +91,7 @@ export type ReplicatedSend =
   | { readonly sealed: readonly SealedColumn[] };
 
 /**
- * A column to merge. Lists are concatenated; maps, sets and records are united. `order` sorts the elements or `[key,
+ * A column to merge. Lists are concatenated; maps, sets and records are united; counts are added. `order` sorts the elements or `[key,
  * value]` pairs.
  */
 export interface SealedColumn {

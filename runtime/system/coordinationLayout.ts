@@ -91,9 +91,18 @@ export function coordinationHandlers(
 
 /** Finds the replicated handlers, in any role, that send fragments to a handler, and the columns to merge for each. */
 export function sealedColumns(table: RoutingTable, role: string, handler: string): SealedColumns | undefined {
+  return sealedSends(table, `${role}.${handler}`);
+}
+
+/** Finds the replicated handlers that reply in fragments, and the columns to merge for each. */
+export function sealedReplies(table: RoutingTable): SealedColumns | undefined {
+  return sealedSends(table, "reply");
+}
+
+function sealedSends(table: RoutingTable, name: string): SealedColumns | undefined {
   const found = Object.entries(table.roles).flatMap(([sender, { handlers, timers }]) =>
     Object.entries({ ...timers, ...handlers }).flatMap(([by, { replicated }]) => {
-      const send = replicated?.sends?.[`${role}.${handler}`];
+      const send = replicated?.sends?.[name];
       return typeof send === "object" ? [[`${sender}.${by}`, send.sealed] as const] : [];
     }),
   );

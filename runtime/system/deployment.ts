@@ -396,7 +396,6 @@ function deployHandlers(
     const shapes = new MessageShapes();
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const ask = internal ? undefined : deployAsk(role, message, triggers.get(message), schema);
-    if (ask !== undefined && replicated !== undefined) fail(`${role}.${name} replies, and cannot be replicated.`);
     return {
       name,
       message,

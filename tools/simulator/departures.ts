@@ -141,11 +141,12 @@ export class Departures {
 function columnsOf(
   { table }: Deployment,
   { role }: DeployedInstance,
-  { destination, handler, fragment }: Outgoing,
+  { destination, handler, fragment, ask }: Outgoing,
 ): readonly SealedColumn[] {
   const routes = table.roles[role];
   const by = fragment?.by ?? "";
   const { replicated } = routes?.handlers[by] ?? routes?.timers[by] ?? {};
-  const send = replicated?.sends?.[`${destination.role}.${messageOf(table, destination.role, handler)}`];
+  const name = ask === undefined ? `${destination.role}.${messageOf(table, destination.role, handler)}` : "reply";
+  const send = replicated?.sends?.[name];
   return typeof send === "object" ? send.sealed : [];
 }

@@ -63,11 +63,20 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     const unseen = { why: "a handler whose body is not part of the program", span: handler.nameSpan };
     return { ...base, accesses: [], uses: [...fields], opaque: [...role.opaque, unseen] };
   }
-  const reads = [...body.reads, ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads)];
   const writes = body.effects.flatMap((effect) => {
     const write = writeOf(effect);
     return write === undefined ? [] : [{ ...write, span: effect.span }];
   });
+  // A replacement of a collection conflicts with every access to its entries, so fetching the collection adds no conflict.
+  const isImplied = ({ onlyLocates, cell: { field } }: Access): boolean => {
+    const is = onlyLocates && findStateField(role, field)?.is;
+    const isCollection = is?.kind === "state" && (is.shape.kind === "map" || is.shape.kind === "set");
+    return isCollection && [...body.reads, ...writes].some(({ cell }) => cell.field === field && cell.keys.length > 0);
+  };
+  const reads = [
+    ...body.reads.filter((read) => !isImplied(read)),
+    ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads),
+  ];
   const accesses = [
     ...distinct(reads).map(({ cell, span }) => ({ handler: handler.name, cell, write: undefined, span })),
     ...[...writes, ...firings(role, handler)].map(({ cell, operation, span }) => ({

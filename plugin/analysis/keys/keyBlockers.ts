@@ -180,15 +180,7 @@ export function keylessBlocker(
     ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isColumn(key)),
   );
   if (keyed === undefined) return { kind: "keyless", access };
-  // Once a handler replaces a collection, every access by key also reads the field itself, so the replacement is to blame.
-  const isLookUp = access.write === undefined && access.cell.aspect === "value";
-  const cause = elsewhere.find((one) => isLookUp && one.cell.field === access.cell.field && isReplacement(one));
-  return { kind: "whole", access: cause ?? access, keyed };
-}
-
-/** Tests whether an access assigns the field itself. */
-export function isReplacement({ cell, write }: StateAccess): boolean {
-  return write === "set" && cell.keys.length === 0;
+  return { kind: "whole", access, keyed };
 }
 
 /** Returns the blocker for a handler that uses several entries of a field, which no additional column could route. */

@@ -6,6 +6,7 @@ import {
   dependsOnAnything,
   sameTerm,
   subterms,
+  termsWithin,
   writtenKey,
   type Cell,
   type Term,
@@ -18,9 +19,17 @@ export interface PartitionedState {
   readonly fields: ReadonlySet<string>;
 }
 
-/** Tests whether a value depends on a partitioned entry, or on the number of entries. */
-export function dependsOnPartitioned(term: Term, { fields }: PartitionedState): boolean {
-  return dependsOnAnything(term) || cellsRead(term).some(({ field }) => fields.has(field));
+/**
+ * Tests whether a value may depend on a partitioned entry, or on the number of entries.
+ *
+ * @param isKnown Selects the inputs that do not count as unknown values.
+ */
+export function dependsOnPartitioned(term: Term, { fields }: PartitionedState, isKnown = isWallClock): boolean {
+  const isUnknown = (one: Term): boolean => one.kind === "opaque" && one.inputs === undefined && !isKnown(one.input);
+  return (
+    (dependsOnAnything(term) && termsWithin(term).some(isUnknown)) ||
+    cellsRead(term).some(({ field }) => fields.has(field))
+  );
 }
 
 /** The coordinator reads the time of day for all partitions. The origin of `performance.now()` differs between processes. */
@@ -44,11 +53,20 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
 export function identifyingColumns(role: Role, field: string): readonly string[] {
   const shape = shapeOf(role, field);
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
-  return Object.keys(shape.value.fields).filter((column) => isIdentifying(role, field, column));
+  return Object.entries(shape.value.fields).flatMap(([column, part]) =>
+    isIdentifying(role, field, column, part.kind === "scalar" && part.optional !== true) ? [column] : [],
+  );
 }
 
 /** Tests whether every value that a handler stores in a field has its key in `column`, and no handler changes that. */
-function isIdentifying(role: Role, field: string, column: string): boolean {
+function isIdentifying(role: Role, field: string, column: string, isAlwaysPresent: boolean): boolean {
+  // By induction over the writes, the column of an existing entry is that entry's key.
+  const resolve = (term: Term): Term => {
+    if (!isAlwaysPresent || term.kind !== "read" || term.cell.field !== field || term.cell.aspect !== "value")
+      return term;
+    const [key, name, deeper] = term.cell.keys;
+    return key !== undefined && name !== undefined && deeper === undefined && writtenKey(name) === column ? key : term;
+  };
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
   return effects.every((effect) => {
     if (effect.kind !== "write" || effect.cell.field !== field) return true;
@@ -57,8 +75,16 @@ function isIdentifying(role: Role, field: string, column: string): boolean {
     // A deletion has no value and stores nothing.
     if (effect.value === undefined) return true;
     const written = columnOf(effect.value, column);
-    return key === undefined ? isEmpty(effect.value) : written !== undefined && sameTerm(key, written);
+    if (key === undefined) return isEmpty(effect.value);
+    return written !== undefined && (isSameDraw(key, written) || sameTerm(key, resolve(written)));
   });
+}
+
+/** Tests whether two terms are one function of the same evaluation of an input. */
+function isSameDraw(a: Term, b: Term): boolean {
+  return (
+    a === b && termsWithin(a).every((one) => (one.kind === "opaque" ? one.input !== undefined : one.kind !== "read"))
+  );
 }
 
 /** Recognises an empty collection, such as `new Map()` or `{}`. */

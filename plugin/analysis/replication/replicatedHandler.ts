@@ -4,7 +4,7 @@
  */
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
-import { exactly, type Exact, type Inexact } from "../../model/exact.ts";
+import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
 import { type Handler, memberOfField } from "../../model/protocol.ts";
@@ -19,6 +19,7 @@ import {
 } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
+import { checkReply, type ReplyProblem } from "./replies.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
@@ -30,6 +31,9 @@ export interface ReplicationBlocker {
 }
 
 export type ReplicationProblem =
+  | ReplyProblem
+  /** An `async` handler may throw or set a timer, and the runtime can undo either only before the first `await`. */
+  | { readonly kind: "async" }
   /** The handler accesses a single entry by key, although `write` requires it to run on all partitions. */
   | { readonly kind: "keyed"; readonly access: StateAccess; readonly write: StateAccess | undefined }
   /** A write to a replica depends on partitioned state. */
@@ -86,7 +90,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     sealed: [],
     blockers: [...blockers, { handler: name, span, reason: { kind: "opaque", why } }],
   });
-  const exact = exactly(handler);
+  const exact = sequentially(handler);
   if ("why" in exact) return refuse(exact);
   const hidden = findHiddenWrite(handler, state);
   if (hidden !== undefined) return refuse(hidden);
@@ -147,7 +151,14 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const sends = sent
     .filter(({ as }) => as.kind !== "once")
     .flatMap(({ effect, as }) => messagesOf(effect).map((message) => [message, as] as const));
-  return { sends: Object.fromEntries(sends), sealed, blockers };
+  const { isAsync = false, reply } = body.sequence ?? {};
+  const answer = reply && checkReply(body, reply, state);
+  if (answer !== undefined && "reason" in answer) blockers.push(found(answer.span, answer.reason));
+  else if (answer?.kind === "sealed") sends.push(["reply", answer]);
+  const [undone] = isAsync ? [...body.throws, ...body.effects.filter(({ kind }) => kind === "timer")] : [];
+  if (undone !== undefined) blockers.push(found(undone.span, { kind: "async" }));
+  // The checks of a request overlap, so that one cause may fail several.
+  return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
 }
 
 /** Returns `Role.message` for each possible role of the receiver. */
@@ -168,7 +179,9 @@ function keyedAccess(
 /** Tests whether a cell is a single partitioned entry whose key does not come from partitioned state. */
 export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean {
   const [key] = keys;
-  return state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state);
+  return (
+    state.fields.has(field) && key !== undefined && !dependsOnPartitioned(key, state, (input) => input !== undefined)
+  );
 }
 
 function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationProblem | undefined {
@@ -266,7 +279,7 @@ function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: Partit
       const onTheWay = keys.slice(cell.keys.length, -1);
       const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
       if (!isAbove || value === undefined) return false;
-      const isSummary = "why" in exactly(handler);
+      const isSummary = "why" in sequentially(handler);
       // The dependences of a summary's opaque terms are unreliable.
       return (
         mayAliasPayload(value, onTheWay) || (isSummary && termsWithin(value).some(({ kind }) => kind === "opaque"))

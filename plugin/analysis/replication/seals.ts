@@ -148,7 +148,11 @@ function orderOf(
  * Takes the order from a seal unless the message holds the values that the sort compared. Two reads of one cell agree only if no write
  * lies between them. An entry that is listed by reference is read again by the send, and shows the changes inside it.
  */
-export function withCurrentOrder({ effects, reads }: HandlerBody, send: SendEffect, seal: Seal): Seal {
+export function withCurrentOrder(
+  { effects, reads }: HandlerBody,
+  send: Pick<SendEffect, "id" | "span" | "reads" | "iterations">,
+  seal: Seal,
+): Seal {
   const { sortedBy = [], column, term } = seal;
   const listed = cellsRead(term).map((cell) => reads.find((read) => read.cell === cell) ?? { cell, span: send.span });
   const isBetween = ({ id, cell: { field } }: WriteEffect, accesses: readonly Access[]): boolean => {

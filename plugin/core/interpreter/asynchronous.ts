@@ -1,10 +1,12 @@
-/** Calls of `async` functions and of resolvers. */
+/** Calls of `async` functions and of resolvers, and the replies to requests. */
 import type { Callee, HeapObject } from "../domain/heap.ts";
-import type { Closure, Data, Value } from "../domain/values.ts";
+import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
 import { awaitValue, changeCell, CONTINUATION, promise, settle, suspend } from "../operations/continuations.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
+import { load } from "../operations/properties.ts";
+import { encoded } from "../operations/rivenCalls.ts";
 import { attempt } from "./attempt.ts";
 
 /**
@@ -19,8 +21,9 @@ export function callAsync(
   isAwaited: boolean,
   body: () => Value,
 ): Value {
-  run.inexact(CONTINUATION);
-  if (run.phase === "handler" && isAwaited) return body();
+  const isSequential = run.phase === "handler" && isAwaited;
+  run.inexact(CONTINUATION, run.span, isSequential ? "async" : undefined);
+  if (isSequential) return body();
   const callee = run.local("function", run.site("function", "async"));
   callee.object.closure = closure;
   if (run.phase !== "handler") {
@@ -64,4 +67,30 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
     (caught) => settle(run, target, caught, true),
   );
   for (const event of run.since(mark)) if (event.kind === "wait") event.until ??= run.effects;
+}
+
+/** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
+export function reply(run: Activation, result: Value): void {
+  const { span } = run;
+  run.inexact("the reply of an `@Ask` handler", span, "reply");
+  const settled = run.reachable ? awaitValue(run, result) : run.never;
+  const value = run.reachable ? encoded(run, settled) : run.undefined.term;
+  const mark = run.mark();
+  const errors = run.exits.splice(0);
+  for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
+    // The asker receives these properties of an error; see `describeError` in the runtime.
+    for (const name of ["name", "message", "code"]) {
+      [run.guard, run.reachable] = [guard, true];
+      load(run, error, run.constant(name));
+    }
+  }
+  run.exits.unshift(...errors);
+  const { events } = run;
+  // In a loop, a later statement runs before the exception of the next iteration.
+  const isInLoop = events.some((one) => one.kind === "throw" && one.guard.conjuncts.some(({ iteration }) => iteration));
+  const last = isInLoop ? Infinity : events.findLastIndex(({ kind }) => kind === "throw");
+  const rejectionReads = events.flatMap((one, i) =>
+    one.kind === "read" && (i < last || i >= mark.events) ? [one.access] : [],
+  );
+  run.reply = { value, span, rejectionReads };
 }

@@ -90,7 +90,9 @@ export function resultsOf(run: Activation, replies = false): Analysed {
   const untracked = untrackedWrites(run);
   const continues = events.find(({ kind }) => kind === "continues")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
+  const sequence = sequenceOf(run, accesses);
   return {
+    ...(sequence && { sequence }),
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(staleCheck && { staleCheck }),
@@ -104,6 +106,19 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     opaque: constructsOf(events, "opaque"),
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
+  };
+}
+
+function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, Access>): HandlerBody["sequence"] {
+  const isAsync = events.some((event) => event.kind === "inexact" && event.sequential === "async");
+  if (!isAsync && reply === undefined) return undefined;
+  return {
+    inexact: constructsOf(
+      events.filter((event) => !("sequential" in event)),
+      "inexact",
+    ),
+    isAsync,
+    reply: reply && { ...reply, reads: cellsRead(reply.value).flatMap((cell) => accesses.get(cell) ?? []) },
   };
 }
 

@@ -4,6 +4,7 @@ import {
   type Access,
   type Effect,
   type OpaqueConstruct,
+  type Reply,
   type ThrowSite,
   type ValueFacts,
 } from "../../model/effect.ts";
@@ -100,6 +101,9 @@ type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never
 /** An effect without the parts that are known only when the activation ends. */
 export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "iterations">;
 
+/** A construct that leaves the order of execution alone; see `HandlerBody.sequence`. */
+type Sequential = "async" | "await" | "reply";
+
 /** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
 export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | {
@@ -138,7 +142,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | { readonly kind: "continues"; readonly stored?: StoredFunction }
   /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
-  | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct }
+  | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct; readonly sequential?: Sequential }
   | {
       readonly kind: "assign";
       readonly binding: Binding;
@@ -284,6 +288,8 @@ export class Activation {
   /** The primitives that each column of the message may be, before a guard narrows them. */
   readonly columns = new Map<Term, number>();
   #probes = false;
+  /** The outcome of an `@Ask` handler. */
+  reply: Omit<Reply, "reads"> | undefined;
   #inexactAt = 0;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
@@ -422,9 +428,9 @@ export class Activation {
   }
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
-  inexact(why: string, span = this.span): void {
+  inexact(why: string, span = this.span, sequential?: Sequential): void {
     if (!this.isKnownInexact) this.#inexactAt = this.events.length;
-    this.record({ kind: "inexact", construct: { why, span } });
+    this.record({ kind: "inexact", construct: { why, span }, ...(sequential && { sequential }) });
   }
 
   /** If true, the activation is inexact, and a search of its events for further precision is wasted. */

@@ -5,8 +5,9 @@
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
+import { assume, beyond, conjunct, termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
+import { NUMBER, primitive } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Activation, Event, Exit, Mark } from "./activation.ts";
 import { conjunction, withGuard } from "./branches.ts";
@@ -171,7 +172,13 @@ function finish(
 
   for (const event of run.since(start).toReversed())
     if (event.kind === "assign" && event.binding.born < start.born) event.binding.value = event.before;
+  const isComplete =
+    loop.over !== undefined &&
+    exits.length === 0 &&
+    events.every((event) => event.kind !== "inexact" || event.sequential !== undefined);
+  const counts = isComplete ? countsOf(run, start, pass, events) : [];
   carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
+  for (const [binding, count] of counts) run.assign(binding, count, false);
 
   run.reachable = true;
   exits.forEach((exit, i) => {
@@ -193,6 +200,49 @@ function finish(
     run.assume(test, true, exit.span);
   });
   if (loop.over === undefined && exits.length === 0) run.fail("this loop never ends");
+}
+
+/**
+ * Describes each variable that starts at 0, and that a loop without exits changes only by one `count++`. Its value is the length of the list
+ * that a `push` in place of that statement would build.
+ */
+function countsOf(
+  run: Activation,
+  start: Mark,
+  { iteration, pending }: Pass,
+  events: readonly Event[],
+): readonly (readonly [Binding, Value])[] {
+  const { terms } = run;
+  const assignments = run.since(start).filter((event) => event.kind === "assign");
+  const [zero, one] = [terms.literal(0), terms.literal(1)];
+  return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
+    if (
+      run.phase !== "handler" ||
+      binding.born >= start.born ||
+      binding.value?.kind !== "data" ||
+      binding.value.term !== zero
+    )
+      return [];
+    const [widening, step, other] = assignments.filter((event) => event.binding === binding);
+    if (
+      widening?.value.kind !== "data" ||
+      step?.value.kind !== "data" ||
+      other !== undefined ||
+      events.includes(widening)
+    )
+      return [];
+    const conjuncts = beyond(terms, step.guard, start.guard);
+    const isPlain = conjuncts.every(
+      (test) =>
+        (test.iteration ?? iteration) === iteration &&
+        !termsWithin(test.term).some((part) => pending.includes(part as Pending)),
+    );
+    if (!isPlain || step.value.term !== terms.pure("+", [widening.value.term, one])) return [];
+    const list = terms.pure("array", [
+      terms.pure("when", [one, ...conjuncts.map((test) => termOfConjunct(terms, test))]),
+    ]);
+    return [[binding, run.data(terms.pure(".length", [list]), primitive(NUMBER))] as const];
+  });
 }
 
 /** Lists the terms on which a change to a variable or a local object depends. */

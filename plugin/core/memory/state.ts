@@ -43,7 +43,14 @@ export function placeAt(run: Activation, path: readonly Term[]): Place {
 }
 
 /** Records a read of a cell, and returns its term. */
-export function readCell(run: Activation, cell: Cell, type: Type, span = run.span, after = run.effects): Term {
+export function readCell(
+  run: Activation,
+  cell: Cell,
+  type: Type,
+  span = run.span,
+  after = run.effects,
+  onlyLocates = false,
+): Term {
   const isValue = cell.aspect === "value";
   const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
   const guardedBy = [...run.guardedBy, ...guardedLoops(run.scope)];
@@ -51,7 +58,14 @@ export function readCell(run: Activation, cell: Cell, type: Type, span = run.spa
   run.record(
     {
       kind: "read",
-      access: { cell, span, after, ...iterationsOf(run.scope), ...(guardedBy.length > 0 && { guardedBy }) },
+      access: {
+        cell,
+        span,
+        after,
+        ...(onlyLocates && { onlyLocates }),
+        ...iterationsOf(run.scope),
+        ...(guardedBy.length > 0 && { guardedBy }),
+      },
       term,
       scope: run.scope,
     },
@@ -133,10 +147,11 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     mutable.length === 0 &&
     type.bits === 0 &&
     path.every(({ kind }) => kind === "literal");
+  const onlyLocates = isField && aspect === "value" && deep !== true && type.bits === 0;
   const term =
     isFixed && name !== undefined && container.objects.every(({ origin }) => origin === "constructor")
       ? run.terms.read(cell, undefined, true)
-      : readCell(run, cell, type, span, detached);
+      : readCell(run, cell, type, span, detached, onlyLocates);
   const isKnown =
     aspect === "value" &&
     (result.bits & NULLISH) !== 0 &&

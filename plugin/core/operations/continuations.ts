@@ -34,7 +34,7 @@ export function suspend(run: Activation): void {
 
 /** Implements `await`. */
 export function awaitValue(run: Activation, value: Value): Value {
-  run.inexact(CONTINUATION);
+  run.inexact(CONTINUATION, run.span, "await");
   return dispatch(run, value, (one) => {
     const kind = kindOf(one);
     const [first] = one.kind === "data" ? one.objects : [];
@@ -47,6 +47,7 @@ export function awaitValue(run: Activation, value: Value): Value {
 }
 
 function outcomeOf(run: Activation, one: Data): Value {
+  run.inexact(CONTINUATION);
   query(run, one, { aspect: "value", type: one, pure: (term) => term });
   losePlaces(run, one);
   const isQueued = one.place !== undefined || one.objects.some((object) => heldByRole(run, object));

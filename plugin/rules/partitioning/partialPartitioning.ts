@@ -4,7 +4,7 @@
  *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
- * - Every replicated handler is exact (model/exact.ts). A keyed handler may be a summary, such as a request or a handler
+ * - Every replicated handler is exact, apart from its reply and `async` code that waits for no promise (model/exact.ts). A keyed handler may be a summary, such as a handler
  *   with continuations, but no handler writes through an alias to an object that a replicated handler can reach.
  * - The only input of a replicated handler is the time of day.
  * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
@@ -55,6 +55,11 @@
  * continuation is a keyed activation of its own (coHashing.ts). A frozen partition holds timers and replies like messages, so
  * a continuation too runs before the vote or after the commit, and reads the replica as of its τ. An exact handler neither
  * creates nor resumes a continuation.
+ *
+ * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent of K, and otherwise
+ * it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's rejection is the original's. The
+ * coordinator does not log the reply address, so a repeated round does not answer, which is an omission. An `async` handler that waits for no
+ * promise ends within its activation. It neither throws nor sets a timer, so it does not matter where its synchronous start ends.
  *
  * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also when
  * the round is repeated after a crash, so it acts as a column of the message.
@@ -236,8 +241,7 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
       sealed.length > 0 ||
       (handler.trigger.kind === "every" && blockers.some(({ reason }) => reason.kind === "input")) ||
       (handler.trigger.kind === "message" &&
-        // Every request is inexact, which says nothing about the author's intent.
-        (replicas.size > 0 || (!isRequest(handler) && blockers.some(({ reason }) => reason.kind === "opaque")))),
+        (replicas.size > 0 || isRequest(handler) || blockers.some(({ reason }) => reason.kind === "opaque"))),
   );
 }
 
@@ -338,6 +342,8 @@ function sendFact({ name }: Handler, message: string, send: ReplicatedSend): str
     case "each":
       return `In \`${name}\`, \`${message}\` is sent once per entry, so each partition sends it for its own entries.`;
     case "sealed": {
+      if (message === "reply")
+        return `\`${name}\` returns sorted lists or counts of entries. Each partition answers for its own entries, and the caller's runtime merges the answers.`;
       const columns = names(send.columns.map(({ path }) => path.join(".")));
       return `In \`${name}\`, \`${message}\` lists all entries in ${columns}. Each partition sends its own entries, and the receiver merges them into one message.`;
     }

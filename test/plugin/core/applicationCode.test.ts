@@ -458,7 +458,7 @@ describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
 });
 
 it.each([
-  ["RVN302", "all(): string[] { return [...this.counts.keys()].sort(); }"],
+  ["RVN335", "all(): string[] { return [...this.counts.keys()]; }"],
   ["RVN303", "both(m: { a: string; b: string }): boolean { return this.counts.has(m.a) && this.counts.has(m.b); }"],
 ])("blames the request that ignores the key (%s), and not the writers of its map", (code, method) => {
   const fields = `@Ask() ${method}

@@ -162,7 +162,7 @@ describe("the payloads of fragments", () => {
   it.each<[string, unknown, unknown]>([
     ["differ outside the sealed column", { id: 1, list: [] }, { id: 2, list: [] }],
     ["hold lists of different kinds", { id: 1, list: [] }, { id: 1, list: new Set() }],
-    ["hold no lists", { id: 1, list: 1 }, { id: 1, list: 2 }],
+    ["hold neither lists nor counts", { id: 1, list: "1" }, { id: 1, list: "2" }],
     ["hold a list on one partition only", { id: 1, list: [1] }, { id: 1 }],
   ])("are refused when they %s", (_, first, second) => {
     expect(() => merge([{ path: ["list"] }], first, second)).toThrow(/fragments of a message/);

@@ -1,15 +1,14 @@
 /** Refusals for state accesses that do not use the routing key. */
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
-import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
-import { isReplacement } from "../../../analysis/keys/keyBlockers.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
-import { isColumn, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";
+import { findHandler, findTimer } from "../../../model/protocol.ts";
 import { cellsRead, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
@@ -78,7 +77,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "keyless":
       return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(step, blocker.access);
     case "whole":
-      return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(step, blocker);
+      return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(blocker);
     case "drawn":
       return explainDrawn(blocker);
     case "recovery":
@@ -198,8 +197,12 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
   };
 }
 
-function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
+function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
   const { field } = access.cell;
+  const fix =
+    access.write === "set"
+      ? `change single entries instead of assigning \`${field}\``
+      : `access one entry of \`${field}\` by its key`;
   return {
     code: "RVN302",
     summary: `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
@@ -209,23 +212,8 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     scenario: [
       `each partition would hold only some entries of \`${field}\`. On partition 0, \`${access.handler}\` would miss the entries on partition 1.`,
     ],
-    help: `${fixForWhole(role, access)}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
   };
-}
-
-/** Returns the fix for a use of a whole collection. A request never runs on every partition, but a plain message can. */
-function fixForWhole(role: Role, access: StateAccess): string {
-  const [name, field] = [access.handler, access.cell.field];
-  if (isReplacement(access))
-    return `change single entries instead of assigning \`${field}\`; to empty a \`Map\`, call \`clear()\` in a synchronous \`@On\` or \`@Every\` handler`;
-  const handler = findHandler(role, name);
-  const byKey = `access one entry of \`${field}\` by its key`;
-  if (handler?.trigger.kind !== "message" || handler.trigger.replies !== true) return byKey;
-  const accesses = inferFootprint(role, handler).accesses.filter(({ cell }) => cell.field === field);
-  if (accesses.some(({ cell }) => cell.keys.some((key) => isColumn(key)))) return byKey;
-  return accesses.some(({ write }) => write !== undefined)
-    ? `an \`@Ask\` handler cannot run on every partition. If \`${name}\` clears \`${field}\` or treats each entry by itself, make it a synchronous \`@On\` or \`@Every\` handler that counts nothing. Otherwise ${byKey}`
-    : `answer \`${name}\` from an index in another role, or ${byKey}`;
 }
 
 function explainTwoKeys(

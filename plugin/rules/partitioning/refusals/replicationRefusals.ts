@@ -103,6 +103,63 @@ function explainReplication(
         help: `send the entries themselves, such as \`[...entries.values()]\`, and let ${names(effect.roles, "or")} compute the result.`,
       };
     }
+    case "reply-aggregates":
+      return {
+        code: "RVN332",
+        summary: `the reply of \`${handler}\` aggregates entries of all partitions`,
+        label: "the reply depends on these entries, but neither lists nor counts them",
+        scenario: [
+          everywhere,
+          "each partition would answer from its own entries, and Riven can merge only sorted lists and counts.",
+        ],
+        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
+      };
+    case "reply-order": {
+      const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");
+      return {
+        code: "RVN335",
+        summary: `the order of the entries that \`${handler}\` returns would change`,
+        label: blocker?.label ?? "the caller can observe the order of these entries",
+        scenario: [
+          everywhere,
+          "the original node lists entries in insertion order, which no partition knows for the entries of the others.",
+        ],
+        help: blocker?.help ?? sortByKey("the list"),
+      };
+    }
+    case "reply-size":
+      return {
+        code: "RVN337",
+        summary: `\`${handler}\` has an effect that a failed reply could not undo`,
+        label: "each partition would commit this before the replies are merged",
+        scenario: [
+          everywhere,
+          "if the whole reply exceeded the size limit, the original node would roll back, but the partitions would not.",
+        ],
+        help: `make \`${handler}\` return only counts and constants, and list the entries in a request that changes nothing.`,
+      };
+    case "rejection":
+      return {
+        code: "RVN337",
+        summary: `an error of \`${handler}\` may depend on the entries of one partition`,
+        label: "this read precedes code that may throw",
+        scenario: [
+          everywhere,
+          "the caller would receive the error of the first partition, which has seen only its own entries.",
+        ],
+        help: "check the request before reading the entries.",
+      };
+    case "async":
+      return {
+        code: "RVN337",
+        summary: `the partitions could not undo the \`async\` handler \`${handler}\` alike`,
+        label: "this may throw, or sets a timer",
+        scenario: [
+          everywhere,
+          "only the code before the first `await` can be undone, and the partitions may reach that point at different statements.",
+        ],
+        help: `remove \`async\` and \`await\` from \`${handler}\` and the functions that it calls, since it waits for nothing.`,
+      };
     case "sent-by-entries": {
       const { message } = reason.effect;
       return {
@@ -340,10 +397,12 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
     scenario: [
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
-    help:
-      sortBlocker?.help ??
-      `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`,
+    help: sortBlocker?.help ?? sortByKey(column),
   });
+}
+
+function sortByKey(column: string): string {
+  return `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`;
 }
 
 function describeSortBlocker(

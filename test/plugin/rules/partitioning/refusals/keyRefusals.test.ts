@@ -126,13 +126,13 @@ it.each(['by: "id", ', ""])("blames the handler that replaces a collection, and 
     `@Role() export class Node {
       private counts: Record<string, number> = {};
       @On() async add(m: { id: string }): Promise<void> { this.counts[m.id] = ((await this.counts[m.id]) ?? 0) + 1; }
-      @On() async copy(m: { a: string }): Promise<void> { this.counts[m.a] = (await this.counts[m.a]) ?? 0; }
-      @On() reset(): void { this.counts = {}; }
+      @On() async copy(m: { id: string }): Promise<void> { this.counts[m.id] = (await this.counts[m.id]) ?? 0; }
+      @On() reset(): void { this.counts = { a: 1 }; }
     }`,
     `plan(Node, { node: { ${by}into: 3 } })`,
   );
   expect(diagnostics[0]?.message).toContain("`reset` writes all of `counts`");
-  expect(diagnostics[0]?.help).toContain("call `clear()`");
+  expect(diagnostics[0]?.help).toContain("instead of assigning");
 });
 
 describe("a request that uses a whole collection", () => {
@@ -148,17 +148,13 @@ describe("a request that uses a whole collection", () => {
       'plan(Node, { node: { by: "id", into: 3 } })',
     ).diagnostics;
 
-  it.each([
-    ["clears `store`", "@Ask() all(): void { this.store.clear(); }", "@On() all(): void { this.store.clear(); }"],
-    ["treats each entry", `@Ask() all(): void { ${SWEEP} }`, `@Every(9) all(): void { ${SWEEP} }`],
-  ])("is accepted after the help for one that %s", (help, request, fixed) => {
-    expect(apply(request)).toMatchObject([{ code: "RVN302", help: expect.stringContaining(help) as string }]);
-    expect(apply(fixed)).toEqual([]);
+  it.each(["this.store.clear();", SWEEP])("is accepted if it runs %s", (code) => {
+    expect(apply(`@Ask() all(): void { ${code} }`)).toEqual([]);
   });
 
-  it("is told to use an index if it only reads", () => {
+  it("is told to return the entries if it aggregates them", () => {
     const [refusal] = apply("@Ask() any(): boolean { return [...this.store.values()].includes(1); }");
-    expect(refusal?.help).toContain("an index in another role");
+    expect(refusal?.help).toContain("return the matching entries");
   });
 
   it("is not told to run everywhere if it also uses one key", () => {

@@ -1,0 +1,231 @@
+/** Requests that concern all keys of a partitioned service. Each row adds handlers to one service. */
+import { join } from "node:path";
+import { instances, system, type RewrittenSystem } from "riven/runtime";
+import { LocalCluster } from "../runtime/process/localCluster.ts";
+import {
+  checkFixture,
+  findMismatches,
+  openFixture,
+  removeScratchFolder,
+  writeToScratchFolder,
+} from "../support/fixtures.ts";
+import { verifyGenerated } from "../support/generatedClients.ts";
+
+afterAll(removeScratchFolder);
+
+const BY_ID = "sort((a, b) => (a.id < b.id ? -1 : 1))";
+const ALL = "[...this.rooms.values()]";
+
+interface Extras {
+  readonly durable?: true;
+  readonly classes?: string;
+}
+
+function service(name: string, members: string, { durable, classes = "" }: Extras = {}) {
+  const files = {
+    "protocol.ts": `import { Ask, Durable, On, peer, Role } from "riven";
+interface Room { id: string; seats: number }
+@Role({ external: true }) export abstract class Client {}
+${classes}
+@Role() export class Rooms {
+  ${durable ? "@Durable()" : ""} private rooms = new Map<string, Room>();
+  @Ask() put(m: Room): void { this.rooms.set(m.id, { id: m.id, seats: m.seats }); }
+  @Ask() get(m: { id: string }): Room | undefined { return this.rooms.get(m.id); }
+  ${members}
+}`,
+    "riven.plan.ts": `import { plan } from "riven";
+import { Rooms } from "./protocol.ts";
+export default [plan(Rooms, { main: { by: "id", into: 3 } })];`,
+  };
+  return { name: name.replaceAll(/\W+/g, "-"), files };
+}
+
+const PRUNE = `@Ask() prune(m: { least: number }): { removed: number } {
+  const before = this.rooms.size;
+  for (const [id, room] of this.rooms) if (room.seats < m.least) this.rooms.delete(id);
+  return { removed: before - this.rooms.size };
+}`;
+const LIST = `@Ask() list(): Room[] { return ${ALL}.${BY_ID}; }`;
+
+const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extras])[] = [
+  ["clears", "@Ask() reset(): void { this.rooms.clear(); }"],
+  ["replaces the map", `@Ask() reset(): string { this.rooms = new Map(); return "OK"; }`],
+  ["replaces a durable map", "@Ask() reset(): void { this.rooms = new Map(); }" + LIST, { durable: true }],
+  [
+    "replaces a record",
+    `private names: Record<string, string> = {};
+    @Ask() name(m: { id: string; name: string }): string | undefined { const old = this.names[m.id]; this.names[m.id] = m.name; return old; }
+    @Ask() reset(): number { const count = Object.keys(this.names).length; this.names = {}; return count; }`,
+  ],
+  ["counts", "@Ask() count(): number { return this.rooms.size; }"],
+  [
+    "counts matches",
+    `@Ask() count(m: { least: number }): number { return ${ALL}.filter((r) => r.seats > m.least).length; }`,
+  ],
+  ["lists keys", "@Ask() ids(): string[] { return Array.from(this.rooms.keys()).sort(); }"],
+  ["prunes and lists", PRUNE + LIST],
+  ["prunes and lists durable entries", PRUNE + LIST, { durable: true }],
+  [
+    "counts in a loop",
+    `@Ask() prune(m: { least: number }): number {
+      let removed = 0;
+      for (const [id, room] of this.rooms) if (room.seats < m.least) { this.rooms.delete(id); removed++; }
+      return removed;
+    }`,
+  ],
+  [
+    "rejects or searches",
+    `@Ask() search(m: { least: number; valid: boolean }): { found: Room[]; total: number; least: number } {
+      if (!m.valid) throw new RangeError("invalid " + String(m.least));
+      const found = ${ALL}.filter((room) => room.seats >= m.least).${BY_ID};
+      return { found, total: found.length, least: m.least };
+    }`,
+  ],
+  [
+    "awaits its own code",
+    `@Ask() async reset(): Promise<number> { const size = await this.size(); this.rooms.clear(); return size; }
+    private async size(): Promise<number> { return this.rooms.size; }`,
+  ],
+  [
+    "changes a setting",
+    `private limit = 1;
+    @Ask() setLimit(m: { limit: number }): number { const old = this.limit; this.limit = m.limit; return old; }
+    @Ask() fits(m: { id: string }): boolean { return (this.rooms.get(m.id)?.seats ?? 0) < this.limit; }`,
+  ],
+  [
+    "lists entries that timers delete",
+    `${LIST} @Ask() expire(m: { id: string }): void { setTimeout(() => this.rooms.delete(m.id), 10); }`,
+  ],
+  [
+    "describes instances",
+    `private readonly games = new Map<string, Game>();
+    @Ask() open(m: { id: string }): void { this.games.set(m.id, new Game(m.id)); }
+    @Ask() join(m: { id: string; player: string }): void { this.games.get(m.id)?.players.push(m.player); }
+    @Ask() list(): Room[] { return [...this.games.values()].map((game) => game.describe()).${BY_ID}; }`,
+    {
+      classes: `class Game {
+        readonly players: string[] = [];
+        constructor(readonly id: string) {}
+        describe(): Room { return { id: this.id, seats: this.players.length }; }
+      }`,
+    },
+  ],
+  [
+    "lists entries that are updated by copying",
+    `${LIST} @Ask() resize(m: Room): void {
+      const room = this.rooms.get(m.id);
+      if (room) this.rooms.set(m.id, { ...room, seats: m.seats });
+    }`,
+  ],
+  [
+    "lists entries under random ids",
+    `${LIST} @Ask() create(m: { seats: number }): string {
+      const room = { id: crypto.randomUUID(), seats: m.seats };
+      this.rooms.set(room.id, room);
+      return room.id;
+    }`,
+  ],
+  [
+    "answers another role",
+    LIST,
+    {
+      classes: `@Role() export class Lobby {
+        private readonly rooms = peer(() => Rooms);
+        @Ask() async first(): Promise<Room | undefined> { return (await this.rooms.list())[0]; }
+      }`,
+    },
+  ],
+];
+
+it.each(ACCEPTED.map(([name, members, extras]) => [name, service(name, members, extras)] as const))(
+  "partitions a service whose request %s",
+  async (_, fixture) => {
+    const checked = checkFixture(fixture);
+    expect(checked.errors.map(({ message, label }) => `${message}: ${String(label)}`)).toEqual([]);
+    // Replicating a collection would be safe too, but useless.
+    expect(checked.files.map(({ text }) => text).join()).toMatch(/replicates: \[("limit")?\]/);
+    const { counterexample, runs } = await verifyGenerated(fixture, checked, 700);
+    expect(counterexample).toBeUndefined();
+    expect(runs).toBeGreaterThan(0);
+  },
+);
+
+it.each([
+  ["lists in insertion order", `list(): Room[] { return ${ALL}; }`, "RVN335", "this.rooms"],
+  [
+    "counts distinct values",
+    `kinds(): number { return new Set(${ALL}.map((r) => r.seats)).size; }`,
+    "RVN332",
+    "this.rooms",
+  ],
+  ["adds a constant to a count", "next(): number { return this.rooms.size + 1; }", "RVN332", "this.rooms.size"],
+  ["returns a page", `page(): Room[] { return ${ALL}.${BY_ID}.slice(0, 1); }`, "RVN332", "this.rooms"],
+  ...[
+    ["counts from 1", "let n = 1; for (const _ of this.rooms) n++;"],
+    ["stops counting", "let n = 0; for (const _ of this.rooms) { n++; break; }"],
+    ["caps a count", "let n = 0; for (const _ of this.rooms) if (n < 1) n++;"],
+    ["counts pairs", "let n = 0; for (const _ of this.rooms) for (const __ of this.rooms) n++;"],
+  ].map(([name = "", code = ""]) => [name, `count(): number { ${code} return n; }`, "RVN332", "this.rooms"]),
+  ["tests for emptiness", "isEmpty(): boolean { return this.rooms.size === 0; }", "RVN332", "this.rooms.size"],
+  [
+    "puts a count into an error",
+    "reset(m: { force: boolean }): void { if (!m.force) throw new Error(String(this.rooms.size)); this.rooms.clear(); }",
+    "RVN337",
+    "this.rooms.size",
+  ],
+])("refuses a request that %s, and the verifier refutes it", async (name, member, code, at) => {
+  const fixture = service(name, `@Ask() ${member}`);
+  const check = openFixture(fixture);
+  expect(findMismatches(check(false), [{ code, at }])).toEqual([]);
+  expect((await verifyGenerated(fixture, check(true), 30_000)).counterexample).toBeDefined();
+});
+
+it.each([
+  [
+    "drains",
+    `drain(): string[] { const ids = [...this.rooms.keys()].sort(); this.rooms.clear(); return ids; }`,
+    "RVN337",
+    "this.rooms.clear()",
+  ],
+  [
+    "throws after an await",
+    `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,
+    "RVN337",
+    "throw",
+  ],
+  [
+    "waits for a timer",
+    "async reset(): Promise<void> { await new Promise((resolve) => setTimeout(resolve, 1)); this.rooms.clear(); }",
+    "RVN302",
+    "this.rooms.clear()",
+  ],
+])("refuses a request that %s", (name, member, code, at) => {
+  expect(findMismatches(checkFixture(service(name, `@Ask() ${member}`)), [{ code, at }])).toEqual([]);
+});
+
+it("gives an application one merged reply over TLS", async () => {
+  const fixture = service("cluster", PRUNE + LIST, { durable: true });
+  const folder = writeToScratchFolder(fixture, checkFixture(fixture));
+  const { Rooms, Client } = (await import(join(folder, "protocol.ts"))) as {
+    Rooms: new () => Record<"put" | "prune" | "list", (m: unknown) => unknown>;
+    Client: new () => object;
+  };
+  const { default: rewritten } = (await import(join(folder, "rewritten/index.ts"))) as { default: RewrittenSystem };
+  const cluster = await LocalCluster.plan({
+    system: system({ name: "rooms", roles: [instances(Rooms, ["rooms"])] }),
+    rewritten,
+  });
+  try {
+    await cluster.up();
+    const client = await cluster.connect(Client);
+    const ask = (handler: "put" | "prune" | "list", m?: unknown) =>
+      client.ask(Rooms, "rooms", handler, m, { deadline: 60_000 });
+    const rooms = "abcdefghij".split("").map((id, seats) => ({ id, seats }));
+    await Promise.all(rooms.toReversed().map((room) => ask("put", room)));
+    expect(await Promise.all([ask("list"), ask("list")])).toEqual([rooms, rooms]);
+    expect(await ask("prune", { least: 7 })).toEqual({ removed: 7 });
+    expect(await ask("list")).toEqual(rooms.slice(7));
+  } finally {
+    await cluster.close();
+  }
+});

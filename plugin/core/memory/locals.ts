@@ -168,7 +168,7 @@ export function lookup(
         }
         const isThere =
           type.bits & ABSENT
-            ? [conjunct(run.terms, run.terms.pure("in", [key.term, entry.source.term]), false, run.span)]
+            ? [conjunct(run.terms, run.terms.pure("Object.hasOwn", [entry.source.term, key.term]), false, run.span)]
             : [];
         add(copied(run, entry.source, key, present(type)), name === undefined ? undefined : true, isThere);
         break;

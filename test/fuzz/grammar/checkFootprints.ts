@@ -31,13 +31,15 @@ export function checkFootprints(
   const divided = role.fields.filter(({ name }) => role.fields.some((part) => part.name.startsWith(`${name}.`)));
   const isDivided = (value: unknown): boolean =>
     value === instance.role || divided.some(({ name }) => valueOf(name) === value);
+  const partsOf = (value: unknown): readonly unknown[] =>
+    value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(Object(value) as object);
   const refersToDivided = (value: unknown, depth = 2): boolean =>
-    isDivided(value) ||
-    (depth > 0 && Object.values(Object(value) as object).some((part) => refersToDivided(part, depth - 1)));
+    isDivided(value) || (depth > 0 && partsOf(value).some((part) => refersToDivided(part, depth - 1)));
   const configuration = role.fields
     .filter(({ name, is }) => is.kind === "configuration" && !refersToDivided(valueOf(name)))
     .map(({ name }) => name);
   const outcomes = new Map<string, string>();
+  let hasRunOpaque = false;
   for (const { message, text } of run) {
     instance.settle();
     const before = printFields();
@@ -50,6 +52,7 @@ export function checkFootprints(
     }
     const after = printFields();
     const body = findHandler(role, message.handler)?.body;
+    hasRunOpaque ||= body !== undefined && body.opaque.length > 0;
     if (body === undefined || body.opaque.length > 0) continue;
     const written = recorder.accesses
       .filter((access) => !isRead(access))
@@ -66,7 +69,9 @@ export function checkFootprints(
         ? (new Oracle(role, body, activation, count).check(step, accesses) ??
           checkDependences(body, activation, before, step, outcomes, count))
         : { kind: "changed configuration", details: `${changed} changes` };
-    if (fault !== undefined) return { ...fault, details: `${printMessage(message)}: ${fault.details}` };
+    // Opaque code stores values that the heap lacks. The rules already assume that its role may send anything.
+    if (hasRunOpaque && fault?.kind === "missing send") count("sends of values that opaque code has stored");
+    else if (fault !== undefined) return { ...fault, details: `${printMessage(message)}: ${fault.details}` };
   }
   return undefined;
 }

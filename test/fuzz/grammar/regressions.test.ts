@@ -14,6 +14,7 @@ const REGRESSIONS: Readonly<Record<string, string>> = {
   "the rest of a used iterator": "const y = m.numbers.values(); y.next(); void [[...y].length];",
   "an iterator that its own loop advances":
     "const y = m.numbers.values(), x: number[] = []; for (const z of y) { x.push(z); y.next(); } void [x.length];",
+  "an inherited member of a copied record": 'void [{ ...TABLE, ...this.rack.hats }.hasOwnProperty("a")];',
   "a negative index": "const x = [0]; x[m.n] = 1; void [x[-1]];",
   "the value with which a variable enters a loop":
     "let x = m.n; for (const y of m.numbers) x += y; from.reply({ site: 1, value: x });",

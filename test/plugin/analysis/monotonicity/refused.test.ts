@@ -298,7 +298,11 @@ const REFUSED: { readonly [name: string]: Case } = {
         `if (!this.isAny()) from.take({ id: m.id });`,
         "not-monotone in h: !this.isAny() / from.take({ id: m.id })",
       ],
-      ["counted in a loop", `let n = 0; for (const _ of this.s) n += 1; if (n < 3) from.take({ id: m.id });`],
+      [
+        "counted in a loop",
+        `let n = 0; for (const _ of this.s) n += 1; if (n < 3) from.take({ id: m.id });`,
+        "not-monotone in h: n < 3 / from.take({ id: m.id })",
+      ],
       [
         "recorded in a callback",
         `let is = false; this.s.forEach(() => { is = true; }); if (!is) from.take({ id: m.id });`,

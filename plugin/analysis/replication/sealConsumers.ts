@@ -16,10 +16,19 @@
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Access, Condition, Effect, ThrowSite } from "../../model/effect.ts";
+import type { Access, Condition, Effect, HandlerBody, ThrowSite } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, memoise, subterms, termsWithin, type Term, writtenKey, type Cell } from "../../model/term.ts";
+import {
+  cellsRead,
+  memoise,
+  sameTerm,
+  subterms,
+  termsWithin,
+  type Term,
+  writtenKey,
+  type Cell,
+} from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { isElementOf } from "./entryLists.ts";
@@ -121,6 +130,7 @@ function findOrderUse(
   if (thrown !== undefined) return thrown.span;
   const seen =
     checkIterations(iterations, written, order) ??
+    findIntermediateRead(body, iterations, order)?.span ??
     iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
   for (const { effect } of iterations) {
@@ -211,6 +221,45 @@ function checkIterations(iterations: readonly LoopEffect[], written: Written, or
     if (foreign !== undefined) return foreign.span;
   }
   return undefined;
+}
+
+/**
+ * Finds a read that shows how far a loop has come. Its value may leave the loop in a local collection, or hide in a fold over the
+ * source, so the place of the read decides, not its use. A loop may read a field that it writes in only two ways: under the key of
+ * the current element, or as the previous value of a join, which nothing else uses.
+ */
+function findIntermediateRead(
+  { reads, effects, throws }: HandlerBody,
+  iterations: readonly LoopEffect[],
+  order: Order,
+): Access | undefined {
+  const isUsedOnlyBy = (join: Effect, cell: Cell): boolean =>
+    ![...effects.filter((one) => one !== join).flatMap(termsOf), ...throws.flatMap((site) => causesOfThrow(site) ?? [])]
+      .flatMap(cellsRead)
+      .includes(cell);
+  const ownerOf = (cell: Cell): Term | undefined =>
+    isOwnCell(cell, order)
+      ? cell.keys.flatMap((key) => termsWithin(key)).find(({ kind }) => kind === "element")
+      : undefined;
+  const isJoined = (cell: Cell): boolean =>
+    iterations.some(
+      ({ effect }) =>
+        joinOf(effect) !== undefined &&
+        inferEffectFootprint(effect).writes?.field === cell.field &&
+        termsOf(effect).flatMap(cellsRead).includes(cell) &&
+        isUsedOnlyBy(effect, cell),
+    );
+  return reads.find(({ cell, iterations: around = [] }) =>
+    iterations.some(({ effect }) => {
+      const { writes } = inferEffectFootprint(effect);
+      if (writes?.field !== cell.field || effect.iterations?.some((loop) => around.includes(loop)) !== true)
+        return false;
+      const [reader, writer] = [cell, writes].map(ownerOf);
+      if (reader === undefined || writer === undefined) return !isJoined(cell);
+      // A derived list repeats a read under a new variable. Only a further loop around the read can supply another element.
+      return !sameTerm(reader, writer) && around.some((loop) => effect.iterations?.includes(loop) !== true);
+    }),
+  );
 }
 
 /** Tests whether a term uses an element of the source that another loop selected. */

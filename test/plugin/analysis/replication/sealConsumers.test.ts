@@ -542,3 +542,23 @@ describe("a receiver observes the merge order", () => {
     expect(orderSeen(body, KNOWN, column)).toBeDefined();
   });
 });
+
+describe("a read of a field that the enclosing loop writes", () => {
+  const [SET_OWN, RAISE] = ["this.known.set(row.key, 1);", "this.top = Math.max(this.top, row.value);"];
+
+  it.each([
+    [`if (!m.rows.some((one) => this.known.has(one.key))) ${SET_OWN}`, "this.known.has(one.key)"],
+    [
+      "this.known.set(row.key, 1 + Math.max(...m.rows.map((one) => this.known.get(one.key) ?? 0)));",
+      "this.known.get(one.key)",
+    ],
+    ["if (!this.seen.has(row.value)) keys.push(row.key); this.seen.add(row.value);", "this.seen.has(row.value)"],
+    ["if (this.seen.delete(row.value)) keys.push(row.key);", "this.seen.delete(row.value)"],
+    [`if (row.value > this.top) keys.push(row.key); ${RAISE}`, "this.top"],
+    ["const old = this.top; this.top = Math.max(old, row.value); if (row.value > old) keys.push(row.key);", "this.top"],
+    [`if (!this.known.has(row.key)) keys.push(row.key); ${SET_OWN} ${RAISE}`, undefined],
+  ])("in `%s` shows the order at %s", (step, at) => {
+    const body = `const keys: string[] = []; for (const row of m.rows) { ${step} } client.list({ keys: keys.sort() });`;
+    expect(orderSeen(body, KNOWN + SEEN + TOP)).toBe(at);
+  });
+});

@@ -14,9 +14,10 @@
 import type { Effect, WriteEffect } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { memoise, type Cell, type Term } from "../../model/term.ts";
+import { memoise, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { compoundOf } from "../dependencies/compoundKeys.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
+import { ignoresSignOfZero } from "../dependencies/signOfZero.ts";
 import { viewComponent, type ComponentView } from "../monotonicity/component.ts";
 import type { ClassifiedWrite } from "../monotonicity/joins.ts";
 import { bindKeys, isOfKey, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
@@ -158,10 +159,15 @@ function fromMark(
   const handler = withoutAssumptions(first.handler.handler);
   // A record converts its keys to strings, so keys of two types could name one entry and two marks.
   const type = primitiveOfTerm(handler, key);
+  // 0 and -0 name one entry, so they must also name one mark.
+  const parts = bindKeys(handler, [key]).map(({ term }) => term);
+  const ignoresSigns = (term: Term): boolean =>
+    parts.some((part) => sameTerm(part, term)) ||
+    parts.every((part) => primitiveOfTerm(handler, part) === "string" || ignoresSignOfZero(term, part));
   const isMark = (cell: Cell): boolean =>
     !moved.includes(cell.field) &&
     effects.every(({ guards }) => guards.some(({ formula }) => isSamePlace(absentCell(formula) ?? NOWHERE, cell))) &&
-    cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity])) &&
+    cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity]) && ignoresSigns(one)) &&
     staysPresent(component, cell) &&
     component.writes.some(
       ({ handler: view, effect }) =>

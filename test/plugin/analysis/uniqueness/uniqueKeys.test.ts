@@ -32,6 +32,9 @@ const REPEATING: Record<string, Case> = {
     "if (this.seen.has(m.id)) return; if (m.n > 0) this.seen.add(m.id); this.table.set(m.id, m.other);",
   ],
   "a mark on another column": ["if (this.seen.has(m.id)) return; this.seen.add(m.id); this.table.set(m.other, m.id);"],
+  "a mark that tells 0 from -0": [
+    "const k = `${1 / m.n}`; if (this.seen.has(k)) return; this.seen.add(k); this.table.set(m.n, m.id);",
+  ],
   "a mark that is cleared": [
     "if (this.seen.has(m.id)) return; this.seen.add(m.id); this.table.set(m.id, m.other);",
     "this.seen.clear();",

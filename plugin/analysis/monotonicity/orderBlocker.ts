@@ -30,7 +30,7 @@ export type OrderBlocker =
   | (Place & {
       readonly kind: "not-a-join";
       readonly cell: Cell;
-      readonly why: "overwrites" | "first-wins" | "appends" | "copies";
+      readonly why: "overwrites" | "first-wins" | "appends" | "copies" | "separate-assumptions";
       /** Another write to the cell, if there is one. */
       readonly other: Span | undefined;
       /** Set if the writes are marks that guard different effects, or if one of them guards no effect. */

@@ -20,6 +20,8 @@ export type GateBlocker = { readonly handler: string; readonly field: string; re
   | /** The effect also happens while the entry is absent. */ { readonly kind: "ungated" }
     /** The access is to another entry than the one that is known to have arrived, or to all entries. */
   | { readonly kind: "other-entry" }
+  /** The field may have entries that no forward has created, so no message can wait for one. */
+  | { readonly kind: "no-table" }
   /** The write may create an entry that parked messages wait for, without waking them. */
   | { readonly kind: "creates" }
 );
@@ -97,6 +99,8 @@ function findGate(
 ): Parking | Omit<GateBlocker, "handler"> {
   const effects = findHandler(role, name)?.body?.effects ?? [];
   const meaning = meaningOf(role);
+  const whole = accesses.find(({ cell }) => cell.keys.length === 0);
+  if (whole !== undefined) return blockerAt("other-entry", whole);
   const candidates = accesses.flatMap(({ cell: { field, keys } }) => {
     const [key] = keys;
     const kind = shapeAt(role, { field, keys: [] })?.kind;
@@ -110,7 +114,7 @@ function findGate(
     return [{ field, key, ungated: effects.filter((effect) => !isGated(effect)) }];
   });
   const [best] = candidates.toSorted((a, b) => a.ungated.length - b.ungated.length);
-  if (best === undefined) return blockerAt("other-entry", accesses[0] as StateAccess);
+  if (best === undefined) return blockerAt("no-table", accesses[0] as StateAccess);
   const { field, key, ungated } = best;
   return ungated[0] === undefined ? { field, key } : { kind: "ungated", field, span: ungated[0].span };
 }

@@ -152,6 +152,12 @@ function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span
       note: `\`${name}\` would miss that entry, although the original node already has it.`,
       help: `use only one entry of \`${field}\` in \`${name}\``,
     },
+    "no-table": {
+      summary: `\`${name}\` cannot wait for its entry`,
+      label: `\`${field}\` is not a \`Map\` or \`Set\` that starts empty`,
+      note: `\`${name}\` cannot be parked, because it may also find an initial or inherited entry, for which no forward arrives.`,
+      help: `keep the entries of \`${field}\` in a \`Map\` that starts empty`,
+    },
     creates: {
       summary: "a wake-up could be lost",
       label: `this may create an entry of \`${field}\``,

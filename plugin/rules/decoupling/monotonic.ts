@@ -81,10 +81,11 @@
 import { withUndeclaredProperties } from "../../analysis/dependencies/undeclaredProperties.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { inferOrderSensitivity } from "../../analysis/monotonicity/inferOrderSensitivity.ts";
+import type { OrderBlocker } from "../../analysis/monotonicity/orderBlocker.ts";
 import { findDivergence } from "../../analysis/reordering/findDivergence.ts";
 import { names } from "../../analysis/quote.ts";
 import type { Proof } from "../../model/component.ts";
-import { findHandler, type Handler } from "../../model/protocol.ts";
+import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
 import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
 import { wakesOf, resolveParking, uniqueKeysOf } from "./parking.ts";
@@ -131,7 +132,7 @@ export const monotonic: DecouplingRule = {
     );
     const parked = resolveParking(split, parks);
     const parkedInOrder = refuseParkedFifo(step, parked.parks);
-    const sensitive = [...blockers, ...parked.blockers];
+    const sensitive = [...blameSeparateAssumptions(receiver, forwarded, blockers), ...parked.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
     const divergence = purpose === "survey" ? undefined : findDivergence(receiver, { forwarded, parks });
@@ -152,6 +153,22 @@ export const monotonic: DecouplingRule = {
     };
   },
 };
+
+/** Rewords conflicts between writes if sharing the declarations of `@Determines` removes every blocker. */
+function blameSeparateAssumptions(
+  role: Role,
+  forwarded: readonly string[],
+  blockers: readonly OrderBlocker[],
+): readonly OrderBlocker[] {
+  const declaring = role.handlers.filter(({ determines = [] }) => determines.length > 0).map(({ name }) => name);
+  if (declaring.length < 2 || !blockers.some(({ kind }) => kind === "not-a-join")) return blockers;
+  const handlers = role.handlers.map((handler) => ({
+    ...handler,
+    determines: (handler.determines ?? []).map((one) => ({ ...one, handlers: declaring })),
+  }));
+  if (inferOrderSensitivity({ ...role, handlers }, { forwarded }).blockers.length > 0) return blockers;
+  return blockers.map((one) => (one.kind === "not-a-join" ? { ...one, why: "separate-assumptions" } : one));
+}
 
 function prove(step: DecouplingStep, split: Split, facts: readonly string[]): Proof {
   return {

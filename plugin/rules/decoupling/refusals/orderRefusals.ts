@@ -324,6 +324,13 @@ function describeWrite(
         note: `if the first message's forward is slow, a competing message wins in \`${component}\` although it loses on the original node.`,
         help: "pick the winner before the moved statement and forward the result",
       };
+    case "separate-assumptions":
+      return {
+        summary: "two handlers may disagree about a key",
+        label: "this relies on separate declarations of `@Determines`",
+        note: `each handler may receive another value for one key, and the order of arrival at \`${component}\` then decides between them.`,
+        help: "name the other handlers in `sharedWith` if their messages always agree",
+      };
     case "copies":
       return {
         summary: "a collection is replaced by a copy",

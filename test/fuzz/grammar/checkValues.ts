@@ -7,7 +7,8 @@ import { bitsOf, type Value } from "../../../plugin/core/domain/values.ts";
 import { observeResults } from "../../../plugin/core/interpreter/execute.ts";
 import { LIBRARY_FILE, type Constant, type Instruction } from "../../../plugin/core/ir/ir.ts";
 import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
-import { termSignature, type Term } from "../../../plugin/model/term.ts";
+import { loopOf } from "../../../plugin/model/comprehension.ts";
+import { termSignature, termsWithin, type Term } from "../../../plugin/model/term.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
 import { printGraph } from "../../support/printGraph.ts";
 import { evaluateTerm, UNKNOWN, type Activation } from "./evaluateTerm.ts";
@@ -73,6 +74,7 @@ export function checkValues(
     const valueOf = evaluator({ instance, message, isSteady });
     /** The value of each term that has been the only description of a result. */
     const named = new Map<Term, unknown>();
+    const ofIteration: Term[] = [];
     const executed = results
       .splice(0)
       .map(([instruction, actual]) => ({ key: keyOf(instruction), instruction, actual }));
@@ -80,6 +82,8 @@ export function checkValues(
     for (const { key } of executed) executions.set(key, (executions.get(key) ?? 0) + 1);
     for (const { key, instruction, actual } of executed) {
       if (key === undefined) continue;
+      // A repeated instruction may begin another iteration, in which the loop's variable has another value.
+      if (executions.get(key) !== 1) for (const term of ofIteration.splice(0)) named.delete(term);
       const listed = descriptions.get(key) ?? [];
       const fault = (kind: string): Fault => ({
         kind,
@@ -96,9 +100,17 @@ export function checkValues(
       if (named.has(only.term) && !Object.is(named.get(only.term), actual))
         return fault("equal terms with different values");
       named.set(only.term, actual);
+      if (hasLoopVariable(only.term)) ofIteration.push(only.term);
     }
   }
   return undefined;
+}
+
+/** Tests whether a term uses the variable of a loop that is not a comprehension inside the term. */
+function hasLoopVariable(term: Term): boolean {
+  const parts = termsWithin(term);
+  const bound = parts.flatMap((part) => loopOf(part) ?? []);
+  return parts.some((part) => part.kind === "element" && !bound.includes(part));
 }
 
 function evaluator(activation: Activation): (term: Term) => unknown {

@@ -24,6 +24,7 @@ import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
+import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk, replyType } from "../syntax/riven/asks.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
@@ -414,12 +415,5 @@ function emptyRegion(span: Span): Region {
 
 /** Lists the roles in `Ref<A | B>`. */
 export function rolesOf(type: Type): readonly string[] {
-  const argument = type.getAliasTypeArguments()[0];
-  const refs =
-    argument === undefined && type.isUnion()
-      ? type.getUnionTypes().flatMap((one) => one.getAliasTypeArguments())
-      : [argument];
-  return refs
-    .flatMap((one) => (one === undefined ? [] : one.isUnion() ? one.getUnionTypes() : [one]))
-    .flatMap((one) => one.getSymbol()?.getName() ?? []);
+  return targetTypes(type).flatMap((one) => one.getSymbol()?.getName() ?? []);
 }

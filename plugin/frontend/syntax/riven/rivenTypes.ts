@@ -2,12 +2,18 @@
 import type { Lattice } from "../../../model/protocol.ts";
 import { Node, type ClassDeclaration, type Symbol as MorphSymbol, type Type } from "ts-morph";
 
-/**
- * Tests whether a type is a `Ref`, or a union that contains one. It relies on the alias symbol, which TypeScript
- * preserves on every instantiation.
- */
+/** Returns the `R` of a `Ref<R>`. An author's alias replaces the name `Ref`, but not that of the `Messages<R>` inside it. */
+function targetOf(type: Type): Type | undefined {
+  const parts = type.getIntersectionTypes();
+  const named = isRivenType(type.getAliasSymbol(), "Ref")
+    ? type
+    : (parts.length === 2 ? parts : []).find((part) => isRivenType(part.getAliasSymbol(), "Messages"));
+  return named?.getAliasTypeArguments()[0];
+}
+
+/** Tests whether a type is a `Ref`, or a union that contains one. */
 export function isRef(type: Type): boolean {
-  if (isRivenType(type.getAliasSymbol(), "Ref")) return true;
+  if (targetOf(type) !== undefined) return true;
   if (type.isUnion()) return type.getUnionTypes().some(isRef);
   const constraint = type.isTypeParameter() ? type.getConstraint() : undefined;
   return constraint !== undefined && isRef(constraint);
@@ -15,7 +21,7 @@ export function isRef(type: Type): boolean {
 
 /** Tests whether every value of this type is a `Ref`. */
 export function isOnlyRef(type: Type): boolean {
-  if (isRivenType(type.getAliasSymbol(), "Ref")) return true;
+  if (targetOf(type) !== undefined) return true;
   return type.isUnion() && type.getUnionTypes().every(isOnlyRef);
 }
 
@@ -24,13 +30,19 @@ export function isPeers(type: Type): boolean {
   return isRivenType(type.getSymbol(), "Peers");
 }
 
+/** Lists `A` and `B` for `Ref<A | B>` and for `Ref<A> | Ref<B>`. */
+export function targetTypes(type: Type): readonly Type[] {
+  const refs = type.isUnion() && targetOf(type) === undefined ? type.getUnionTypes() : [type];
+  return refs
+    .flatMap((ref) => targetOf(ref) ?? [])
+    .flatMap((target) => (target.isUnion() ? target.getUnionTypes() : [target]));
+}
+
 /** Lists the classes that a `Ref` may refer to. Returns undefined if its type argument is not a class. */
 export function refTargets(type: Type): readonly ClassDeclaration[] | undefined {
-  const refs = type.isUnion() && type.getAliasSymbol() === undefined ? type.getUnionTypes() : [type];
-  const targets = refs
-    .flatMap((ref) => ref.getAliasTypeArguments())
-    .flatMap((target) => (target.isUnion() ? target.getUnionTypes() : [target]));
-  const classes = targets.map((target) => target.getSymbol()?.getDeclarations().find(Node.isClassDeclaration));
+  const classes = targetTypes(type).map((target) =>
+    target.getSymbol()?.getDeclarations().find(Node.isClassDeclaration),
+  );
   return classes.every((found) => found !== undefined) ? classes : undefined;
 }
 

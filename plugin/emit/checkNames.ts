@@ -74,7 +74,9 @@ export function checkNames(
     const hoisted = forward?.hoisted.find(({ operand }) => isAt(operand.span, placeOf(identifier)));
     if (hoisted !== undefined) return identifier.text === hoisted.name && found.some(isForwarded);
     const original = originalOf(identifier);
-    const wanted = original === undefined ? [] : declarationsOf(original);
+    const isBase = ts.isExpressionWithTypeArguments(identifier.parent);
+    const wanted =
+      original === undefined ? [] : declarationsOf((isBase ? baseNamedBy(original) : undefined) ?? original);
     if (original === undefined || wanted.length === 0) return true;
     return found.some((declaration) => {
       if (declaration.getSourceFile() !== file) return wanted.includes(declaration);
@@ -94,6 +96,13 @@ export function checkNames(
       identifier,
       message: `\`${identifier.text}\` refers to another declaration than in the source`,
     }));
+}
+
+/** Returns the last name of a base class such as `api.Store`, given its first. The name of a copied base replaces the whole expression. */
+function baseNamedBy(first: ts.Identifier): ts.Identifier | undefined {
+  const around = ts.findAncestor(first.parent, (node) => !ts.isPropertyAccessExpression(node));
+  const base = around !== undefined && ts.isExpressionWithTypeArguments(around) ? around.expression : first;
+  return ts.isPropertyAccessExpression(base) && ts.isIdentifier(base.name) ? base.name : undefined;
 }
 
 function isMemberOfNode(identifier: ts.Identifier): boolean {

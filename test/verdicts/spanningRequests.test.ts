@@ -63,6 +63,14 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     `@Ask() count(m: { least: number }): number { return ${ALL}.filter((r) => r.seats > m.least).length; }`,
   ],
   ["lists keys", "@Ask() ids(): string[] { return Array.from(this.rooms.keys()).sort(); }"],
+  [
+    "returns one of several lists",
+    `@Ask() list(m: { seats?: number; none: boolean }): Room[] {
+      if (m.none) return [];
+      if (m.seats !== undefined) return ${ALL}.filter((room) => room.seats === m.seats).${BY_ID};
+      return ${ALL}.${BY_ID};
+    }`,
+  ],
   ["prunes and lists", PRUNE + LIST],
   ["prunes and lists durable entries", PRUNE + LIST, { durable: true }],
   [
@@ -166,6 +174,12 @@ it.each([
     ["caps a count", "let n = 0; for (const _ of this.rooms) if (n < 1) n++;"],
     ["counts pairs", "let n = 0; for (const _ of this.rooms) for (const __ of this.rooms) n++;"],
   ].map(([name = "", code = ""]) => [name, `count(): number { ${code} return n; }`, "RVN332", "this.rooms"]),
+  [
+    "returns a count or a constant",
+    "count(m: { real: boolean }): number { return m.real ? this.rooms.size : 1; }",
+    "RVN332",
+    "this.rooms.size",
+  ],
   ["tests for emptiness", "isEmpty(): boolean { return this.rooms.size === 0; }", "RVN332", "this.rooms.size"],
   [
     "puts a count into an error",
@@ -186,6 +200,12 @@ it.each([
     `drain(): string[] { const ids = [...this.rooms.keys()].sort(); this.rooms.clear(); return ids; }`,
     "RVN337",
     "this.rooms.clear()",
+  ],
+  [
+    "limits the size, and not the list beside it",
+    `ids(): string[] { return [...this.rooms.keys()].sort(); } @Ask() drop(m: Room): void { if (this.rooms.size > 9) this.rooms.delete(m.id); }`,
+    "RVN302",
+    "this.rooms.size",
   ],
   [
     "throws after an await",

@@ -1,12 +1,12 @@
 /** Decides how the partitions that run an `@Ask` handler answer it together. The argument is in `rules/partitioning/sealing.ts`. */
-import type { ReplicatedSend } from "../../model/component.ts";
+import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, subterms, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
-import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 
 export type ReplyProblem =
@@ -19,31 +19,61 @@ export type ReplyProblem =
   /** The text of an error may depend on partitioned state. */
   | { readonly kind: "rejection" };
 
-export function checkReply(
-  body: Exact<HandlerBody>,
-  reply: Reply,
-  state: PartitionedState,
-): ReplicatedSend | { readonly reason: ReplyProblem; readonly span: Span } {
+interface Blocked {
+  readonly reason: ReplyProblem;
+  readonly span: Span;
+}
+
+export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: PartitionedState): ReplicatedSend | Blocked {
   const scans = body.reads.filter(({ cell }) => state.fields.has(cell.field) && isWhole(cell));
   const placeOf = (term: Term): Span =>
     (scans.find(({ cell }) => cellsRead(term).includes(cell)) ?? scans[0] ?? reply).span;
   // A reply is sent as the property `value` of its message.
-  const found = findSeals(reply.value, state, ["value"]);
-  const aggregate = found.others.find(({ term }) => !isCount(term, state));
-  if (aggregate !== undefined) return { reason: { kind: "reply-aggregates" }, span: placeOf(aggregate.term) };
-  const seals = found.seals.map((seal) => withCurrentOrder(body, { ...reply, id: Infinity }, seal));
-  const unsorted = seals.find(({ column }) => column.order === undefined);
-  if (unsorted !== undefined)
-    return { reason: { kind: "reply-order", sortBlocker: unsorted.sortBlocker }, span: placeOf(unsorted.term) };
+  const columns = columnsOf(reply.value, ["value"]);
+  if ("reason" in columns) return columns;
   // `body.reads` omits the reads that only reach a log.
   const revealed = reply.rejectionReads.find((read) => state.fields.has(read.cell.field) && body.reads.includes(read));
   if (revealed !== undefined) return { reason: { kind: "rejection" }, span: revealed.span };
-  const columns = [...seals.map(({ column }) => column), ...found.others.map(({ path }) => ({ path }))];
   if (columns.length === 0) return { kind: "once" };
   const [effect] = body.effects;
   if (effect !== undefined && !isSmall(reply.value, state))
     return { reason: { kind: "reply-size" }, span: effect.span };
   return { kind: "sealed", columns };
+
+  function columnsOf(value: Term, at: readonly string[]): readonly SealedColumn[] | Blocked {
+    const found = findSeals(value, state, at);
+    const parts = [
+      ...found.others.map(({ term, path }) => (isCount(term, state) ? [{ path }] : columnsOfChoice(term, path))),
+      ...found.seals.map((seal): readonly SealedColumn[] | Blocked => {
+        const { column, sortBlocker } = withCurrentOrder(body, { ...reply, id: Infinity }, seal);
+        return column.order === undefined
+          ? { reason: { kind: "reply-order", sortBlocker }, span: placeOf(seal.term) }
+          : [column];
+      }),
+    ];
+    return parts.find((part) => "reason" in part) ?? parts.flatMap((part) => ("reason" in part ? [] : part));
+  }
+
+  /** All partitions take the same alternative, but the merge does not know which, so one merge must suit them all. */
+  function columnsOfChoice(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
+    const refusal = { reason: { kind: "reply-aggregates" }, span: placeOf(term) } as const;
+    const alternatives = alternativesOf(term, state);
+    if (alternatives === undefined) return refusal;
+    const merges = alternatives.filter((one) => !isNeutral(one)).map((one) => columnsOf(one, path));
+    const isUniform = new Set(merges.map((one) => JSON.stringify(one))).size === 1;
+    return merges.find((one) => "reason" in one) ?? (isUniform ? merges[0] : undefined) ?? refusal;
+  }
+}
+
+/** Returns the two values of a choice that no entry decides. */
+function alternativesOf(term: Term, state: PartitionedState): readonly Term[] | undefined {
+  const [condition, ...values] = term.kind === "pure" && term.name === "?:" ? term.args : [];
+  return condition === undefined || dependsOnPartitioned(condition, state) ? undefined : values;
+}
+
+/** Tests for a value that every merge of its copies returns unchanged. */
+function isNeutral(term: Term): boolean {
+  return term.kind === "literal" ? term.value === undefined || term.value === 0 : isEmpty(term);
 }
 
 /** Tests whether a value is an integer that equals the sum of its values on the partitions. */
@@ -64,6 +94,7 @@ function isCount(term: Term, state: PartitionedState): boolean {
 }
 
 function isSmall(term: Term, state: PartitionedState): boolean {
-  if (term.kind === "record") return subterms(term).every((one) => isSmall(one, state));
+  const parts = term.kind === "record" ? subterms(term) : alternativesOf(term, state);
+  if (parts !== undefined) return parts.every((one) => isSmall(one, state));
   return term.kind === "literal" || isCount(term, state);
 }

@@ -112,6 +112,7 @@ export const partialPartitioning: PartitioningRule = {
       if (refusals.length === 0) return { kind: "proved", proof, outcome };
       closest ??= isNearMiss ? refusals : undefined;
     }
+    closest ??= refuseKeyed(step);
     return closest === undefined
       ? { kind: "refused", refusals: [] }
       : { kind: "refused", refusals: closest, nearMiss: true };
@@ -125,6 +126,19 @@ export const partialPartitioning: PartitioningRule = {
 export function forceReplication(step: PartitioningStep): Partitioning | undefined {
   for (const { isNearMiss, outcome } of attempts(step)) if (isNearMiss) return outcome;
   return undefined;
+}
+
+/** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
+function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
+  const prepared = preparedDivisions(step)[0]?.();
+  if (prepared === undefined || prepared.everywhere.some(({ blockers }) => blockers.length > 0)) return undefined;
+  const rest = partitionByKeys(
+    { ...step, ...prepared.keyed },
+    partialPartitioning.name,
+    prepared.scope,
+    prepared.analysis,
+  );
+  return rest.kind === "refused" ? rest.refusals : undefined;
 }
 
 interface Attempt {

@@ -76,7 +76,10 @@ function explainReplication(
         scenario: [
           `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
-        help: `write ${replica} only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
+        help:
+          reason.write?.write === "increment"
+            ? `count per key, or, if ${replica} is a statistic, report it through a \`sink\` such as a metric instead of returning or sending it.`
+            : `write ${replica} only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
       };
     }
     case "replica-from-entries": {
@@ -112,7 +115,7 @@ function explainReplication(
           everywhere,
           "each partition would answer from its own entries, and Riven can merge only sorted lists and counts.",
         ],
-        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
+        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list in one loop or one `filter`, and sort it last. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
       };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");

@@ -43,6 +43,7 @@ import {
   unstorableIn,
   type HeldClass,
 } from "./interpreter/instances.ts";
+import { distrustSkippedState } from "./interpreter/skippedState.ts";
 
 export type { Analysed, Forget, FrozenWrite, Imports, Loading };
 
@@ -441,6 +442,8 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       }
       stale = round < MAX_ROUNDS ? declared.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
+    // A generated component keeps the branches that only other components take.
+    if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
     const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
     const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
       const results = variants.map(({ name }) => handlers.get(name));

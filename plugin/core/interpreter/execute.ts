@@ -98,7 +98,8 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
     discards: run.discards,
     unrolls,
   };
-  if (!isModel && !run.speculates) run.coverage?.calls.push({ run, code, temps: own.temps, bindings: own.bindings });
+  if (!isModel && !run.speculates)
+    (run.coverage ?? run).calls.push({ run, code, temps: own.temps, bindings: own.bindings });
   const given = code.parameters.map((_, i) => argumentAt(run, args, i));
   if (!isModel)
     enterTrace(
@@ -150,7 +151,9 @@ function targetOf({ targets }: Frame, label: Label): object {
   return target;
 }
 
-function region(run: Activation, frame: Frame, { body, result }: Region): Value {
+function region(run: Activation, frame: Frame, code: Region): Value {
+  const { body, result } = code;
+  run.reached.add(code);
   for (const instruction of body) if (run.reachable) step(run, frame, instruction);
   return !run.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
 }
@@ -220,7 +223,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
   if (isUser && run.phase === "module" && run.stack.length === 1) run.heap.loading = instruction.span;
-  if (!run.speculates) run.coverage?.reached.add(instruction);
+  if (!run.speculates) (run.coverage ?? run).reached.add(instruction);
   run.instruction = instruction;
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;

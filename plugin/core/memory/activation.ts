@@ -17,7 +17,7 @@ import { defaultPrototype } from "../domain/heap.ts";
 import type { Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
-import type { Code, Constant, Instruction, Program, Slot } from "../ir/ir.ts";
+import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
 import type { Variant } from "../../model/protocol.ts";
 
@@ -234,6 +234,9 @@ export class Activation {
   readonly heap: Heap;
   readonly terms: Terms;
   readonly events: Event[] = [];
+  /** The code that has run, and the calls of the author's functions. */
+  readonly reached = new Set<Instruction | Region>();
+  readonly calls: CoveredCall[] = [];
   /** The `replace` events, which every access to the state searches. */
   readonly replacements: Extract<Event, { readonly kind: "replace" }>[] = [];
   exits: Exit[] = [];

@@ -41,7 +41,7 @@ export interface Subject {
   readonly name: string;
   readonly node: ClassDeclaration;
   readonly methods: readonly HandlerMethod[];
-  /** The fields that count as state even if the class does not write them. @defaultValue none */
+  /** Set for a generated component: the fields that count as state even if the class does not write them. */
   readonly state?: readonly string[];
   /** The names of the variants to analyse. Other methods stay whole. @defaultValue those of every handler that switches */
   readonly variants?: readonly string[];
@@ -157,7 +157,7 @@ export function analyseClasses(
     return [isPlanned(`${whole.name}->`) ? whole : { ...whole, variants, moved: planned }];
   }
 
-  function declareRole({ name, node, methods, state = [], variants }: Subject): RoleDeclaration {
+  function declareRole({ name, node, methods, state, variants }: Subject): RoleDeclaration {
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     // The runtime validates the arguments against one signature, which says nothing about the other overloads.
@@ -175,7 +175,7 @@ export function analyseClasses(
       parameters: listed.map(({ symbol, declaration }) =>
         named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
       ),
-      state,
+      ...(state && { state }),
       hasRest: isOverload || listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {
         const type = memberType(node.compilerNode, field.getName());

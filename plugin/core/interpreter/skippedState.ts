@@ -1,0 +1,113 @@
+/**
+ * The interpreter skips code for which it finds no values, so a value that a library row or the heap lacks would hide accesses.
+ * This check follows the control flow of a role's own functions again, and believes nothing about the results of calls. A use
+ * of the state that it reaches, and that no activation has reached, makes the handler opaque.
+ */
+import type { Span } from "../../model/span.ts";
+import type { Term } from "../../model/term.ts";
+import { reachable } from "../domain/heap.ts";
+import type { Value } from "../domain/values.ts";
+import type { Instruction, Label, Region, Slot, Temp } from "../ir/ir.ts";
+import { instructionsOf, regionsOf, slotsOf } from "../ir/uses.ts";
+import { operandsOf } from "../ir/verify.ts";
+import type { Activation, CoveredCall } from "../memory/activation.ts";
+
+const SKIPPED = "a use of the state in code that seems unreachable; instead, remove that code";
+
+/** @param runs The last activation of each handler of one role. */
+export function distrustSkippedState(runs: readonly Activation[]): void {
+  const isReached = (code: Instruction | Region): boolean => runs.some(({ reached }) => reached.has(code));
+  for (const run of runs) {
+    for (const call of run.calls) {
+      const skipped = skippedUses(call, isReached);
+      const use = skipped.size === 0 ? undefined : possibleCode(call, isReached).find((one) => skipped.has(one));
+      if (use !== undefined) run.record({ kind: "opaque", construct: { why: SKIPPED, span: use.span } }, use.span);
+    }
+  }
+}
+
+type IsReached = (code: Instruction | Region) => boolean;
+
+/** Lists the unreached instructions that use the role itself, except to read a setting or a set of peers. */
+function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached): ReadonlySet<Instruction> {
+  const { root, state } = run.instance;
+  const isRole = (slot: Slot): boolean => {
+    const value = bindings.get(slot)?.value;
+    return value?.kind === "data" && value.objects.some((object) => object === root);
+  };
+  if (![...bindings.keys()].some(isRole)) return new Set();
+  const all = instructionsOf(code.region);
+  const sourceOf = (temp: Temp | undefined): Instruction | undefined =>
+    all.find((one) => "to" in one && one.to === temp);
+  const readsSetting = (one: Instruction): boolean => {
+    const key = one.op === "load" ? sourceOf(one.key) : undefined;
+    const name = key?.op === "const" ? String(key.value) : "";
+    const type = state.has(name) ? undefined : root?.properties.get(name);
+    return (
+      type !== undefined &&
+      [...reachable(type.objects)].every(({ kind, origin }) => kind === "handle" || origin === "library")
+    );
+  };
+  const selves = new Set(all.flatMap((one) => (one.op === "get" && isRole(one.slot) ? one.to : [])));
+  const usesRole = (one: Instruction): boolean =>
+    one.op === "closure" || one.op === "opaque"
+      ? slotsOf(one).some(isRole)
+      : operandsOf(one).some((temp) => temp !== undefined && selves.has(temp));
+  // Each way out of a `try` has its own copy of the `finally` block.
+  const hasRun = ({ op, span }: Instruction): boolean =>
+    all.some((one) => one.op === op && isSame(one.span, span) && isReached(one));
+  return new Set(all.filter((one) => !isReached(one) && usesRole(one) && !readsSetting(one) && !hasRun(one)));
+}
+
+function isSame(a: Span, b: Span): boolean {
+  return a.start === b.start && a.end === b.end;
+}
+
+/** Lists the instructions that may run if every operation may complete, and every computed condition may go either way. */
+function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruction[] {
+  const computed = computedIn(call);
+  const [found, targets]: [Instruction[], Set<Label>] = [[], new Set()];
+  const completes = ({ body }: Region): boolean => body.every(visit);
+  function visit(one: Instruction): boolean {
+    found.push(one);
+    if (one.op === "br") targets.add(one.label);
+    const subject = one.op === "if" ? one.test : one.op === "each" ? one.iterable : undefined;
+    const isBelieved = subject !== undefined && isReached(one) && !computed.has(subject);
+    const ends = regionsOf(one).map((region) => (!isBelieved || isReached(region)) && completes(region));
+    if (one.op === "br" || one.op === "throw" || one.op === "loop") return false;
+    return (
+      ends.length === 0 || ends.includes(true) || one.op === "each" || (one.op === "block" && targets.has(one.label))
+    );
+  }
+  completes(call.code.region);
+  return found;
+}
+
+/** Finds what derives from the result of a call, or from an argument of a callback. */
+function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | Slot | undefined> {
+  const given = code.kind === "arrow" ? code.parameters : [];
+  const computed = new Set<Temp | Slot | undefined>(given.filter((slot) => !isStated(bindings.get(slot)?.value)));
+  const visit = (one: Instruction): void => {
+    if (one.op === "each" && computed.has(one.iterable) && !isStated(temps[one.item])) computed.add(one.item);
+    for (const { body } of regionsOf(one)) body.forEach(visit);
+    const inputs = [
+      ...operandsOf(one),
+      ...regionsOf(one).map(({ result }) => result),
+      ...(one.op === "get" ? [one.slot] : []),
+    ];
+    const isDerived = inputs.some((input) => computed.has(input));
+    if (one.op === "set" && isDerived) computed.add(one.slot);
+    if (!("to" in one)) return;
+    const isCall = one.op === "call" || one.op === "construct";
+    if (isDerived || (isCall && !isStated(temps[one.to]))) computed.add(one.to);
+  };
+  code.region.body.forEach(visit);
+  return computed;
+}
+
+/** Tests for a constant, or a part of the message or of a field. The source or a declared type states their values. */
+function isStated(value: Value | undefined): boolean {
+  const states = (term: Term): boolean =>
+    term.kind === "element" ? states(term.of) : ["literal", "payload", "configuration", "read"].includes(term.kind);
+  return value === undefined || (value.kind === "data" && states(value.term));
+}

@@ -60,6 +60,12 @@ function findInsertions(
   const visit = (node: ts.Node): readonly Insertion[] => {
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
+    if (errors.includes(node.getStart())) {
+      if (ts.isShorthandPropertyAssignment(node) && expectsCopiedType(node.name, checker))
+        return [insert(node.end, `: ${node.name.text} as never`)];
+      if (ts.isPropertyAssignment(node) && expectsCopiedType(node.initializer, checker))
+        return [insert(node.initializer.getStart(), "("), insert(node.end, ") as never")];
+    }
     const inner: Insertion[] = [];
     node.forEachChild((child) => void inner.push(...visit(child)));
     const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
@@ -75,6 +81,16 @@ function findInsertions(
     return [insert(node.getStart(), opening), insert(node.end, closing)];
   };
   return visit(file);
+}
+
+/** Each component copies the types that the author does not export, and two copies of a nominal type, such as a brand, are unrelated. */
+function expectsCopiedType(value: ts.Expression, checker: ts.TypeChecker): boolean {
+  const [actual, expected] = [checker.getTypeAtLocation(value), checker.getContextualType(value)];
+  return (
+    expected !== undefined &&
+    !checker.isTypeAssignableTo(actual, expected) &&
+    checker.typeToString(actual) === checker.typeToString(expected)
+  );
 }
 
 /** Tests for an expression that control flow can narrow, and that is read. */

@@ -4,6 +4,8 @@ import { ts } from "ts-morph";
 /** Tests whether an identifier declares or refers to a name in a scope, as opposed to a property or a label. */
 export function isReference(identifier: ts.Identifier): boolean {
   const { parent } = identifier;
+  // In `typeof this.field`, TypeScript parses `this` as an identifier.
+  if (identifier.text === "this" && !ts.isParameter(parent)) return false;
   if (ts.isQualifiedName(parent)) return parent.left === identifier;
   if (ts.isBindingElement(parent) || ts.isImportSpecifier(parent)) return parent.propertyName !== identifier;
   if (ts.isLabeledStatement(parent) || ts.isBreakOrContinueStatement(parent) || ts.isMetaProperty(parent)) return false;

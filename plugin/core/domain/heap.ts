@@ -80,6 +80,8 @@ export type Flag =
   | "used"
   /** It is a set that the factory of a `GrowMap` creates with members. */
   | "filled"
+  /** It is an iterator whose array may shrink during the loop. */
+  | "outruns"
   /** It stands for at most one object of each node. */
   | "single";
 

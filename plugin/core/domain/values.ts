@@ -69,6 +69,8 @@ export interface Binding {
   /** A continuation can reach the variable. */
   isCaptured?: true;
   isReassigned?: true;
+  /** The guard of the declaration, if a handler has initialised the variable later. */
+  declared?: Guard;
   /** The binding is no variable, but says where a local object has been stored. */
   isPlace?: true;
   escape?: Escape;
@@ -110,6 +112,8 @@ export interface Cursor {
   readonly yields: "keys" | "values" | "entries";
   /** `own` iterates over properties, and `dense` skips the holes of an array. */
   readonly mode: "iterable" | "own" | "dense";
+  /** The loop runs up to the initial length, and yields undefined beyond the current one. */
+  readonly keepsLength: boolean;
   backwards?: true;
   used?: true;
   /** The loop may have skipped an index. */

@@ -1,6 +1,6 @@
 /** Calls and `new`, by the kind of the callee. */
-import type { Callee } from "../domain/heap.ts";
-import { ARRAY, NULLISH, PRIMITIVE, primitive } from "../domain/types.ts";
+import type { Callee, HeapObject } from "../domain/heap.ts";
+import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
@@ -126,10 +126,21 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
   });
 }
 
+/** The models of these methods neither wrap a primitive receiver in an object nor reject it. */
+function isCollectionMethod({ callee }: HeapObject): boolean {
+  return (
+    callee?.kind === "library" &&
+    callee.row.class !== "pure" &&
+    /^(?:Array|Uint8Array|Map|Set)\.prototype\./.test(callee.name)
+  );
+}
+
 const models = new Map<string, Closure>();
 
 function callRow(run: Activation, inline: Inline, name: string, row: Row, receiver: Value, args: Given): Value {
   if (row.class === "memory" && row.primitive === "call") {
+    if (objectsOf(run, receiver).some(isCollectionMethod) && bitsOf(argumentAt(run, args, 0)) & PRIMITIVE)
+      return unanalysed(run, "a method of a collection that is applied to a primitive", allArguments(args));
     const rest = "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1);
     const result = call(run, inline, receiver, argumentAt(run, args, 0), rest);
     // The term of a method names only the member, so it denotes the receiver's own method.
@@ -153,10 +164,13 @@ function callModel(
   run: Activation,
   inline: Inline,
   name: string,
-  { term }: ModelRow,
+  { term, callback }: ModelRow,
   receiver: Value,
   args: Given,
 ): Value {
+  const permitted = FUNCTION | (callback?.isOptional === true ? UNDEFINED : 0);
+  if (callback !== undefined && bitsOf(argumentAt(run, args, callback.at)) & ~permitted)
+    run.mayThrow("the callback may not be a function, and then this throws");
   const { model } = run.world.program;
   const closure = models.get(name) ?? { code: () => model(name), bindings: new Map() };
   models.set(name, closure);

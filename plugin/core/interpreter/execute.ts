@@ -3,7 +3,7 @@ import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
-import { knowsMore } from "../domain/guard.ts";
+import { beyond, holds, knowsMore } from "../domain/guard.ts";
 import { isSender, isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
@@ -219,6 +219,13 @@ function abandon(run: Activation, frame: Frame, instruction: Instruction, cause:
   }
 }
 
+/** No other code can see a literal before it is complete, but a base constructor may hand out an instance before its fields exist. */
+function mayChangeVisibly({ temps }: Frame, instruction: Instruction): boolean {
+  if (instruction.op !== "define") return ["call", "store", "delete"].includes(instruction.op);
+  const target = temps[instruction.object];
+  return target?.kind !== "local" || typeof target.object.prototype === "object";
+}
+
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
@@ -226,7 +233,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   if (!run.speculates) (run.coverage ?? run).reached.add(instruction);
   run.instruction = instruction;
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
-  if (isUser) run.began = ["call", "store", "delete"].includes(instruction.op) ? run.world.clock : 0;
+  if (isUser) run.began = mayChangeVisibly(frame, instruction) ? run.world.clock : 0;
   run.steps += 1;
   if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;
@@ -437,6 +444,7 @@ function allocateWith(run: Activation, kind: "record" | "array", prototype: Valu
 function defineClass(run: Activation, constructs: Value, prototype: Value, base: Value | undefined): void {
   define(run, constructs, run.constant("prototype"), prototype, true);
   define(run, prototype, run.constant("constructor"), constructs, true);
+  if (base !== undefined && run.phase === "handler") run.mayThrow("`extends` throws unless its operand is a class");
   if (base === undefined || constructs.kind !== "local" || prototype.kind !== "local") return;
   const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
   constructs.object.prototype = base;
@@ -491,7 +499,16 @@ function read(run: Activation, frame: Frame, slot: Slot): Value {
   const shared = sharedCell(run, slot, binding);
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
+  checkInitialised(run, binding);
   return run.refine(binding.value);
+}
+
+/** A `switch` or an early exit may have skipped the initialisation of a variable. */
+function checkInitialised(run: Activation, { declared, guard }: Binding): void {
+  const last = guard.conjuncts.length - 1;
+  if (declared === undefined || guard.conjuncts[last] === run.guard.conjuncts[last]) return;
+  if (beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.guard, one) !== true))
+    run.mayThrowAnyway("the variable may not be initialised, and then this throws");
 }
 
 function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
@@ -515,9 +532,13 @@ function write(run: Activation, frame: Frame, slot: Slot, value: Value, initiali
     }
     unanalysed(run, why, [value]);
   } else if (initializes && binding.value === undefined) {
+    if (run.phase === "handler") binding.declared = binding.guard;
     [binding.guard, binding.createdAt] = [run.guard, run.heap.loading];
     run.assign(binding, value, false);
-  } else run.assign(binding, value);
+  } else {
+    checkInitialised(run, binding);
+    run.assign(binding, value);
+  }
   // Unanalysed code has mentioned the variable, and may use any value that it ever has.
   if (binding?.escape !== undefined) escape(run, [value], [], binding.escape);
 }

@@ -3,7 +3,7 @@
  * its free identifiers are names of rows.
  *
  * The analysis derives exact comprehensions from a loop that pushes onto a fresh array or leaves by a single `return`, so the
- * models avoid counters. They omit the check that a callback is a function, which matters only if it is never called.
+ * models avoid counters. They leave the check that a callback is a function to their rows.
  */
 
 /** Returns the members that visit the elements of an array or of bytes. */
@@ -235,6 +235,7 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
   },
   "Object.assign"(target: Record<string, unknown>, ...sources: unknown[]) {
     $requireObject(target);
+    if (typeof target !== "object" && typeof target !== "function") target = Object(target);
     for (const source of sources)
       if (source !== undefined && source !== null) for (const entry of $ownEntries(source)) target[entry[0]] = entry[1];
     return target;

@@ -132,6 +132,8 @@ export interface InputRow {
 /** A member whose behaviour is the TypeScript function of the same name in `models.ts`. */
 export interface ModelRow {
   readonly class: "model";
+  /** The argument that must be a function, even if the member never calls it. */
+  readonly callback?: { readonly at: number; readonly isOptional?: true };
   /** If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments. */
   readonly term?: string;
 }

@@ -26,6 +26,7 @@ const BYTES = "Uint8Array.prototype.";
 const ERRORS = "Error EvalError RangeError ReferenceError SyntaxError TypeError URIError";
 const VISITORS = "forEach some every find findIndex findLast findLastIndex reduce reduceRight";
 const MODEL: Row = { class: "model" };
+const VISITOR: Row = { class: "model", callback: { at: 0 } };
 
 const MEMORY: Entries = [
   ...primitives("Map.prototype.", "get", "set", "has", "delete", "clear", "size", "keys", "values", "entries"),
@@ -59,12 +60,15 @@ const REARRANGING: Entries = [
 ];
 
 const MODELLED: Entries = [
-  ...rows(ARRAY, `${VISITORS} map filter flatMap at sort toSorted`, MODEL),
+  ...rows(ARRAY, `${VISITORS} map filter flatMap`, VISITOR),
+  ...rows(ARRAY, "sort toSorted", { class: "model", callback: { at: 0, isOptional: true } }),
   ...["slice", "concat", "toReversed", "flat", "with", "toSpliced"].flatMap((name) =>
     rows(ARRAY, name, { class: "model", term: `.${name}` }),
   ),
-  ...rows(BYTES, `${VISITORS} map filter`, MODEL),
-  ...rows("", "Array Array.from Array.of Map.prototype.forEach Set.prototype.forEach", MODEL),
+  ...rows(BYTES, `${VISITORS} map filter`, VISITOR),
+  ...rows("", "Map.prototype.forEach Set.prototype.forEach", VISITOR),
+  ...rows("", "Array.from", { class: "model", callback: { at: 1, isOptional: true } }),
+  ...rows("", "Array Array.of Array.prototype.at", MODEL),
   ...rows("new ", "Array Map Set", MODEL),
   ...rows("Object.", "keys values entries assign fromEntries prototype.hasOwnProperty", MODEL),
   ...rows("Function.prototype.", "apply bind", MODEL),

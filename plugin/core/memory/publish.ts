@@ -177,14 +177,24 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       run.heap.add(site, undefined, union(run.heap.lookup(source, undefined), source.keys));
   }
   const prototype = typeof object.prototype === "object" ? typeOfPrototype(walk, object.prototype) : object.prototype;
-  const before = site.prototype;
-  site.prototype =
-    typeof prototype === "object" && typeof site.prototype === "object" ? union(site.prototype, prototype) : prototype;
-  if (site.prototype !== before) run.heap.version += 1;
+  addPrototype(run, site, prototype);
   mergeLog(walk, object, path);
   if (mode === "store" && (isElsewhere || walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true))
     share(run, type);
   return type;
+}
+
+const withPrototype = new WeakSet<HeapObject>();
+
+/** Adds a prototype to those of a site. A heap object can name only one class of the library, so a second one makes it unknown. */
+export function addPrototype({ heap, span }: Activation, site: HeapObject, prototype: HeapObject["prototype"]): void {
+  const before = site.prototype;
+  if (typeof prototype === "object" && typeof before === "object") site.prototype = union(before, prototype);
+  else if (!withPrototype.has(site)) site.prototype = prototype;
+  else if (prototype !== before)
+    heap.abandon(site, { why: "one `new` for several classes of the library", span, reported: false });
+  withPrototype.add(site);
+  if (site.prototype !== before) heap.version += 1;
 }
 
 function isStorable({ closure, log, scope }: Local): boolean {

@@ -55,9 +55,15 @@ export interface Source {
 
 type View = Pick<Cursor, "yields" | "mode"> | undefined;
 
-export function iterator(run: Activation, source: Value, yields: Cursor["yields"], mode: Cursor["mode"]): Value {
+export function iterator(
+  run: Activation,
+  source: Value,
+  yields: Cursor["yields"],
+  mode: Cursor["mode"],
+  keepsLength = false,
+): Value {
   const reference = run.local("iterator", run.site("iterator"));
-  reference.object.cursor = { source, yields, mode };
+  reference.object.cursor = { source, yields, mode, keepsLength };
   return reference;
 }
 
@@ -101,8 +107,10 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
     const { over, leading } = source;
     const mark = run.mark();
     const changing = collectionsOf(run, iterable);
+    const site = cursor?.keepsLength === true && iterable.kind === "local" ? iterable.object.site : undefined;
     repeat(run, { target, span, over, leading }, (element = over.term) => {
-      const item = source.enter(element);
+      const own = source.enter(element);
+      const item = site?.flags.has("outruns") === true ? run.anyOf([own, run.undefined], [element, over.term]) : own;
       // A comprehension keeps the order of its source, so the reversal must show in whatever this loop builds.
       if (cursor?.backwards === true) run.assume(run.terms.opaque("a reversed order", [element, over.term]), false);
       const index = (): Value =>
@@ -114,6 +122,7 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
     });
     const isChanged = checkUnchanged(run, changing, run.since(mark), over.term);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
+    if (site !== undefined && isChanged) run.heap.flag(site, "outruns");
   });
 }
 

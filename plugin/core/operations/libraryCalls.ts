@@ -119,11 +119,11 @@ function callPrimitive(
     case "keys":
     case "values":
     case "entries":
-      return iterator(run, receiver, operation, "iterable");
+      return iterator(run, required(run, receiver), operation, "iterable");
     case "elements":
       return iterator(run, arg(0), "values", "dense");
     case "slots":
-      return iterator(run, arg(0), "values", "iterable");
+      return iterator(run, arg(0), "values", "iterable", true);
     case "ownKeys":
       return iterator(run, required(run, arg(0)), "keys", "own");
     case "ownValues":
@@ -211,8 +211,11 @@ function callPrimitive(
         run.choose(peek(run, binary(run, "===", arg(0), run.undefined)), run.constant(""), toText(run, arg(0))),
         true,
       );
-      if (!isPrimitive(arg(1)))
-        define(run, error, run.constant("cause"), load(run, arg(1), run.constant("cause")), true);
+      dispatch(run, arg(1), (options) => {
+        const cause = run.constant("cause");
+        if (!isPrimitive(options)) define(run, error, cause, load(run, options, cause), true);
+        return run.undefined;
+      });
       return error;
     }
     case "call":

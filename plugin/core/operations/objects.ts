@@ -11,11 +11,11 @@ import {
   type ObjectKind,
   isSender,
 } from "../domain/heap.ts";
-import { NUMBER, pointerTo, primitive, STRING, union } from "../domain/types.ts";
+import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Data, Local, Value } from "../domain/values.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
-import { describeAsEmpty, escape, summarise } from "../memory/publish.ts";
+import { addPrototype, describeAsEmpty, escape, summarise } from "../memory/publish.ts";
 
 /**
  * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
@@ -35,7 +35,7 @@ export function allocate(
   }
   const type =
     typeof prototype === "object" && prototype !== null ? summarise(run, prototype) : (prototype ?? undefined);
-  site.prototype = typeof type === "object" && typeof site.prototype === "object" ? union(site.prototype, type) : type;
+  addPrototype(run, site, type);
   describeAsEmpty(run, site);
   run.heap.flag(site, "shared");
   return run.data(run.terms.opaque("an object that is only summarised", []), pointerTo(site));

@@ -156,10 +156,23 @@ export function load(run: Activation, object: Value, key: Value, receiver?: Valu
   const fixed = fixedProperty(run, object, key);
   if (fixed !== undefined) return fixed;
   return access(run, object, key, [], false, (one, name) => {
+    checkBrand(run, one, name);
     const found = withInherited(run, find(run, one, name), name);
     if (!leavesOf(run.terms, found).some(isGetter)) return found;
     return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
   });
+}
+
+/** Notes that an access to a private member throws if the object lacks it, as the receiver of a borrowed method does. */
+function checkBrand(run: Activation, one: Case, key: Data): void {
+  const name = nameOf(key);
+  if (name?.startsWith("#") !== true) return;
+  const isOwn =
+    one.kind === "local"
+      ? one.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
+      : one.bits === 0 && one.objects.every(({ properties }) => properties.has(name));
+  if (!isOwn && inherited(run, one, key) === undefined)
+    run.mayThrowAnyway("the object may lack this private member, and then this throws");
 }
 
 /** Returns a primitive property of a stored record that this activation has created, if nothing ever changes it there. */
@@ -422,6 +435,9 @@ function isAccessor(leaf: Case): boolean {
 export function store(run: Activation, object: Value, key: Value, value: Value, hint?: "update" | "default"): void {
   access(run, object, key, [value], true, (one, name) => {
     if (nameOf(name) === "__proto__") return unanalysed(run, "a change of a prototype", [one, value]);
+    checkBrand(run, one, name);
+    if (kindOf(one) === "function" && run.phase === "handler")
+      run.mayThrowAnyway("a property of a function may be read-only, and then this write throws");
     const accessors = accessorsOf(run, one, name);
     if (accessors === undefined) return put(run, one, name, run.refine(value), { hint });
     return dispatch(run, accessors, (member) => {

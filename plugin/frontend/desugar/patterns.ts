@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { isAccess, isVar, unwrap } from "./nodes.ts";
+import { contains, isAccess, isVar, unwrap } from "./nodes.ts";
 import { place, propertyKey } from "./places.ts";
 
 type Target = ts.BindingName | ts.Expression;
@@ -90,6 +90,13 @@ function beginsWithLoad(first: Element | undefined): boolean {
 }
 
 function destructureArray(b: Builder, node: ts.ArrayBindingPattern | ts.ArrayLiteralExpression, value: Temp): void {
+  // `$list` copies any other collection at once, whereas JavaScript would see what an earlier element has added to it.
+  const runsCode = (inner: ts.Node): boolean => ts.isCallLikeExpression(inner) || isAccess(inner);
+  if (node.elements.slice(0, -1).some((element) => contains(element, runsCode))) {
+    b.branch(node, b.callLibrary(node, "$isMapOrSet", value), () =>
+      b.opaque(node, "a pattern that runs code while it iterates over a map or a set", [value]),
+    );
+  }
   const list = b.callLibrary(node, "$list", value);
   node.elements.forEach((element, index) => {
     if (ts.isOmittedExpression(element)) return;

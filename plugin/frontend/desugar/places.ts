@@ -83,7 +83,7 @@ export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp):
   return b.compute(node, { op: "load", object, key });
 }
 
-/** An access to a private member throws if the object lacks it. The `this` of an instance member is assumed to have it. */
+/** An access to a private member throws if the object lacks it. The core checks the `this` of an instance member. */
 function checkBrand(b: Builder, node: Access, object: Temp, key: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
   const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;

@@ -1,0 +1,101 @@
+/** Values and exceptions that the analysis once lacked, and the check that guards against further missing values. */
+import { checkFixture } from "../../support/fixtures.ts";
+import { bodyOf } from "./analysed.ts";
+
+const members = (statements: string): string => `
+  private n = 0;
+  private readonly limit = 3;
+  private readonly jobs: number[] = [];
+  private count(twice?: boolean): void { if (twice) this.n += 2; }
+  @On() h(m: { id: string; yes: boolean; all: string[] }): void { ${statements} }`;
+
+const reasons = (statements: string, top?: string): string =>
+  bodyOf(members(statements), top)
+    .opaque.map(({ why }) => why)
+    .join();
+
+it.each<[name: string, statements: string, top?: string]>([
+  ["an error without options", 'const o = m.yes ? undefined : { cause: 1 }; new Error("x", o); if (!o) this.n++;'],
+  ["an error without a cause", 'if (!new Error("x", m.yes ? undefined : { cause: 1 }).cause) this.n++;'],
+  ["a list that shrinks during a search", "const l = [1, 2]; l.find((x) => { l.pop(); if (!x) this.n++; });"],
+  [
+    "an instance before its fields exist",
+    "const box: { o?: { a?: number } } = {}; try { new A(box); } catch { if (box.o && !box.o.a) this.n++; }",
+    'class Z { constructor(b: { o?: object }) { b.o = this; JSON.parse("{"); } } class A extends Z { a = 1; }',
+  ],
+])("finds the write behind %s", (...[, statements, top]) => {
+  expect(bodyOf(members(statements), top)).toMatchObject({ opaque: [], effects: [{ cell: { field: "n" } }] });
+});
+
+it.each<[reason: string, statements: string, top?: string]>([
+  ["several classes", "E.name;", 'const E = new ("a".length > 0 ? TypeError : RangeError)("x");'],
+  [
+    "several classes",
+    "E?.name;",
+    "function last() { let e; for (const C of [RangeError, TypeError]) e = new C(); return e; } const E = last();",
+  ],
+  ["applied to a primitive", 'Array.prototype.concat.call("ab", 1);'],
+  ["a call of `Object`", "Object.assign(1, {});"],
+  ["a pattern that runs code", "const s = new Set<unknown>([undefined]); const [a = s.add(2), b] = s;"],
+])("gives up because of %s: %s", (...[reason, statements, top]) => {
+  expect(reasons(statements, top)).toContain(reason);
+});
+
+it.each([
+  'const f = () => 1; (f as { name: string }).name = "g";',
+  'switch (m.id) { case "a": let z = 1; break; default: z = 2; }',
+  "const make = () => { const f = () => z; if (m.yes) return f; const z = 1; return f; }; make()();",
+  "[2, 1].sort(null as never);",
+  "[].map(undefined as never);",
+  "const { keys } = []; keys();",
+  "class A { #x = 1; f() { return this.#x; } } A.prototype.f.call({});",
+  "class A extends ({ prototype: {} } as unknown as new () => object) {}",
+])("lists the exception of %s", (statements) => {
+  expect(bodyOf(members(statements)).throws).not.toEqual([]);
+});
+
+describe("a use of the state that no activation reaches", () => {
+  it.each([
+    "if (m.id.trim() === undefined) this.n++;",
+    "const t = m.id.trim(); if (t !== undefined) return; this.count();",
+    'm.id.split("").forEach((c) => { if (c === undefined) this.jobs.push(1); });',
+    "for (const k of Object.keys({})) this.n++;",
+    "(m.id.length as unknown as bigint) + 1n; this.n++;",
+  ])("is not believed to be dead in %s", (statements) => {
+    expect(reasons(statements)).toContain("seems unreachable");
+  });
+
+  it.each([
+    "if (DEBUG) this.n++;",
+    "if (!DEBUG) return; this.n++;",
+    "this.count();",
+    "if (this.limit === undefined) this.n++;",
+    'if (typeof m.id !== "string" || !Array.isArray(m.all)) this.n++;',
+    'm.all.forEach((x) => { if (typeof x !== "string") this.n++; });',
+    "if (m.id.trim() === undefined) this.only.take({ id: m.id, n: this.limit });",
+    "try { return; } finally { this.n++; }",
+  ])("is harmless in %s", (statements) => {
+    expect(reasons(statements, "const DEBUG: boolean = false;")).toBe("");
+  });
+});
+
+it.each([
+  "const x: typeof this.jobs = [this.n++]; this.n += x.length; this.jobs.push(1);",
+  "const c = this.n++ as Cents; this.jobs.push(c);",
+  "this.n++; this.jobs.push(this.price);",
+])("emits components that type-check for %s", (statements) => {
+  const files = {
+    "protocol.ts": `import { On, Role } from "riven";
+declare const brand: unique symbol;
+type Cents = number & { [brand]: true };
+@Role() export class Node {
+  private price = 0 as Cents;
+  @On() reprice(): void { this.price = this.n as Cents; }
+  ${members(statements)}
+}`,
+    "riven.plan.ts": `import { plan } from "riven";
+import { Node } from "./protocol.ts";
+export default plan(Node, { store: { moves: ["jobs"] } });`,
+  };
+  expect(checkFixture({ files }).errors).toEqual([]);
+});

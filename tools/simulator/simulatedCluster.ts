@@ -144,18 +144,17 @@ export class SimulatedCluster<Owner> {
       failure.error.site ??= { role: instance.role, handler: handlerOf(command) };
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
+    // A replicated round that is rolled back still logs its number, but none of its writes.
+    const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
     return {
-      accesses: [
-        ...firing,
-        ...(failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read")),
-      ],
+      accesses: [...firing, ...kept],
       sent,
       held: current.host.counters.sent - sentBefore - sent.length,
       deadLetters: this.#deadLetters,
       inputs: this.#inputs.drawn,
       returned,
       failure,
-      position: positionOf(accesses, durable, wroteRecord ? storage.length : undefined),
+      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined),
       wroteRecord,
       appended: storage.recordsFrom(before).flatMap(journalEntries),
     };

@@ -32,7 +32,8 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 export interface Request {
   readonly ask: DeployedAsk;
   readonly asker: Target;
-  readonly address: ReplyAddress;
+  /** Undefined if nobody waits, as in a repeated round. A result that cannot be sent fails the handler all the same. */
+  readonly address: ReplyAddress | undefined;
 }
 
 /** The deadline of a request that waits for its reply. */
@@ -108,7 +109,7 @@ export function replyTo({ ask, asker, address }: Request, from: DeployedNode, ou
   // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)
     throw new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
-  const destination = asker.instances[address.component]?.[address.partition];
+  const destination = address && asker.instances[address.component]?.[address.partition];
   return destination && { destination, handler: ask.reply, from, payload, internal: false, ask: address };
 }
 

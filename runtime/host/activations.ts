@@ -193,7 +193,7 @@ export class Activations {
   #replyLater(request: Request, result: HostedPromise): void {
     const { continuations, outbox } = this.#parts;
     const reject = (error: unknown): void => {
-      continuations.fail(new Rejection(request.ask.message, error));
+      continuations.fail(request.address === undefined ? error : new Rejection(request.ask.message, error));
       outbox.reply(request, { error });
     };
     result.then((value: unknown) => {
@@ -232,7 +232,7 @@ export class Activations {
       else durability.release([rejection], activations);
     }
     // The outbox has reported an InputError.
-    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, request !== undefined);
+    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, request?.address !== undefined);
   }
 
   #undo(): void {

@@ -304,7 +304,7 @@ export class ComponentHost {
     }
     const { channels, coordination } = this;
     const { ask } = handler;
-    const request = ask && incoming.ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
+    const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
     const { failures } = this.counters;
     const running = coordination?.begin(incoming, handler.method) ?? handler.method;

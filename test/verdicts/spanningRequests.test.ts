@@ -223,6 +223,23 @@ it.each([
   expect(findMismatches(checkFixture(service(name, `@Ask() ${member}`)), [{ code, at }])).toEqual([]);
 });
 
+it.each([
+  [
+    "throws",
+    `reset(m: { k: number; b: boolean; xs: string[] }): number { this.rooms.clear(); if (m.b) throw new Error("x"); return 1; }`,
+  ],
+  [
+    "returns too much",
+    `reset(m: { s: string }): string { this.rooms.clear(); return m.s.padEnd(17e6, "x"); }
+    @Ask() count(): number { return this.rooms.size; }`,
+  ],
+])("keeps durable entries through crashes if a request clears them and then %s", async (name, member) => {
+  const fixture = service(name, `@Ask() ${member}`, { durable: true });
+  const { counterexample, runs } = await verifyGenerated(fixture, checkFixture(fixture), 900);
+  expect(counterexample).toBeUndefined();
+  expect(runs).toBeGreaterThan(0);
+});
+
 it("gives an application one merged reply over TLS", async () => {
   const fixture = service("cluster", PRUNE + LIST, { durable: true });
   const folder = writeToScratchFolder(fixture, checkFixture(fixture));

@@ -58,7 +58,8 @@
  *
  * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent of K, and otherwise
  * it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's rejection is the original's. The
- * coordinator does not log the reply address, so a repeated round does not answer, which is an omission. An `async` handler that waits for no
+ * coordinator does not log the reply address, so a repeated round does not answer, which is an omission. It still encodes its result, so it
+ * rolls back on the same oversized reply as the partitions that ran it before the crash. An `async` handler that waits for no
  * promise ends within its activation. It neither throws nor sets a timer, so it does not matter where its synchronous start ends.
  *
  * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also when

@@ -1,6 +1,6 @@
 /**
  * The interpreter skips code for which it finds no values, so a value that a library row or the heap lacks would hide accesses.
- * This check follows the control flow of a role's own functions again, and believes nothing about the results of calls. A use
+ * This check follows the control flow of a role's own functions again, and believes nothing about the results of library calls. A use
  * of the state that it reaches, and that no activation has reached, makes the handler opaque.
  */
 import type { Span } from "../../model/span.ts";
@@ -83,7 +83,7 @@ function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruc
   return found;
 }
 
-/** Finds what derives from the result of a call, or from an argument of a callback. */
+/** Finds what derives from the result of a library call, or from an argument of a callback. */
 function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | Slot | undefined> {
   const given = code.kind === "arrow" ? code.parameters : [];
   const computed = new Set<Temp | Slot | undefined>(given.filter((slot) => !isStated(bindings.get(slot)?.value)));
@@ -98,11 +98,20 @@ function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | 
     const isDerived = inputs.some((input) => computed.has(input));
     if (one.op === "set" && isDerived) computed.add(one.slot);
     if (!("to" in one)) return;
-    const isCall = one.op === "call" || one.op === "construct";
+    const isCall = (one.op === "call" || one.op === "construct") && !isOwnFunction(temps[one.callee]);
     if (isDerived || (isCall && !isStated(temps[one.to]))) computed.add(one.to);
   };
   code.region.body.forEach(visit);
   return computed;
+}
+
+/** Authors often test the result of their own function although it cannot be missing, as after a get-or-create helper. */
+function isOwnFunction(value: Value | undefined): boolean {
+  return (
+    value?.kind === "data" &&
+    value.objects.length > 0 &&
+    value.objects.every(({ callee }) => callee?.kind === "closure")
+  );
 }
 
 /** Tests for a constant, or a part of the message or of a field. The source or a declared type states their values. */

@@ -69,13 +69,14 @@ describe("a use of the state that no activation reaches", () => {
     "if (DEBUG) this.n++;",
     "if (!DEBUG) return; this.n++;",
     "this.count();",
+    "if (!create()) this.n++;",
     "if (this.limit === undefined) this.n++;",
     'if (typeof m.id !== "string" || !Array.isArray(m.all)) this.n++;',
     'm.all.forEach((x) => { if (typeof x !== "string") this.n++; });',
     "if (m.id.trim() === undefined) this.only.take({ id: m.id, n: this.limit });",
     "try { return; } finally { this.n++; }",
   ])("is harmless in %s", (statements) => {
-    expect(reasons(statements, "const DEBUG: boolean = false;")).toBe("");
+    expect(reasons(statements, "const DEBUG: boolean = false; function create() { return { n: 0 }; }")).toBe("");
   });
 });
 

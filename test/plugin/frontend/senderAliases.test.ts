@@ -12,5 +12,5 @@ it.each([
     @Role() export class Server { @On() ping(m: { id: string }, from: Caller): void { from.done(m); } }`;
   const { errors, schema } = checkFixture({ files: { "protocol.ts": source } });
   expect(errors.map(({ message }) => message)).toEqual([]);
-  expect(schema?.roles["Server"]?.handlers["ping"]?.senders?.toSorted()).toEqual(senders);
+  expect(schema?.roles["Server"]?.handlers["ping"]?.senders.toSorted()).toEqual(senders);
 });

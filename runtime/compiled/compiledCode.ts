@@ -9,6 +9,7 @@ export { markComponent, markHelper, watchClass } from "./compiledClasses.ts";
 export { rethrow } from "./leaveCompiled.ts";
 export { collection } from "./loggedCollections.ts";
 export { property, removeProperty } from "./loggedProperties.ts";
+export { reference, role } from "./receivers.ts";
 export { spreadSite } from "./spreadSite.ts";
 export { unchecked } from "./unchecked.ts";
 

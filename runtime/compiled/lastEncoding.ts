@@ -1,11 +1,15 @@
-import type { Change, StateActivity } from "../state/membraneTracker.ts";
+import type { StateActivity } from "../state/membraneTracker.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 
 type Properties = Readonly<Record<string, unknown>>;
 
-/** Makes the undo log grow after a write that needs no undoing, or that an earlier entry undoes. */
-export const MAY_HAVE_CHANGED: Change = { undo: () => undefined, report: () => undefined };
+let epoch = 0;
+
+/** Ends the reuse of all encodings, after code that may have changed an object without growing the undo log. */
+export function expireEncodings(): void {
+  epoch++;
+}
 
 /**
  * Encodes a broadcast once. Compiled code logs its writes to every object, in the state or not, so a payload cannot have
@@ -17,6 +21,7 @@ export class LastEncoding {
   #payload: unknown;
   #bytes: Uint8Array = new Uint8Array(0);
   #changes = 0;
+  #epoch = 0;
 
   constructor(activity: StateActivity) {
     this.#activity = activity;
@@ -31,11 +36,13 @@ export class LastEncoding {
   encode(payload: unknown, shapes: MessageShapes, keepsUndefined: boolean): Uint8Array {
     const { changes, overlaid, bytes } = this.#activity;
     // Overlays and byte arrays are listed once, however often they are written.
-    const isUnchanged = changes.length === this.#changes && overlaid.length === 0 && bytes.size === 0;
+    const isUnchanged =
+      epoch === this.#epoch && changes.length === this.#changes && overlaid.length === 0 && bytes.size === 0;
     if (shapes === this.#shapes && isUnchanged && isAlike(payload, this.#payload)) return this.#bytes;
     this.#bytes = encodePayload(payload, shapes.writing, keepsUndefined);
     this.#shapes = shapes;
     this.#payload = payload;
+    this.#epoch = epoch;
     this.#changes = changes.length;
     return this.#bytes;
   }

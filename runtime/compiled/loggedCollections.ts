@@ -5,7 +5,7 @@ import { RangeChange } from "../state/trackedArray.ts";
 import { Inserted, Overwritten } from "../state/trackedMap.ts";
 import { Added } from "../state/trackedSet.ts";
 import { noteInsertion, removeKey } from "./insertionOrder.ts";
-import { MAY_HAVE_CHANGED } from "./lastEncoding.ts";
+import { expireEncodings } from "./lastEncoding.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 
 /**
@@ -140,7 +140,7 @@ class LoggedArray {
   sort(compare?: (a: unknown, b: unknown) => number): unknown[] {
     const sorted = this.saved().sort(compare);
     // The comparator may have sent the array, and that encoding is reused until the log grows.
-    this.tracker.record(MAY_HAVE_CHANGED);
+    expireEncodings();
     return sorted;
   }
 

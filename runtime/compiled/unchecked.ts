@@ -4,7 +4,7 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 import { isView } from "../state/membraneViews.ts";
 import { restoreRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
-import { MAY_HAVE_CHANGED } from "./lastEncoding.ts";
+import { expireEncodings } from "./lastEncoding.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 
 type Pure = (...values: unknown[]) => unknown;
@@ -24,11 +24,10 @@ export function unchecked(pure: Pure): Pure {
     // The function may share compiled code with the handlers, and use that for a cache.
     compiledActivation.tracker = undefined;
     try {
-      const result = pure(...values);
-      // The function may have refilled the bytes that it returned before.
-      if (typeof result === "object") tracker.record(MAY_HAVE_CHANGED);
-      return result;
+      return pure(...values);
     } finally {
+      // The function may have refilled bytes that it, or another one, returned before.
+      expireEncodings();
       compiledActivation.tracker = tracker;
       if (saved?.map((restore) => restore()).includes(true) === true) leave(tracker);
     }

@@ -93,7 +93,10 @@ export class HostOutbox implements Outbox {
   /** Begins an activation, and returns the list that receives its messages. */
   open(sender: DeployedNode, usesViews: boolean): Outgoing[] {
     this.sender = sender;
-    if (usesViews) this.#lastEncoding = undefined;
+    if (usesViews) {
+      this.#passesBytes = false; // Only compiled code checks who receives an encoded part.
+      this.#lastEncoding = undefined;
+    }
     this.#lastEncoding?.clear();
     this.#mayHoldBytes = false;
     return (this.#messages = []);

@@ -93,6 +93,8 @@ export class StateTracker implements WatchedState {
    * whose keys the guard checks.
    */
   isCompiled = false;
+  /** The role or component whose state this is. */
+  instance: object | undefined = undefined;
   /** True once compiled code has given up the running activation. */
   hasLeft = false;
   /** The number of writes of compiled code in this activation, and the size of the copies that it has logged. */
@@ -123,6 +125,7 @@ export class StateTracker implements WatchedState {
   }
 
   membraneOf(view: object): Membrane {
+    this.instance = view;
     return {
       view,
       begin: () => {

@@ -77,10 +77,6 @@ it.each(
       body: "m.forEach(({ part }) => { this.n += part.n; });",
       payload: ["readonly { part: { n: number } }[]", "[{ part: { n } }, { part: { n } }]"],
     },
-    "an object that has the type of a reference": {
-      body: `const to: Ref<Client> = { id: "", told: ({ what }) => { this.n += (what as { n: number }).n; } };
-        to.told({ what: m.part });`,
-    },
     "a payload that is the default of a pattern": {
       body: "let x: Step | undefined; ({ x = m } = {} as { x?: Step }); this.n += x.part.n;",
     },
@@ -113,6 +109,12 @@ it.each(
       declarations: `function writer() { const bytes = Buffer.alloc(4); return (n: number) => (bytes.writeUInt32BE(n), bytes); }
         const word = pure(writer());`,
       body: "for (const n of [m.n, m.n + 1]) from.told({ what: word(n) });",
+    },
+    "a pure function that refills the bytes of another": {
+      declarations: `const shared = () => ((globalThis as { scratch?: Uint8Array }).scratch ??= new Uint8Array(1));
+        const bytes = pure((): Uint8Array => shared());
+        const refill = pure((n: number): number => shared().fill(n).length);`,
+      body: "const what = bytes(); for (const n of [m.n, m.n + 1]) { refill(n); from.told({ what }); }",
     },
     "a pure function that fills a table at its first call": {
       declarations: `function squares() {
@@ -210,6 +212,25 @@ it.each(
     },
     "a write whose failure a `finally` discards": {
       body: "try { const row = [0]; row[-1] = 1; this.n++; } finally { return; }",
+    },
+    "an object that has the type of a reference": {
+      body: `const to: Ref<Client> = { id: "", told: ({ what }) => { this.n += (what as { n: number }).n; } };
+        to.told({ what: m.part });`,
+    },
+    "an imitated reference that a generic setter stores": {
+      declarations: "function put<T, K extends keyof T>(it: T, key: K, value: T[K]) { it[key] = value; }",
+      body: `const box = { to: from };
+        put(box, "to", { id: "", told: ({ what }) => { this.n += (what as { n: number }).n; } });
+        box.to.told({ what: m.part });`,
+    },
+    "an imitated reference that replaces the sender": {
+      body: `var from: Ref<Client> = { id: "", told: ({ what }) => { this.n += (what as { n: number }).n; } };
+        from.told({ what: m.part });`,
+    },
+    "a method of the role that runs on another object": {
+      members: "bump(): void { this.n++; }",
+      body: `const hidden = (this as unknown as { bump: number }).bump;
+        [1].forEach(hidden as unknown as () => void, this.record);`,
     },
     "very many arguments": {
       body: "const all: number[] = []; this.n += all.push(...new Array<number>(20_000).fill(1));",

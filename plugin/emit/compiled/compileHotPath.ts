@@ -24,7 +24,8 @@ import type { EmittedFile } from "../text/emittedFile.ts";
 import { isRelative } from "../text/specifiers.ts";
 import { Instrumenter } from "./instrument.ts";
 import { payloadReads } from "./payloadReads.ts";
-import { isRivenCall, reachCode, Uncompilable, type Program, type ReachedCode } from "./reachCode.ts";
+import { isRivenCall, Uncompilable, type Program } from "./program.ts";
+import { reachCode, type ReachedCode } from "./reachCode.ts";
 
 /** A module that the compiled code depends on. */
 export interface CompiledModule {
@@ -167,10 +168,12 @@ function instrumentAll(
   const all = <T>(part: (code: ReachedCode) => Iterable<T>): Set<T> =>
     new Set([...reached.values()].flatMap((code) => [...part(code)]));
   const errors = all((code) => code.errors);
+  const uses = new Map([...reached.keys()].map((node) => [node, payloadReads(node, program.sources.checker)]));
+  const sends = new Set([...uses.values()].flat().flatMap((use) => [...use.sends]));
   const edited = new Map<ts.SourceFile, Instrumenter>();
   const editorOf = (node: ts.Node): Instrumenter => {
     const file = node.getSourceFile();
-    const editor = edited.get(file) ?? new Instrumenter(file, hosted, errors);
+    const editor = edited.get(file) ?? new Instrumenter(file, hosted, errors, sends);
     edited.set(file, editor);
     return editor;
   };
@@ -178,8 +181,12 @@ function instrumentAll(
   for (const node of all(({ unchecked }) => unchecked)) editorOf(node).guard(node);
   for (const node of all(({ classes }) => classes)) editorOf(node).mark(node, "watchClass");
   for (const node of all(({ helpers }) => helpers)) if (!errors.has(node)) editorOf(node).mark(node, "markHelper");
-  for (const [node, { mayAssign }] of reached)
-    editorOf(node).mark(node, "markComponent", payloadReads(node, { ...program, mayAssign }));
+  for (const [node, handlers] of uses)
+    editorOf(node).mark(
+      node,
+      "markComponent",
+      Object.fromEntries(handlers.map(({ handler, reads }) => [handler, reads])),
+    );
   for (const editor of edited.values()) editor.finish();
   return edited;
 }

@@ -33,11 +33,13 @@ export class Instrumenter {
   /**
    * @param hosted The classes of roles and components, whose fields log their own assignments.
    * @param errors The classes that extend an error.
+   * @param sends The calls whose argument may hold an encoded part of a payload.
    */
   constructor(
     private readonly file: ts.SourceFile,
     private readonly hosted: ReadonlySet<ts.Node>,
     private readonly errors: ReadonlySet<ts.Node>,
+    private readonly sends: ReadonlySet<ts.Node>,
   ) {
     this.text = new MagicString(file.text);
     let name = "$compiled";
@@ -60,8 +62,7 @@ export class Instrumenter {
 
   /** Wraps a call of `pure` whose function is not compiled. Call it after {@link instrument}. */
   guard(call: ts.CallExpression): void {
-    this.text.appendRight(call.getStart(), ` ${this.runtime}.unchecked(`);
-    this.text.prependLeft(call.end, ")");
+    this.wrap(call, "unchecked");
   }
 
   /** Calls a function of the runtime with a class, directly after its declaration. */
@@ -81,9 +82,17 @@ export class Instrumenter {
     this.text.prependLeft(start, `import * as ${this.runtime} from "${COMPILED_CODE}";${variables} `);
   }
 
+  private wrap(node: ts.Node, wrapper: "unchecked" | "role" | "reference"): void {
+    this.text.appendRight(node.getStart(), ` ${this.runtime}.${wrapper}(`);
+    this.text.prependLeft(node.end, ")");
+  }
+
   /** `a.b += c` becomes `property(a, "b").value += c`, and `delete a[b]` becomes `removeProperty(a, b)`. */
   private logWrite(node: Access): void {
-    if (!isWritten(node) || this.needsNoLog(node)) return;
+    if (!isWritten(node)) return;
+    const holder = this.holderOf(node);
+    if (holder === "role") this.wrap(node.expression, "role");
+    if (holder !== "other") return;
     const { parent } = outermost(node);
     const isDeletion = ts.isDeleteExpression(parent);
     if (isDeletion)
@@ -99,24 +108,24 @@ export class Instrumenter {
     }
   }
 
-  /** Tests for a field of a host's instance, or a property of an error under construction, which no rollback concerns. */
-  private needsNoLog({ expression }: Access): boolean {
-    if (expression.kind !== ts.SyntaxKind.ThisKeyword) return false;
+  /** Classifies the object of a write. A role's fields log themselves, and no rollback concerns an error under construction. */
+  private holderOf({ expression }: Access): "role" | "new error" | "other" {
+    if (expression.kind !== ts.SyntaxKind.ThisKeyword) return "other";
     const member = thisOwnerOf(expression);
-    if (member === undefined || !ts.isClassElement(member) || !ts.isClassDeclaration(member.parent)) return false;
-    if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0) return false;
+    if (member === undefined || !ts.isClassElement(member) || !ts.isClassDeclaration(member.parent)) return "other";
+    if ((ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0) return "other";
     const isDirect = ts.findAncestor(expression, ts.isFunctionLike) === member;
-    return (
-      this.hosted.has(member.parent) ||
-      (isDirect && ts.isConstructorDeclaration(member) && this.errors.has(member.parent))
-    );
+    if (this.hosted.has(member.parent)) return "role";
+    return isDirect && ts.isConstructorDeclaration(member) && this.errors.has(member.parent) ? "new error" : "other";
   }
 
   /** `a.set(b, c)` becomes `collection(a).set(b, c)`. */
   private logCall(call: ts.CallExpression): void {
     const callee = skipWrappers(call.expression);
-    if (!ts.isPropertyAccessExpression(callee) || !MUTATORS.has(callee.name.text)) return;
+    if (!ts.isPropertyAccessExpression(callee)) return;
     const receiver = callee.expression;
+    if (this.sends.has(call)) return this.wrap(receiver, "reference");
+    if (!MUTATORS.has(callee.name.text)) return;
     if (receiver.kind === ts.SyntaxKind.SuperKeyword) return;
     const optional =
       ts.isOptionalChain(callee) && callee.questionDotToken === undefined ? lastOptional(receiver) : undefined;

@@ -42,25 +42,21 @@ export const NAMESPACES: ReadonlyMap<string, ReadonlySet<string> | undefined> = 
 /** The exports of `riven` that may be called. Their arguments run outside activations or behind a sink, or are pure. */
 export const RIVEN_CALLS = words("peers peer self component journal timers pure injective sink");
 
-/** Tests whether a built-in object that a handler can obtain has a member of this name, whatever the types say. */
-export function isBuiltInMember(name: string): boolean {
-  return BUILT_INS.some((prototype) => name in prototype);
-}
+/** The other built-in methods that change nothing. Authors give these names to their own members. */
+const HARMLESS =
+  /^(?:apply|bind|call|compare|equals|inspect|union|intersection|difference|(?:get|is|read|to)[A-Z]\w*)$/;
 
-/** Tests whether one of those members is a method, which a handler could pass as a callback together with its receiver. */
-export function isBuiltInMethod(name: string): boolean {
+/** Tests whether a built-in object that a handler can obtain has a method of this name that is not known to be harmless. */
+export function mayWrite(name: string): boolean {
   const hasMethod = (owner: object | null): boolean =>
     owner !== null &&
     (typeof Object.getOwnPropertyDescriptor(owner, name)?.value === "function" ||
       hasMethod(Object.getPrototypeOf(owner) as object | null));
-  return BUILT_INS.some(hasMethod);
+  return !READERS.has(name) && !HARMLESS.test(name) && BUILT_INS.some(hasMethod);
 }
 
-/** Tests for a method by which a `Buffer` changes bytes. A `Buffer` fits the type of a class that has only such methods. */
-export function writesBytes(name: string): boolean {
-  return name in Buffer.prototype && /write|swap|^copy$/i.test(name);
-}
-
-const BUILT_INS: readonly object[] = [Function, Array, Map, Set, Date, RegExp, Buffer].map(
-  ({ prototype }) => prototype as object,
-);
+/** `Error` itself is among them, because its `captureStackTrace` changes an argument. */
+const BUILT_INS: readonly object[] = [
+  Error,
+  ...[Function, Array, Map, Set, Date, RegExp, Buffer].map(({ prototype }) => prototype as object),
+];

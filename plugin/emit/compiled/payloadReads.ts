@@ -1,31 +1,36 @@
-/** Finds the handlers that only send some of their payload on, so that the runtime need not decode that part. */
+/**
+ * Finds the handlers that only send some of their payload on, so that the runtime need not decode that part. An object of the
+ * author's can have the type of a reference, so compiled code checks the receiver of each such send at run time.
+ */
 import { ts } from "ts-morph";
-import type { Program, ReachedCode } from "./reachCode.ts";
-import { isWritten, outermost, skipWrappers, thisOwnerOf, visitEvaluated } from "./syntax.ts";
+import { outermost, visitEvaluated } from "./syntax.ts";
 import { isReferenceType } from "./types.ts";
 
-type Context = Program & Pick<ReachedCode, "mayAssign">;
+export interface PayloadUse {
+  readonly handler: string;
+  /** The properties that must be decoded. */
+  readonly reads: readonly string[];
+  /** The calls that may receive the other properties. */
+  readonly sends: ReadonlySet<ts.CallExpression>;
+}
 
 /** Equals `ENCLOSING_LITERALS` in runtime/wire/codec/unread.ts. */
 const ENCLOSING_LITERALS = 3;
 
-/** Lists, for each method that can leave an object of its payload encoded, the properties that must be decoded. */
-export function payloadReads(node: ts.ClassDeclaration, program: Context): Record<string, readonly string[]> {
-  const { checker } = program.sources;
-  return Object.fromEntries(
-    node.members.filter(ts.isMethodDeclaration).flatMap((method) => {
-      const isInstance = (ts.getCombinedModifierFlags(method) & ts.ModifierFlags.Static) === 0;
-      const [parameter] = method.parameters;
-      if (!isInstance || !ts.isIdentifier(method.name) || method.body === undefined || parameter === undefined)
-        return [];
-      const reads = readsOf(parameter, method, program);
-      const gains = checker
-        .getTypeAtLocation(parameter)
-        .getProperties()
-        .some((one) => reads?.includes(one.name) === false && mayBeObject(checker.getTypeOfSymbol(one)));
-      return reads !== undefined && gains ? [[method.name.text, reads]] : [];
-    }),
-  );
+/** Lists the methods that can leave an object of their payload encoded. */
+export function payloadReads(node: ts.ClassDeclaration, checker: ts.TypeChecker): readonly PayloadUse[] {
+  return node.members.filter(ts.isMethodDeclaration).flatMap((method) => {
+    const isInstance = (ts.getCombinedModifierFlags(method) & ts.ModifierFlags.Static) === 0;
+    const [parameter] = method.parameters;
+    if (!isInstance || !ts.isIdentifier(method.name) || method.body === undefined || parameter === undefined) return [];
+    const sends = new Set<ts.CallExpression>();
+    const reads = readsOf(parameter, method, checker, sends);
+    const gains = checker
+      .getTypeAtLocation(parameter)
+      .getProperties()
+      .some((one) => reads?.includes(one.name) === false && mayBeObject(checker.getTypeOfSymbol(one)));
+    return reads !== undefined && gains ? [{ handler: method.name.text, reads, sends }] : [];
+  });
 }
 
 function mayBeObject(type: ts.Type): boolean {
@@ -36,18 +41,23 @@ function mayBeObject(type: ts.Type): boolean {
 function readsOf(
   { name, dotDotDotToken }: ts.ParameterDeclaration,
   method: ts.MethodDeclaration,
-  program: Context,
+  checker: ts.TypeChecker,
+  sends: Set<ts.CallExpression>,
 ): readonly string[] | undefined {
-  const { checker } = program.sources;
-  const isReference = (receiver: ts.Expression): boolean =>
-    isReferenceType(checker.getTypeAtLocation(receiver)) && isFromRuntime(receiver, method, program);
+  const isOnlySent = (use: ts.Node, isRecord: boolean): boolean => {
+    const send = sendOf(use, checker, isRecord);
+    // An inner function may outlive the activation, and with it the bytes and the check of the receiver.
+    if (send === undefined || ts.findAncestor(send, ts.isFunctionLike) !== method) return false;
+    sends.add(send);
+    return true;
+  };
   const readersOf = (variable: ts.Identifier): readonly ts.Node[] =>
-    usesOf(variable, method, checker).filter((use) => !isOnlySent(use, isReference));
+    usesOf(variable, method, checker).filter((use) => !isOnlySent(use, true));
   if (dotDotDotToken !== undefined || ts.isArrayBindingPattern(name)) return undefined;
   if (ts.isIdentifier(name)) {
     const accesses = readersOf(name).map((use) => outermost(use).parent);
     if (name.text === "this" || !accesses.every(ts.isPropertyAccessExpression)) return undefined;
-    const read = accesses.filter((access) => !isOnlySent(access, isReference, false)).map((access) => access.name.text);
+    const read = accesses.filter((access) => !isOnlySent(access, false)).map((access) => access.name.text);
     // A method of the payload, such as `valueOf`, receives all of it.
     return read.some((one) => one in Object.prototype) ? undefined : [...new Set(read)];
   }
@@ -56,7 +66,7 @@ function readsOf(
     const property = element.propertyName ?? element.name;
     if (element.dotDotDotToken !== undefined || !ts.isIdentifier(property)) return undefined;
     const uses = ts.isIdentifier(element.name) ? usesOf(element.name, method, checker) : undefined;
-    if (uses?.every((use) => isOnlySent(use, isReference, false)) !== true) reads.push(property.text);
+    if (uses?.every((use) => isOnlySent(use, false)) !== true) reads.push(property.text);
   }
   return reads;
 }
@@ -78,68 +88,28 @@ function usesOf(variable: ts.Identifier, scope: ts.Node, checker: ts.TypeChecker
 }
 
 /**
- * Tests whether the runtime has made a reference or a membership. An object of the author's can have the same type, and its
- * methods would read the payload.
- */
-function isFromRuntime(
-  expression: ts.Expression,
-  method: ts.MethodDeclaration,
-  program: Context,
-  outer: readonly ts.Node[] = [],
-): boolean {
-  const { checker } = program.sources;
-  const node = skipWrappers(expression);
-  const recur = (inner: ts.Expression | undefined): boolean =>
-    inner !== undefined && !outer.includes(inner) && isFromRuntime(inner, method, program, [...outer, inner]);
-  if (ts.isCallExpression(node)) {
-    const callee = node.expression;
-    if (["peer", "peers", "component"].includes(program.rivenName(callee) ?? "")) return true;
-    return ts.isPropertyAccessExpression(callee) && callee.name.text === "at" && recur(callee.expression);
-  }
-  // An inner function has a `this` of its own, whatever type it declares for it.
-  const isField =
-    ts.isPropertyAccessExpression(node) &&
-    node.expression.kind === ts.SyntaxKind.ThisKeyword &&
-    thisOwnerOf(node)?.parent.kind === ts.SyntaxKind.ClassDeclaration;
-  if (ts.isPropertyAccessExpression(node) && !isField) return node.name.text === "others" && recur(node.expression);
-  // A `var` can declare a parameter again, and `readonly` binds neither a constructor nor an alias.
-  const [declaration, again] = checker.getSymbolAtLocation(node)?.declarations ?? [];
-  if (declaration === undefined || again !== undefined || (!isField && !ts.isIdentifier(node))) return false;
-  if (ts.isPropertyDeclaration(declaration)) {
-    const isFixed = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
-    return isField && isFixed && !program.mayAssign(node.name.text) && recur(declaration.initializer);
-  }
-  if (ts.isParameter(declaration) && ts.isIdentifier(declaration.name))
-    return declaration === method.parameters[1] && !usesOf(declaration.name, method, checker).some(isAssigned);
-  if (!ts.isVariableDeclaration(declaration) || (declaration.parent.flags & ts.NodeFlags.Const) === 0) return false;
-  const statement = declaration.parent.parent;
-  return recur(ts.isForOfStatement(statement) ? statement.expression : declaration.initializer);
-}
-
-function isAssigned(use: ts.Node): boolean {
-  return isWritten(ts.isShorthandPropertyAssignment(use.parent) ? use.parent.parent : use);
-}
-
-/**
- * Tests whether a value goes only into the payload of a send, directly or within literals.
+ * Finds the send into whose payload a value goes, directly or within literals.
  *
  * @param isRecord True if the value is known to be decoded, so that it may be spread or be the whole payload.
  */
-function isOnlySent(
+function sendOf(
   inner: ts.Node,
-  isReference: (receiver: ts.Expression) => boolean,
-  isRecord = true,
+  checker: ts.TypeChecker,
+  isRecord: boolean,
   literals = 0,
-): boolean {
+): ts.CallExpression | undefined {
   const node = outermost(inner);
   const { parent } = node;
   if (ts.isCallExpression(parent)) {
     const callee = parent.expression;
-    const isSend = ts.isPropertyAccessExpression(callee) && isReference(callee.expression);
-    return isSend && isRecord && parent.arguments[0] === node;
+    const isSend =
+      ts.isPropertyAccessExpression(callee) &&
+      !ts.isOptionalChain(parent) &&
+      isReferenceType(checker.getTypeAtLocation(callee.expression));
+    return isSend && isRecord && parent.arguments[0] === node ? parent : undefined;
   }
   const isValue =
     ts.isShorthandPropertyAssignment(parent) || (ts.isPropertyAssignment(parent) && parent.initializer === node);
-  if (!isValue && !(isRecord && ts.isSpreadAssignment(parent))) return false;
-  return literals + 1 < ENCLOSING_LITERALS && isOnlySent(parent.parent, isReference, true, literals + 1);
+  if (!isValue && !(isRecord && ts.isSpreadAssignment(parent))) return undefined;
+  return literals + 1 < ENCLOSING_LITERALS ? sendOf(parent.parent, checker, true, literals + 1) : undefined;
 }

@@ -69,3 +69,61 @@ export function lastOptional(node: ts.Expression): OptionalLink | undefined {
     ? (node as OptionalLink)
     : lastOptional(node.expression);
 }
+
+export function baseOf(node: ts.ClassDeclaration): ts.Expression | undefined {
+  return node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]?.expression;
+}
+
+export function computedNameOf({ name }: ts.NamedDeclaration): ts.Expression | undefined {
+  return name !== undefined && ts.isComputedPropertyName(name) ? name.expression : undefined;
+}
+
+export function isStatic(member: ts.ClassElement): boolean {
+  return (
+    ts.isClassStaticBlockDeclaration(member) || (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0
+  );
+}
+
+export function isTopLevelConstant(node: ts.Node): node is ts.VariableDeclaration {
+  if (!ts.isVariableDeclaration(node) || (node.parent.flags & ts.NodeFlags.Const) === 0) return false;
+  return ts.isVariableStatement(node.parent.parent) && ts.isSourceFile(node.parent.parent.parent);
+}
+
+/** Tests whether an identifier is evaluated or assigned, as opposed to naming a member, a declaration or a label. */
+export function isReference(node: ts.Identifier): boolean {
+  const { parent } = node;
+  if (ts.isShorthandPropertyAssignment(parent)) return true;
+  const { name, propertyName, label } = parent as { name?: ts.Node; propertyName?: ts.Node; label?: ts.Node };
+  return name !== node && propertyName !== node && label !== node;
+}
+
+/** Tests for a function literal, or a name such as `digest` or `hashes.digest`. */
+export function isLiteralOrName(expression: ts.Expression): boolean {
+  const node = skipWrappers(expression);
+  if (ts.isPropertyAccessExpression(node)) return isLiteralOrName(node.expression);
+  return ts.isFunctionLike(node) || ts.isIdentifier(node);
+}
+
+/** Tests for `new C()` and `x instanceof C`, which give no access to the static members of `C`. */
+export function isConstructedOrTested(use: ts.Node): boolean {
+  const { parent } = use;
+  if (ts.isNewExpression(parent)) return parent.expression === use;
+  return ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword;
+}
+
+export function isOnPrototype(member: ts.ClassElement): boolean {
+  return !isStatic(member) && (ts.isMethodDeclaration(member) || ts.isAccessor(member)) && member.body !== undefined;
+}
+
+export function mentionsThis(node: ts.Node): boolean {
+  return (
+    node.kind === ts.SyntaxKind.ThisKeyword ||
+    node.kind === ts.SyntaxKind.SuperKeyword ||
+    ts.forEachChild(node, mentionsThis) === true
+  );
+}
+
+export function isCalled(node: ts.Expression): boolean {
+  const callee = outermost(node);
+  return ts.isCallExpression(callee.parent) && callee.parent.expression === callee;
+}

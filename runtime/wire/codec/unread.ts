@@ -12,6 +12,9 @@ export class Unread {
   ) {}
 }
 
+/** Marks the objects whose methods only encode their argument. It is never enumerable, so a spread does not copy it. */
+export const TAKES_UNREAD = Symbol("takes unread parts");
+
 /** The deepest nesting inside an unread part. */
 export const UNREAD_DEPTH = 8;
 

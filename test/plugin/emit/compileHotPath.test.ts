@@ -53,6 +53,21 @@ it.each<readonly [what: string, body: string, declarations?: string, members?: s
     "the member `writeUInt8`",
     "const it = m.part as unknown as { writeUInt8: (n: number) => void }; [1].forEach(it.writeUInt8, it);",
   ],
+  [
+    "the member `swap16`",
+    "[1].forEach(new Words().turn, Buffer.alloc(2));",
+    "class Words { swap16() {} turn() { this.swap16(); } }",
+  ],
+  [
+    "the member `swap16`",
+    "const it: { length: number } = Buffer.alloc(2); const hidden: { length: number; swap16?: { n: 1 } } = it; void hidden.swap16;",
+  ],
+  ["the member `compile`", 'const it: Source = /a/; it.compile("b");', "class Source { compile(_: string) {} }"],
+  ["the member `push`", '[1].forEach((this.list["push"] ??= () => 0), this.list);'],
+  [
+    "the member `captureStackTrace`",
+    "const it: { captureStackTrace(of: object): void } = Error; it.captureStackTrace(this.list);",
+  ],
   ["`Array.of`", "const { list } = this; [1].forEach(Array.of, function () { return list; });"],
   ["`Array` as a value", "const it: { of: (n: number) => unknown } = Array; [1].forEach(it.of);"],
   ["`Uint8Array` as a value", "const it: { of: (n: number) => unknown } = Uint8Array; [1].forEach(it.of);"],
@@ -188,26 +203,15 @@ it("compiles a read of data that has the name of a method", () => {
   expect(compileAlone(sourceOf("this.list.push(m.part.n);", "", "part() {}")).classes).toEqual([{ role: "Server" }]);
 });
 
-it.each([
-  ['{"step":[]}', ""],
-  ["{}", "constructor(out: Ref<Client>) { this.out = out; }"],
-  ["{}", "constructor(out: Ref<Client>) { const it: { out: Ref<Client> } = this; it.out = out; }"],
-  ["{}", "put<K extends keyof this>(key: K, value: this[K]) { this[key] = value; }"],
-  ["{}", "put(key: string, value: number) { (this.valueOf() as Record<string, number>)[key] = value; }"],
-  ["{}", "get?: () => Record<string, number>; put(key: string) { this.get!()[key] = 1; }"],
-  [
-    "{}",
-    "get() { return {} as Record<string, number>; } put(key: string, f: () => {}) { this['get'] = f; this.get()[key] = 1; }",
-  ],
-  ['{"step":[]}', "get() { return {} as Record<string, number>; } put(key: string) { this.get()[key] = 1; }"],
-  ['{"step":[]}', "counts: Record<string, number> = {}; put(key: string) { this.counts[key] = 1; }"],
-])("lists %s as read for a send through a field, with: %s", (reads, member) => {
-  const source = sourceOf("this.out.told({ what: m.part });", "", `readonly out = peer(() => Client); ${member}`);
-  expect(compileAlone(source).modules[0]?.text).toContain(`markComponent(Server, ${reads});`);
+it.each(["this.out", "from", "[from][0]!"])("checks the receiver %s of an encoded part at run time", (receiver) => {
+  const source = sourceOf(`${receiver}.told({ what: m.part });`, "", "readonly out = peer(() => Client);");
+  const text = compileAlone(source).modules[0]?.text;
+  expect(text).toContain('markComponent(Server, {"step":[]});');
+  expect(text).toContain(`$compiled.reference(${receiver}).told(`);
 });
 
 it.each([
-  ['{"step":[]}', "[0].forEach(() => this.out.told({ what: m.part }));"],
+  ["{}", "[0].forEach(() => this.out.told({ what: m.part }));"],
   ["{}", "[0].forEach(function (this: Server) { this.out.told({ what: m.part }); }, {});"],
   ["{}", "({ out: from, go(this: Pick<Server, 'out'>) { this.out.told({ what: m.part }); } }).go();"],
 ])("lists %s as read for a send in an inner function: %s", (reads, body) => {
@@ -254,7 +258,8 @@ it.each([
   ['{"step":[]}', "from.told({ what: { ...m } });"],
   ['{"step":[]}', "const to = from; to.told({ what: m.part });"],
   ["{}", "from.told({ what: m.part.n });"],
-  ["{}", 'var from: Ref<Client> = { id: "", told() {} }; from.told({ what: m.part });'],
+  ["{}", "from?.told({ what: m.part });"],
+  ['{"step":[]}', 'var from: Ref<Client> = { id: "", told() {} }; from.told({ what: m.part });'],
   ["{}", "from.told({ what: { ...m.part } });"],
   ["{}", "const what = m.part; from.told({ what });"],
   ["{}", "from.told({ what: Object.keys(m) });"],

@@ -86,7 +86,10 @@ export function readReply(
 ): Outcome {
   let problem: string | undefined;
   try {
-    const { value, error } = decodeMessage(payload) as { readonly value?: unknown; readonly error?: unknown };
+    const { value, error } = decodeMessage(payload, undefined, 0, findProblem !== undefined) as {
+      readonly value?: unknown;
+      readonly error?: unknown;
+    };
     if (error !== undefined) {
       const { message: text, ...rest } = describeError(error);
       return { error: Object.assign(new Error(text), rest) };

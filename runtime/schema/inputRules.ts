@@ -90,7 +90,7 @@ export function createInputRules(
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = decodeMessage(bytes, shapes.reading, HEADROOM);
+        const payload = decodeMessage(bytes, shapes.reading, HEADROOM, true);
         if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
         const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };

@@ -61,7 +61,7 @@ const CONTROL = {
 /** @throws FrameError when the content is malformed. */
 export function readControl(content: Uint8Array): Control {
   try {
-    const control = decodePayload(content);
+    const control = decodePayload(content, undefined, 0, true);
     if (findMismatch(CONTROL, control) === undefined) return control as Control;
   } catch {
     // Reported below.

@@ -5,7 +5,7 @@
 import { FrameError } from "./frame.ts";
 import { decodePayload } from "./payloadDecoder.ts";
 import { encodePayload } from "./payloadEncoder.ts";
-import { fromTaggedJson, toTaggedJson } from "./taggedJson.ts";
+import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
 
 /** Tag 262, followed by the head of a byte string with a four-byte length. */
 const MARK = [0xd9, 0x01, 0x06, 0x5a] as const;
@@ -37,8 +37,12 @@ export function fromWire(bytes: Uint8Array): Uint8Array {
  */
 export function toJson(payload: Uint8Array): Uint8Array {
   const text = JSON.stringify(toTaggedJson(decodePayload(payload)));
-  if (text.includes('{"$number":"NaN"}') || text.includes('{"$date":null}')) return payload;
-  if (Buffer.compare(encodePayload(fromTaggedJson(JSON.parse(text))), payload) !== 0) return payload;
+  try {
+    if (Buffer.compare(encodePayload(fromTaggedJson(JSON.parse(text))), payload) !== 0) return payload;
+  } catch (error) {
+    if (error instanceof TaggedJsonError) return payload;
+    throw error;
+  }
   const json = Buffer.from(text);
   const marked = Buffer.alloc(HEAD_BYTES + json.length);
   marked.set(MARK);

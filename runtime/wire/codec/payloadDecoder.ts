@@ -3,6 +3,7 @@
  * arrays cannot be frozen and are only copied.
  */
 import { asciiText } from "./asciiText.ts";
+import { haveCollisions, LONGEST_CHAIN } from "./collidingKeys.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
@@ -22,7 +23,7 @@ const REMEMBERED_NAMES = 1024;
 
 // Decoding is synchronous and not reentrant, so one shared cursor avoids allocation. `source` ends where the payload
 // ends.
-const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0, headroom: 0 };
+const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0, headroom: 0, isUntrusted: false };
 
 interface Cursor {
   source: Uint8Array;
@@ -33,6 +34,7 @@ interface Cursor {
    */
   weight: number;
   headroom: number;
+  isUntrusted: boolean;
 }
 
 const HEAVY = FEW_PROPERTIES + 1;
@@ -51,13 +53,13 @@ const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_N
  * @param headroom The number of levels by which the payload must stay below the nesting limit.
  * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
  */
-export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
+export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom = 0, isUntrusted = false): unknown {
   if (headroom === 0 && validated.bytes === bytes) {
     validated.bytes = undefined;
     return validated.payload;
   }
   const before = notANumberCount;
-  const payload = decodePayload(bytes, site, headroom);
+  const payload = decodePayload(bytes, site, headroom, isUntrusted);
   if (notANumberCount > before) throw notANumber(payload);
   return payload;
 }
@@ -75,11 +77,13 @@ const validated: { bytes: Uint8Array | undefined; payload: unknown } = { bytes: 
  *
  * @param site Learns the payload's shape, which affects only speed. If it is given, `bytes` must not change until the
  *   next payload is decoded.
+ * @param isUntrusted Rejects colliding keys. A forward or a log record must decode whatever keys it has.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
-export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom = 0): unknown {
+export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom = 0, isUntrusted = false): unknown {
   validated.bytes = undefined;
   from.headroom = headroom;
+  from.isUntrusted = isUntrusted;
   from.source = bytes;
   from.position = 0;
   from.weight = 0;
@@ -272,10 +276,14 @@ function readTagged(tag: number, depth: number, site: DecodingSite | undefined):
       return readMagnitude();
     case 3:
       return -1n - readMagnitude();
-    case TAG_SET:
-      return frozenSet(readMembers(readHeadOf(4), depth));
-    case TAG_MAP:
-      return frozenMap(readEntries(readHeadOf(5), depth, site));
+    case TAG_SET: {
+      const length = readHeadOf(4);
+      return frozenSet(screened(readMembers(length, depth), length, (member) => member));
+    }
+    case TAG_MAP: {
+      const length = readHeadOf(5);
+      return frozenMap(screened(readEntries(length, depth, site), length, ([key]) => key));
+    }
     case TAG_WTF8:
       return readWtf8();
     case TAG_BUFFER:
@@ -285,6 +293,13 @@ function readTagged(tag: number, depth: number, site: DecodingSite | undefined):
     default:
       return readTypedArray(tag);
   }
+}
+
+function screened<T>(items: Iterable<T>, length: number, keyOf: (item: T) => unknown): Iterable<T> {
+  if (length <= LONGEST_CHAIN || !from.isUntrusted) return items;
+  const all = [...items];
+  if (haveCollisions(all.map(keyOf))) throw malformed("a Set or a Map has too many colliding keys");
+  return all;
 }
 
 function readDate(): Date {

@@ -4,6 +4,7 @@
  */
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { isDate } from "./dates.ts";
+import { haveCollisions } from "./collidingKeys.ts";
 
 /** JSON that represents no payload. The message completes the phrase "the payload has ...". */
 export class TaggedJsonError extends Error {
@@ -97,15 +98,26 @@ export function fromTaggedJson(json: unknown, depth = 0): unknown {
       if (content === true) return undefined;
       break;
     case "$set":
-      if (Array.isArray(content)) return new Set(content.map(read));
+      if (Array.isArray(content)) return new Set(screened(content.map(read), (member) => member));
       break;
     case "$map":
-      if (Array.isArray(content)) return new Map(content.map((entry: unknown) => readEntry(entry, read)));
+      if (Array.isArray(content))
+        return new Map(
+          screened(
+            content.map((entry: unknown) => readEntry(entry, read)),
+            ([key]) => key,
+          ),
+        );
       break;
     case "$record":
       if (typeof content === "object" && content !== null && !Array.isArray(content)) return readRecord(content, read);
   }
   throw new TaggedJsonError(`${tag} with an invalid value`);
+}
+
+function screened<T>(items: readonly T[], keyOf: (item: T) => unknown): readonly T[] {
+  if (haveCollisions(items.map(keyOf))) throw new TaggedJsonError("a Set or a Map with too many colliding keys");
+  return items;
 }
 
 /** Returns the name of an object's only property, if it begins with `$`. */

@@ -1,0 +1,33 @@
+import { predictableHashOf } from "../../../../runtime/wire/codec/collidingKeys.ts";
+import { toJson } from "../../../../runtime/wire/codec/jsonPayload.ts";
+import { decodeMessage } from "../../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
+import { fromTaggedJson, toTaggedJson } from "../../../../runtime/wire/codec/taggedJson.ts";
+
+const KINDS = Object.entries<(n: number) => unknown>({
+  integers: (n) => n,
+  fractions: (n) => n + 0.5,
+  bigints: BigInt,
+  indices: String,
+});
+
+it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])(
+  "rejects colliding %s only from an untrusted sender",
+  (_, keyAt) => {
+    const bucketOf = (n: number): number => (predictableHashOf(keyAt(n)) ?? 0) & 511;
+    const bucket = bucketOf(1);
+    const keys = new Set<unknown>();
+    for (let n = 1; keys.size < 520; n++) if (bucketOf(n) === bucket) keys.add(keyAt(n));
+    for (const collection of [keys, new Map(keys.entries())]) {
+      const bytes = encodePayload(collection);
+      expect(() => decodeMessage(bytes, undefined, 0, true)).toThrow("colliding keys");
+      expect(() => fromTaggedJson(toTaggedJson(collection))).toThrow("colliding keys");
+      expect(decodeMessage(toJson(bytes))).toHaveProperty("size", keys.size);
+    }
+  },
+);
+
+it.each(KINDS)("accepts many ordinary %s", (_, keyAt) => {
+  const keys = new Set(Array.from({ length: 20_000 }, (_none, n) => keyAt(1000 * n)));
+  expect(decodeMessage(encodePayload(keys), undefined, 0, true)).toHaveProperty("size", keys.size);
+});

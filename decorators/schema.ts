@@ -15,7 +15,7 @@ export type Schema =
   /** A template literal type. `texts` has one more element than `spans`, and the two alternate. */
   | { readonly kind: "template"; readonly texts: readonly string[]; readonly spans: readonly Schema[] }
   /** `name` is that of the global constructor, such as `Uint8Array` or `Buffer`. */
-  | { readonly kind: "typedArray"; readonly name: string }
+  | { readonly kind: "typedArray"; readonly name: string; readonly length?: number }
   | { readonly kind: "array" | "set"; readonly element: Schema }
   | TupleSchema
   | { readonly kind: "map"; readonly key: Schema; readonly value: Schema }

@@ -206,8 +206,14 @@ function compileDeclared(schema: Schema, context: Context): Validator {
     case "date":
       return where(isDate);
     case "typedArray":
-      if (schema.name === "Buffer") return where((value) => Buffer.isBuffer(value));
-      return where((value) => ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === schema.name);
+      return where(
+        (value) =>
+          ArrayBuffer.isView(value) &&
+          (schema.name === "Buffer"
+            ? Buffer.isBuffer(value)
+            : Reflect.get(value, Symbol.toStringTag) === schema.name) &&
+          (schema.length === undefined || Reflect.get(value, "length") === schema.length),
+      );
     case "array":
     case "set": {
       const element = compile(schema.element, context);

@@ -54,7 +54,11 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "template":
       return b.kind === "string" || JSON.stringify(a) === JSON.stringify(b);
     case "typedArray":
-      return b.kind === a.kind && (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"));
+      return (
+        b.kind === a.kind &&
+        (b.length ?? a.length) === a.length &&
+        (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"))
+      );
     case "opaque":
       return b.kind === a.kind && a.type === b.type;
     case "array":

@@ -70,6 +70,7 @@ function printSchema(schema: Schema): string {
       return `a string of the form \`${schema.texts.map((text, index) => text + (spans[index] ?? "")).join("")}\``;
     }
     case "typedArray":
+      return `of type ${schema.name}${schema.length === undefined ? "" : ` with length ${String(schema.length)}`}`;
     case "lattice":
     case "reference":
       return `of type ${schema.name}`;

@@ -61,9 +61,12 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
     case "date":
       return new Date(1000 * choose(4));
     case "typedArray": {
-      if (schema.name === "Buffer") return Buffer.from(source.string());
+      const { length } = schema;
+      if (schema.name === "Buffer")
+        return length === undefined ? Buffer.from(source.string()) : Buffer.alloc(length, source.string());
       const TypedArray = Reflect.get(globalThis, schema.name) as new (values: readonly unknown[]) => object;
-      return new TypedArray(several(() => (schema.name.startsWith("Big") ? BigInt(choose(3)) : choose(3))));
+      const element = (): unknown => (schema.name.startsWith("Big") ? BigInt(choose(3)) : choose(3));
+      return new TypedArray(length === undefined ? several(element) : Array.from({ length }, element));
     }
     case "array":
       return elements(schema.element);

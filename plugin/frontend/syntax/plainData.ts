@@ -1,6 +1,7 @@
 /** Checks at every depth that a type can be sent, held in a field, or stored. */
 import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type Type } from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
+import { readIntersection } from "./intersections.ts";
 import { lineageOf } from "./lineage.ts";
 import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
@@ -71,6 +72,17 @@ function search(
     return constraint === undefined ? undefined : search(constraint, at, path, declaration, walk);
   }
   if (type.isIntersection()) {
+    const checker = at.getProject().getTypeChecker().compilerObject;
+    // Only declared types are validated. That of an expression may be narrowed to any intersection.
+    if (
+      walk.use !== "volatile" &&
+      !Node.isExpression(at) &&
+      readIntersection(type.compilerType, checker).kind === "unsupported"
+    )
+      return {
+        ...found("an intersection, which cannot be validated"),
+        help: "declare one of its members, and check the others in the handler.",
+      };
     const parts = type.getIntersectionTypes();
     if (parts.some((part) => !part.isObject())) return undefined; // a branded string or number
     return first(parts, (part) => search(part, at, path, declaration, walk));

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
+import { readIntersection } from "../syntax/intersections.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
 
@@ -23,9 +24,6 @@ const PRIMITIVES = [
   [ts.TypeFlags.Null, "null"],
   [ts.TypeFlags.Undefined | ts.TypeFlags.Void, "undefined"],
 ] as const;
-
-/** An array of a fixed length is described element by element, up to this length. */
-const LONGEST_TUPLE = 1024;
 
 const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;
 
@@ -111,36 +109,31 @@ export function createTypeDescriber(
   }
 
   function intersectionOf(type: ts.IntersectionType): Schema {
-    // `object` adds nothing to another object type.
-    const members = type.types.filter(({ flags }) => (flags & ts.TypeFlags.NonPrimitive) === 0);
-    // In a branded type such as `string & { brand: "id" }`, the object exists only for the checker.
-    const isBranded = members.some(({ flags }) => (flags & (ts.TypeFlags.Object | ts.TypeFlags.TypeVariable)) === 0);
-    const carriers = members
-      .filter(({ flags }) => !isBranded || (flags & ts.TypeFlags.Object) === 0)
-      .map(describe)
-      .filter(({ kind }) => kind !== "object" && kind !== "reference" && kind !== "unknown");
-    const carrier = carriers.find(({ kind }) => kind !== "string" && kind !== "array") ?? carriers[0];
-    if (carrier?.kind !== "array") return carrier ?? objectOf(type);
-    // `T[] & { 0: T }` is an array that is not empty.
-    const elements: Schema[] = [];
-    for (let next; (next = type.getProperty(String(elements.length))) && !(next.flags & ts.SymbolFlags.Optional);)
-      elements.push(describe(checker.getTypeOfSymbol(next)));
-    const element = describe(type.getNumberIndexType() ?? checker.getUnknownType());
-    // `T[] & { length: 2 }` is a pair.
-    const length = type.getProperty("length");
-    const lengthType = length && checker.getTypeOfSymbol(length);
-    const lengths = lengthType?.isUnion() === true ? lengthType.types : lengthType ? [lengthType] : [];
-    if (
-      lengths.length > 0 &&
-      lengths.every((one): one is ts.NumberLiteralType => one.isNumberLiteral() && one.value <= LONGEST_TUPLE)
-    ) {
-      const tupleFor = ({ value }: ts.NumberLiteralType): Schema => ({
-        kind: "tuple",
-        elements: Array.from({ length: value }, (_, at) => elements[at] ?? element),
-        required: value,
-      });
-      return unionOf(lengths.map(tupleFor));
+    const constraint = checker.getBaseConstraintOfType(type) ?? type;
+    if (constraint !== type && type.types.some(({ flags }) => flags & ts.TypeFlags.TypeVariable))
+      return describe(constraint);
+    const form = readIntersection(type, checker);
+    if (form.kind === "unsupported") return opaque(type);
+    if (form.kind === "single") {
+      const schema = describe(form.carrier);
+      return schema.kind === "typedArray" && form.lengths
+        ? unionOf(form.lengths.map((length) => ({ ...schema, length })))
+        : schema;
     }
+    if (form.kind !== "array") {
+      // A member with methods decides, because no message can have its type.
+      const members = type.types.filter(({ flags }) => flags & ts.TypeFlags.Object).map(describe);
+      return members.find(({ kind }) => kind !== "object" && kind !== "reference") ?? objectOf(type);
+    }
+    // `T[] & { 0: T }` is an array that is not empty, and `T[] & { length: 2 }` is a pair.
+    const elements = form.leading.map(describe);
+    const element = describe(type.getNumberIndexType() ?? checker.getUnknownType());
+    const tupleFor = (length: number): Schema => ({
+      kind: "tuple",
+      elements: Array.from({ length }, (_, at) => elements[at] ?? element),
+      required: length,
+    });
+    if (form.lengths !== undefined) return unionOf(form.lengths.map(tupleFor));
     if (elements.length === 0) return { kind: "array", element };
     return { kind: "tuple", elements, required: elements.length, rest: { element, trailing: [] } };
   }

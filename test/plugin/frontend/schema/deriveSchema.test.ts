@@ -16,6 +16,7 @@ const DECLARATIONS = `
   enum Colour { Red, Green = "green" }
   interface Tree { label: string; children: Tree[] }
   interface Nest<T> { value?: T; inner?: Nest<T[]> }
+  type Forest = Forest[];
   type Box<T> = readonly [T];
   interface Row extends Array<number> {}
   namespace Own { export interface Set<T> { only: T } }
@@ -54,6 +55,11 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
   ["{ id: string } & object", [{ id: "a" }], [{ id: 1 }, []]],
   ["string[] & { 0: string }", [["a"], ["a", "b"]], [[], ["a", 1]]],
   ["number[] & { length: 1 | 2 }", [[1], [1, 2]], [[], [1, 2, 3], ["a"]]],
+  ["Uint8Array & { length: 2 | 32 }", [new Uint8Array(2), new Uint8Array(32)], [new Uint8Array(31), [0, 0]]],
+  ["Uint8Array & { brand: 'hash' }", [new Uint8Array(1)], [{ brand: "hash" }]],
+  ["number[] & [1, ...number[]]", [[1, 2]], [[], [2]]],
+  ["ReadonlySet<1 | 2> & ReadonlySet<1>", [new Set([1])], [new Set([2])]],
+  ["Forest & { brand: 'forest' }", [[[], [[]]]], [[1]]],
   ["Record<string & { brand(): void }, number>", [{ a: 1 }], [{ a: "1" }]],
   ["`${number}`", [".5", "1E3", "-2."], ["", "."]],
   ["Box<Box<Box<Box<Box<Box<Box<1>>>>>>>", [[[[[[[[1]]]]]]]], [[[[[[[null]]]]]]]],

@@ -1,0 +1,67 @@
+/** Decides which intersections a schema can describe, so that the validator checks every member. */
+import { ts } from "ts-morph";
+
+/** The form of the values of an intersection. */
+export type Intersection =
+  | { readonly kind: "record" | "unsupported" }
+  | { readonly kind: "array"; readonly leading: readonly ts.Type[]; readonly lengths: readonly number[] | undefined }
+  | { readonly kind: "single"; readonly carrier: ts.Type; readonly lengths: readonly number[] | undefined };
+
+/** An array of a fixed length is described element by element, up to this length. */
+const LONGEST_TUPLE = 1024;
+
+/**
+ * Finds the *carrier*, which is the member that is no record. Each other member must follow from it, restrict its length or its
+ * first elements, or be a *brand*, whose properties the carrier lacks and which exists only for the checker.
+ */
+export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChecker): Intersection {
+  // `object` and an unconstrained type parameter add nothing.
+  const members = type.types.filter(({ flags }) => !(flags & (ts.TypeFlags.NonPrimitive | ts.TypeFlags.TypeVariable)));
+  const carriers = members.filter(
+    (one) => !(one.flags & ts.TypeFlags.Object) || checker.isArrayLikeType(one) || isBuiltIn(one),
+  );
+  if (carriers.length === 0) return { kind: "record" };
+  const isArray = carriers.every((one) => checker.isArrayLikeType(one) && !checker.isTupleType(one));
+  const [carrier, rival] = carriers.filter(
+    (one) => isArray || carriers.every((other) => checker.isTypeAssignableTo(one, other)),
+  );
+  if (carrier === undefined || (rival !== undefined && !isArray)) return { kind: "unsupported" };
+
+  const leading: ts.Type[] = [];
+  for (let next; (next = type.getProperty(String(leading.length))) && !(next.flags & ts.SymbolFlags.Optional);)
+    leading.push(checker.getTypeOfSymbol(next));
+  const isTyped = carrier.getProperty("BYTES_PER_ELEMENT") !== undefined;
+  const lengths = isArray || isTyped ? lengthsOf(type, isArray ? LONGEST_TUPLE : Infinity, checker) : undefined;
+  const apparent = checker.getApparentType(carrier);
+  const isCovered = (property: ts.Symbol): boolean => {
+    const { name } = property;
+    if (name === "length" && lengths !== undefined) return true;
+    const own = apparent.getProperty(name);
+    if (own !== undefined)
+      return checker.isTypeAssignableTo(checker.getTypeOfSymbol(own), checker.getTypeOfSymbol(property));
+    return !/^\d+$/.test(name) || (isArray && Number(name) < leading.length);
+  };
+  const isChecked = (member: ts.Type): boolean =>
+    carriers.includes(member) ||
+    (member.getProperties().every(isCovered) &&
+      checker.getIndexInfosOfType(member).every(({ keyType }) => isArray && keyType === checker.getNumberType()));
+  if (!members.every(isChecked)) return { kind: "unsupported" };
+  return isArray
+    ? { kind: "array", leading, lengths: lengths?.filter((one) => one >= leading.length) }
+    : { kind: "single", carrier, lengths };
+}
+
+function isBuiltIn(type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  const isDeclared = symbol?.declarations?.some((one) => one.getSourceFile().isDeclarationFile) === true;
+  return isDeclared && /^(?:(?:Readonly)?(?:Map|Set)|Date|Buffer|\w+\d(?:Clamped)?Array)$/.test(symbol.name);
+}
+
+/** Returns undefined unless the type lists its lengths. */
+function lengthsOf(type: ts.Type, most: number, checker: ts.TypeChecker): readonly number[] | undefined {
+  const property = type.getProperty("length");
+  if (property === undefined) return undefined;
+  const length = checker.getTypeOfSymbol(property);
+  const values = (length.isUnion() ? length.types : [length]).map((one) => (one.isNumberLiteral() ? one.value : NaN));
+  return values.every((value) => Number.isInteger(value) && value >= 0 && value <= most) ? values : undefined;
+}

@@ -29,6 +29,7 @@ import { shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
 import { HeldState } from "../continuations/heldState.ts";
+import { hasFixedProperty } from "../state/trackedRecord.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
@@ -76,6 +77,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   // A helper object may refer back to its role, which needs no view.
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
+  walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
   const hasClosures = [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);

@@ -25,7 +25,7 @@ import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObser
 import { TrackedArray } from "./trackedArray.ts";
 import type { RawCollection, TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
-import { TrackedRecord } from "./trackedRecord.ts";
+import { isOwnAccessor, TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
 import { shareContainers } from "./walkReferences.ts";
 import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
@@ -86,6 +86,8 @@ export class StateTracker implements WatchedState {
   private readonly opened = new OpenRecords();
   /** Cleared for the rest of an activation to make it use views for all records. */
   opensRecords = true;
+  /** True if the initial state has a property that cannot be deleted. Only a view can refuse a deletion beside it. */
+  hasFixedProperties = false;
   /** Knows the containers that the locals of continuations may hold, once there are any. */
   held: { lend(container: object): object | undefined } | undefined = undefined;
   /**
@@ -102,6 +104,8 @@ export class StateTracker implements WatchedState {
   copiedWords = 0;
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
+  /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
+  private patterns: Map<RegExp, RegExp> | undefined = undefined;
   private readonly holders = new WeakMap<object, Holder[]>();
   /** The holders through which this activation has reached a container. Only an observer needs them. */
   private readonly usedHolders = new Set<Holder>();
@@ -135,6 +139,10 @@ export class StateTracker implements WatchedState {
       },
       conclude: () => {
         if (this.hasLeft) throw new Error("The handler has swallowed the end of its compiled code.");
+        this.patterns?.forEach((before, pattern) => {
+          if (String(pattern) !== String(before))
+            throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
+        });
         if (this.opened.size !== 0) this.opened.close(this);
       },
       commit: () => {
@@ -192,7 +200,12 @@ export class StateTracker implements WatchedState {
     if (!this.tracksPaths && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
-      const isOpen = this.opensRecords && !this.tracksPaths && !isLattice(holder) && this.opened.open(value, this);
+      const isOpen =
+        this.opensRecords &&
+        !this.hasFixedProperties &&
+        !this.tracksPaths &&
+        !isLattice(holder) &&
+        this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
     // A frozen container keeps the views with which it was created, and a getter returns views.
@@ -203,6 +216,7 @@ export class StateTracker implements WatchedState {
 
   /** Returns the raw value to store when a handler writes `value`, which may be a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
+    if (typeof value === "function") this.noteStored(value);
     if (typeof value !== "object" || value === null) return value;
     if (this.isCompiled) {
       this.noteStored(value);
@@ -219,9 +233,10 @@ export class StateTracker implements WatchedState {
     return value;
   }
 
-  /** Records that compiled code stores a value, which another field may hold too. */
+  /** Records a stored value of unknown origin. Another field may hold it too, or hold what a function has captured. */
   noteStored(value: unknown): void {
     if (typeof value === "object" && value !== null) this.dependencies?.noteStored();
+    else if (typeof value === "function" && this.dependencies !== undefined) this.dependencies.shared = true;
   }
 
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
@@ -292,7 +307,10 @@ export class StateTracker implements WatchedState {
     const { dependencies } = this;
     if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
     const isHeld = (value: object): boolean =>
-      rawOf(value) !== undefined || this.isOpen(value) || (value instanceof Uint8Array && this.bytes.has(value));
+      rawOf(value) !== undefined ||
+      this.isOpen(value) ||
+      (value instanceof Uint8Array && this.bytes.has(value)) ||
+      mayCapture(value);
     dependencies.shared = shareContainers(this.fresh, isHeld);
   }
 
@@ -319,6 +337,7 @@ export class StateTracker implements WatchedState {
     for (const work of afterwards.values()) work();
     // Byte arrays may overlap, and the earliest copy of a byte is the right one.
     for (const [bytes, before] of [...this.bytes].reverse()) bytes.set(before);
+    for (const [pattern, before] of this.patterns ?? []) restorePattern(pattern, before);
     this.finish();
   }
 
@@ -336,11 +355,14 @@ export class StateTracker implements WatchedState {
     this.lent.clear();
     if (this.usedHolders.size !== 0) this.usedHolders.clear();
     this.opensRecords = true;
+    this.patterns = undefined;
     if (this.bytes.size !== 0) this.bytes.clear();
   }
 
   private wrap(value: object, holder: object, place?: Place): object {
     if (value instanceof Uint8Array) return this.lendBytes(value);
+    if (value instanceof RegExp && this.patterns?.has(value) !== true)
+      (this.patterns ??= new Map()).set(value, new RegExp(value));
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
     if (isConsole(value)) return value;
@@ -415,4 +437,21 @@ function isUnchanging(value: object): boolean {
   if (value instanceof RegExp) return !value.global && !value.sticky; // these have a `lastIndex`
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
   return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
+}
+
+function restorePattern(pattern: RegExp, { source, flags }: RegExp): void {
+  try {
+    // oxlint-disable-next-line typescript/no-deprecated
+    pattern.compile(source, flags);
+  } catch {
+    // A frozen expression takes the pattern, and then fails to reset its position.
+  }
+}
+
+/** Tests for a function or a literal with an accessor. Its variables may refer to the containers of any field. */
+function mayCapture(value: object): boolean {
+  if (typeof value === "function") return true;
+  return (
+    Object.getPrototypeOf(value) === Object.prototype && Object.keys(value).some((name) => isOwnAccessor(value, name))
+  );
 }

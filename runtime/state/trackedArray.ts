@@ -120,7 +120,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (property === "length" || !Object.hasOwn(raw, property)) return Reflect.deleteProperty(raw, property);
     if (index < 0) refuseName(property);
     const change = new RangeChange(raw, index, index + 1);
-    if (!Reflect.deleteProperty(raw, property)) return false;
+    if (!Object.isExtensible(raw) || !Reflect.deleteProperty(raw, property)) return false;
     tracker.changes.push(change);
     if (tracker.observer !== undefined) tracker.noteWrite(raw, index, undefined);
     return true;
@@ -134,13 +134,16 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       this.noteLengthRead();
       return !Object.isFrozen(raw);
     }
+    if (!Object.isExtensible(raw) && Number(value) < before) return false; // no rollback could add the elements again
     const change = new RangeChange(raw, Number(value), before);
-    if (!Reflect.set(raw, "length", value)) return false;
+    // A truncation that fails at a fixed element has removed those after it.
+    const isDone = Reflect.set(raw, "length", value);
+    if (!isDone && raw.length === before) return false;
     tracker.changes.push(change);
-    if (tracker.observer === undefined) return true;
+    if (tracker.observer === undefined) return isDone;
     for (let index = raw.length; index < before; index++) tracker.noteWrite(raw, index, undefined);
     this.noteLengthWrite();
-    return true;
+    return isDone;
   }
 
   private noteLengthRead(): void {

@@ -59,10 +59,12 @@ export class TrackedMap extends TrackedCollection<RawMap> {
 
   set(given: unknown, value: unknown): this {
     const { tracker, raw } = this;
-    const key = typeof given === "object" ? keyOf(tracker.adopt(given, raw, undefined)) : given;
+    const key =
+      typeof given === "object" || typeof given === "function" ? keyOf(tracker.adopt(given, raw, undefined)) : given;
     this.place?.entry(key, false)?.write(this.peek(key), value);
     this.refuseIfReceived();
-    const next = typeof value === "object" ? tracker.adopt(value, raw, key as CellStep) : value;
+    const next =
+      typeof value === "object" || typeof value === "function" ? tracker.adopt(value, raw, key as CellStep) : value;
     if (this.overlay !== undefined) return this.setWithOverlay(key, next, this.overlay);
     const previous = raw.get(key);
     if (previous !== undefined || raw.has(key)) this.overwrite(key, previous, next);

@@ -90,7 +90,10 @@ export class Restructured implements Change {
 /** Replaces a record's properties with `content`, a list of alternating names and values. */
 export function restoreRecord(record: RawRecord, content: readonly unknown[]): void {
   const properties = new Map(Object.entries(Object.getOwnPropertyDescriptors(record)));
-  for (const name of Object.keys(record)) Reflect.deleteProperty(record, name);
+  // The properties that are still in their places stay, because a fixed one could not move with the others.
+  const names = Object.keys(record);
+  const moved = names.findIndex((name, at) => name !== content[2 * at]);
+  if (moved >= 0) for (const name of names.slice(moved)) Reflect.deleteProperty(record, name);
   for (let at = 0; at < content.length; at += 2) {
     const name = String(content[at]);
     const property = properties.get(name);
@@ -118,6 +121,12 @@ export function isAccessor(object: object | null, name: string): boolean {
 export function isOwnAccessor(object: object, name: string): boolean {
   const property = Object.getOwnPropertyDescriptor(object, name);
   return property !== undefined && !("value" in property);
+}
+
+/** Tests for an extensible record or instance with a listed property that cannot be deleted. */
+export function hasFixedProperty(value: object): boolean {
+  if (!Object.isExtensible(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
+  return Object.keys(value).some((name) => Object.getOwnPropertyDescriptor(value, name)?.configurable === false);
 }
 
 export const CANNOT_FREEZE =
@@ -224,6 +233,8 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     // Deleting an absent property changes nothing, but still observes its absence.
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
+    // No rollback could add the property again, or put it back before a fixed one.
+    if (!Object.isExtensible(raw) || (tracker.hasFixedProperties && hasFixedProperty(raw))) return false;
     const change = new Deleted(raw, name);
     if (!Reflect.deleteProperty(raw, name)) return false;
     tracker.changes.push(change);

@@ -35,7 +35,10 @@ export class TrackedSet extends TrackedCollection<RawSet> {
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
       return this;
     }
-    const stored = typeof member === "object" ? keyOf(tracker.adopt(given, this.raw, undefined)) : member;
+    const stored =
+      typeof member === "object" || typeof member === "function"
+        ? keyOf(tracker.adopt(given, this.raw, undefined))
+        : member;
     if (this.overlay === undefined) {
       const { raw } = this;
       const change = new Added(raw, stored);

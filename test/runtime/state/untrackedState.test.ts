@@ -128,3 +128,70 @@ it("rolls back an assignment over a method in a copy of an instance with an arro
   run(membrane, "rollback", () => node.copy && (node.copy.level = () => 4));
   expect([node.copy?.level(), node.copy?.arrow]).toEqual([3, undefined]);
 });
+
+describe("a stored closure", () => {
+  const create = () => ({
+    seen: new Set<number>(),
+    held: undefined as unknown,
+    map: new Map<unknown, unknown>(),
+    set: new Set<unknown>(),
+  });
+
+  it.each(
+    Object.entries<(node: ReturnType<typeof create>, read: () => number) => unknown>({
+      "a field": (node, read) => (node.held = read),
+      "a value": (node, read) => node.map.set(1, read),
+      "a key": (node, read) => node.map.set(read, 1),
+      "a member": (node, read) => node.set.add(read),
+      "a frozen record": (node, read) => (node.held = [Object.freeze({ read })]),
+      "a getter": (node, read) =>
+        (node.held = {
+          get size() {
+            return read();
+          },
+        }),
+    }),
+  )("in %s makes its readers wait for the whole log", (_, store) => {
+    const node = create();
+    const dependencies = new FieldDependencies();
+    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
+    run(membrane, "commit", () => {
+      const { seen } = node;
+      store(node, () => seen.size);
+    });
+    dependencies.begin();
+    run(membrane, "commit", () => node.seen.add(1));
+    dependencies.advance(7);
+    dependencies.begin();
+    run(membrane, "commit", () => [node.held, node.map, node.set]);
+    expect(dependencies.position).toBe(7);
+  });
+});
+
+const fixed = (value: object, name: string): object => Object.defineProperty(value, name, { configurable: false });
+
+it.each<[string, object, (value: object) => unknown]>([
+  ["a write beside a fixed property", fixed({ a: 1, b: 2 }, "b"), (it) => Reflect.set(it, "a", 0)],
+  ["a deletion before a fixed property", fixed({ a: 1, b: 2 }, "b"), (it) => Reflect.deleteProperty(it, "a")],
+  ["a truncation at a fixed element", fixed([1, 2, 3], "1"), (it) => Reflect.set(it, "length", 0)],
+  [
+    "a deletion from an inextensible record",
+    Object.preventExtensions({ a: 1 }),
+    (it) => Reflect.deleteProperty(it, "a"),
+  ],
+  ["a deletion from an inextensible array", Object.preventExtensions([1]), (it) => Reflect.deleteProperty(it, 0)],
+  ["a truncation of an inextensible array", Object.preventExtensions([1]), (it) => Reflect.set(it, "length", 0)],
+])("leaves no trace of %s after a rollback", (_, value, change) => {
+  const before = JSON.stringify(value);
+  const node = { value };
+  run(createMembrane(node, {}), "rollback", () => change(node.value));
+  expect(JSON.stringify(value)).toBe(before);
+});
+
+it("refuses and undoes a change to a regular expression", () => {
+  const node: { word: { compile(source: string): unknown } } = { word: /a/i };
+  const membrane = createMembrane(node, {});
+  expect(() => run(membrane, "commit", () => node.word.compile("b"))).toThrow("cannot be changed");
+  membrane.rollback();
+  expect(node.word).toEqual(/a/i);
+});

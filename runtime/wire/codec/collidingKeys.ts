@@ -1,11 +1,12 @@
 /**
- * V8 seeds the hash of most texts, but not that of a number, a bigint, an array index as text or a very long text. A client can
+ * V8 seeds the hash of most texts, but not that of a number, a bigint or a very long text. A client can
  * choose such keys so that building a Set or a Map takes quadratic time. This file repeats V8's hash functions to detect that.
  */
 
 /** The number of keys that may share a bucket. The average is at most two. */
 export const LONGEST_CHAIN = 512;
-const LONGEST_HASHED_TEXT = 16_383;
+/** The hash of a longer text is its length. */
+export const LONGEST_HASHED_TEXT = 16_383;
 
 /** Tests whether inserting the keys in order would overfill a bucket at any size of the table. */
 export function haveCollisions(keys: readonly unknown[]): boolean {
@@ -37,10 +38,7 @@ const float = new DataView(new ArrayBuffer(8));
 /** Returns a number with the low bits of a key's hash, unless that is seeded. */
 export function predictableHashOf(key: unknown): number | undefined {
   if (typeof key === "bigint") return hashLong(BigInt.asUintN(64, key < 0n ? -key : key));
-  if (typeof key === "string") {
-    if (key.length > LONGEST_HASHED_TEXT) return key.length;
-    return /^[1-9]\d{0,9}$/.test(key) ? Number(key) : undefined;
-  }
+  if (typeof key === "string") return key.length > LONGEST_HASHED_TEXT ? key.length : undefined;
   if (typeof key !== "number") return undefined;
   if ((key | 0) === key) return hashInteger(key);
   float.setFloat64(0, key);

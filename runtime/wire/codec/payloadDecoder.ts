@@ -3,7 +3,7 @@
  * arrays cannot be frozen and are only copied.
  */
 import { asciiText } from "./asciiText.ts";
-import { haveCollisions, LONGEST_CHAIN } from "./collidingKeys.ts";
+import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
@@ -235,6 +235,8 @@ function readProperties(record: Record<string, unknown>, length: number, depth: 
   for (let i = 0; i < length; i++) {
     const first = readByte();
     const name = first >> 5 === 3 ? readName(readLength(first)) : readTaggedName(first);
+    // V8 keeps the names of all records in one table, so a limit for each record would not prevent collisions.
+    if (name.length > LONGEST_HASHED_TEXT && from.isUntrusted) throw malformed("a property name is too long");
     // The validator would see only the last value, and compiled code could send the bytes of both on.
     if (Object.hasOwn(record, name)) throw malformed("a record repeats a property");
     const value = read(depth + 1, undefined);

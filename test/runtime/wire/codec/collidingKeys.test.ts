@@ -8,7 +8,6 @@ const KINDS = Object.entries<(n: number) => unknown>({
   integers: (n) => n,
   fractions: (n) => n + 0.5,
   bigints: BigInt,
-  indices: String,
 });
 
 it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])(
@@ -27,7 +26,17 @@ it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])
   },
 );
 
-it.each(KINDS)("accepts many ordinary %s", (_, keyAt) => {
-  const keys = new Set(Array.from({ length: 20_000 }, (_none, n) => keyAt(1000 * n)));
-  expect(decodeMessage(encodePayload(keys), undefined, 0, true)).toHaveProperty("size", keys.size);
+it("rejects a property name that V8 does not hash only from an untrusted sender", () => {
+  const named = (length: number): Uint8Array => encodePayload({ ["x".repeat(length)]: 1 });
+  expect(() => decodeMessage(named(16_384), undefined, 0, true)).toThrow("too long");
+  expect(() => decodeMessage(named(16_383), undefined, 0, true)).not.toThrow();
+  expect(() => decodeMessage(named(16_384))).not.toThrow();
 });
+
+it.each([...KINDS, ["offsets as text", (n: number) => String(512 * n)] as const])(
+  "accepts many ordinary %s",
+  (_, keyAt) => {
+    const keys = new Set(Array.from({ length: 20_000 }, (_none, n) => keyAt(1000 * n)));
+    expect(decodeMessage(encodePayload(keys), undefined, 0, true)).toHaveProperty("size", keys.size);
+  },
+);

@@ -7,6 +7,9 @@ export type Intersection =
   | { readonly kind: "array"; readonly leading: readonly ts.Type[]; readonly lengths: readonly number[] | undefined }
   | { readonly kind: "single"; readonly carrier: ts.Type; readonly lengths: readonly number[] | undefined };
 
+/** Marks the types that depend on a type parameter, such as `T` and `keyof T`. */
+export const GENERIC = ts.TypeFlags.InstantiableNonPrimitive | ts.TypeFlags.Index;
+
 /** An array of a fixed length is described element by element, up to this length. */
 const LONGEST_TUPLE = 1024;
 
@@ -15,8 +18,8 @@ const LONGEST_TUPLE = 1024;
  * first elements, or be a *brand*, whose properties the carrier lacks and which exists only for the checker.
  */
 export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChecker): Intersection {
-  // `object` and an unconstrained type parameter add nothing.
-  const members = type.types.filter(({ flags }) => !(flags & (ts.TypeFlags.NonPrimitive | ts.TypeFlags.TypeVariable)));
+  // `object` adds nothing, and a schema describes a generic member by its instance or its constraint.
+  const members = type.types.filter(({ flags }) => !(flags & (ts.TypeFlags.NonPrimitive | GENERIC)));
   const carriers = members.filter(
     (one) => !(one.flags & ts.TypeFlags.Object) || checker.isArrayLikeType(one) || isBuiltIn(one),
   );

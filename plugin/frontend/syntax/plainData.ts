@@ -60,6 +60,14 @@ function search(
   const found = (what: string, kind: NotPlain["kind"] = "other"): NotPlain => ({ what, kind, path, declaration });
   const inside = (part: Type, step: string): NotPlain | undefined =>
     search(part, at, [...path, step], declaration, walk);
+  const inContent = (properties: readonly MorphSymbol[]): NotPlain | undefined =>
+    first([type.getStringIndexType(), type.getNumberIndexType()], (index) => index && inside(index, "[]")) ??
+    first(properties, (property) => ofProperty(property, at, path, walk));
+  const enter = (): boolean => {
+    const isNew = !walk.seen.has(type.compilerType) && path.length <= DEEPEST;
+    if (isNew) walk.seen.add(type.compilerType);
+    return isNew;
+  };
   if (isRef(type) && !type.isUnion()) return found("a Ref", "ref");
   if (walk.use === "volatile" && isSink(type)) return undefined;
   if (isPeers(type)) return found("a membership", "ref");
@@ -74,21 +82,21 @@ function search(
   if (type.isIntersection()) {
     const checker = at.getProject().getTypeChecker().compilerObject;
     // Only declared types are validated. That of an expression may be narrowed to any intersection.
-    if (
-      walk.use !== "volatile" &&
-      !Node.isExpression(at) &&
-      readIntersection(type.compilerType, checker).kind === "unsupported"
-    )
+    const isValidated = walk.use !== "volatile" && !Node.isExpression(at);
+    const form = isValidated ? readIntersection(type.compilerType, checker).kind : undefined;
+    if (form === "unsupported")
       return {
         ...found("an intersection, which cannot be validated"),
         help: "declare one of its members, and check the others in the handler.",
       };
     const parts = type.getIntersectionTypes();
     if (parts.some((part) => !part.isObject())) return undefined; // a branded string or number
-    return first(parts, (part) => search(part, at, path, declaration, walk));
+    const problem = first(parts, (part) => search(part, at, path, declaration, walk));
+    if (problem !== undefined || !isValidated || !enter()) return problem;
+    // A property or an element that several members declare has the intersection of their types.
+    return inContent(form === "record" ? type.getProperties() : []);
   }
-  if (!type.isObject() || walk.seen.has(type.compilerType) || path.length > DEEPEST) return undefined;
-  walk.seen.add(type.compilerType);
+  if (!type.isObject() || !enter()) return undefined;
   if (type.getCallSignatures().length > 0 || type.getConstructSignatures().length > 0)
     return walk.use === "volatile" ? undefined : found("a function");
   if (type.isTuple()) return first(type.getTupleElements(), (element) => inside(element, "[]"));
@@ -123,11 +131,7 @@ function search(
     if (walk.use === "message" && classes.some((node) => walk.tested.includes(node.getName() ?? "")))
       return found(`an instance of ${name}, which \`instanceof\` tests`);
   }
-  const indexes = [type.getStringIndexType(), type.getNumberIndexType()].filter((index) => index !== undefined);
-  return (
-    first(indexes, (index) => inside(index, "[]")) ??
-    first(type.getProperties(), (property) => ofProperty(property, at, path, walk))
-  );
+  return inContent(type.getProperties());
 }
 
 function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], walk: Walk): NotPlain | undefined {

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
-import { readIntersection } from "../syntax/intersections.ts";
+import { GENERIC, readIntersection } from "../syntax/intersections.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
 
@@ -110,8 +110,7 @@ export function createTypeDescriber(
 
   function intersectionOf(type: ts.IntersectionType): Schema {
     const constraint = checker.getBaseConstraintOfType(type) ?? type;
-    if (constraint !== type && type.types.some(({ flags }) => flags & ts.TypeFlags.TypeVariable))
-      return describe(constraint);
+    if (constraint !== type && type.types.some(({ flags }) => flags & GENERIC)) return describe(constraint);
     const form = readIntersection(type, checker);
     if (form.kind === "unsupported") return opaque(type);
     if (form.kind === "single") {

@@ -10,7 +10,9 @@ export function role(receiver: unknown): unknown {
 }
 
 /** Replaces the receiver of a send whose payload may have an encoded part, which an imitation would read. */
-export function reference(receiver: { readonly [TAKES_UNREAD]?: true } | undefined): unknown {
+export function reference(receiver: { readonly [TAKES_UNREAD]?: true } | null | undefined): unknown {
   const { tracker } = compiledActivation;
-  return tracker === undefined || receiver?.[TAKES_UNREAD] === true ? receiver : leave(tracker);
+  // A send to a missing receiver fails by itself, which must not cost the instance its compiled code.
+  if (tracker === undefined || receiver === undefined || receiver === null) return receiver;
+  return receiver[TAKES_UNREAD] === true ? receiver : leave(tracker);
 }

@@ -141,6 +141,9 @@ it.each(
       body: `from.told({ what: this.frozen.seen.has(this.list) });
         this.frozen = Object.freeze({ seen: new Set<unknown>([this.list]) });`,
     },
+    "a send to a missing receiver": {
+      body: "this.n++; [from][m.n]!.told({ what: m.part });",
+    },
     "an error that the handler catches": {
       body: "try { this.list.push(m.n); if (m.n > 1) throw new Error(); } catch { this.list.pop(); this.n++; }",
     },

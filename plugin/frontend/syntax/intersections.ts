@@ -13,6 +13,9 @@ export const GENERIC = ts.TypeFlags.InstantiableNonPrimitive | ts.TypeFlags.Inde
 /** An array of a fixed length is described element by element, up to this length. */
 const LONGEST_TUPLE = 1024;
 
+/** Ends the comparison of recursive types. */
+const DEEPEST = 8;
+
 /**
  * Finds the *carrier*, which is the member that is no record. Each other member must follow from it, restrict its length or its
  * first elements, or be a *brand*, whose properties the carrier lacks and which exists only for the checker.
@@ -25,10 +28,11 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
   );
   if (carriers.length === 0) return { kind: "record" };
   const isArray = carriers.every((one) => checker.isArrayLikeType(one) && !checker.isTupleType(one));
-  const [carrier, rival] = carriers.filter(
+  const [carrier, ...rivals] = carriers.filter(
     (one) => isArray || carriers.every((other) => checker.isTypeAssignableTo(one, other)),
   );
-  if (carrier === undefined || (rival !== undefined && !isArray)) return { kind: "unsupported" };
+  if (carrier === undefined || (!isArray && !rivals.every((rival) => isAlike(carrier, rival, checker))))
+    return { kind: "unsupported" };
 
   const leading: ts.Type[] = [];
   for (let next; (next = type.getProperty(String(leading.length))) && !(next.flags & ts.SymbolFlags.Optional);)
@@ -52,6 +56,28 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
   return isArray
     ? { kind: "array", leading, lengths: lengths?.filter((one) => one >= leading.length) }
     : { kind: "single", carrier, lengths };
+}
+
+/** Tests for one type that is written twice. Mutual assignability is weaker, because it ignores `any` and optional properties. */
+function isAlike(a: ts.Type, b: ts.Type | undefined, checker: ts.TypeChecker, depth = 0): boolean {
+  if (a === b) return true;
+  if (b === undefined || a.flags !== b.flags || depth > DEEPEST) return false;
+  const areAlike = (ours: readonly ts.Type[], theirs: readonly (ts.Type | undefined)[]): boolean =>
+    ours.length === theirs.length && ours.every((one, i) => isAlike(one, theirs[i], checker, depth + 1));
+  if (a.isUnion() && b.isUnion()) return areAlike(a.types, b.types);
+  if (isGeneric(a) && isGeneric(b))
+    return a.target === b.target && areAlike(checker.getTypeArguments(a), checker.getTypeArguments(b));
+  const isRecord = (type: ts.Type): boolean =>
+    type.flags === ts.TypeFlags.Object && checker.getIndexInfosOfType(type).length === 0;
+  const partsOf = (type: ts.Type): readonly ts.Type[] =>
+    type.getProperties().map((one) => checker.getTypeOfSymbol(one));
+  const namesOf = (type: ts.Type): string =>
+    JSON.stringify(type.getProperties().map(({ name, flags }) => [name, flags]));
+  return isRecord(a) && isRecord(b) && namesOf(a) === namesOf(b) && areAlike(partsOf(a), partsOf(b));
+}
+
+function isGeneric(type: ts.Type): type is ts.TypeReference {
+  return type.flags === ts.TypeFlags.Object && ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference) !== 0;
 }
 
 function isBuiltIn(type: ts.Type): boolean {

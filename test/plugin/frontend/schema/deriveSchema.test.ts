@@ -59,6 +59,8 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
   ["Uint8Array & { brand: 'hash' }", [new Uint8Array(1)], [{ brand: "hash" }]],
   ["number[] & [1, ...number[]]", [[1, 2]], [[], [2]]],
   ["ReadonlySet<1 | 2> & ReadonlySet<1>", [new Set([1])], [new Set([2])]],
+  ["{ at: [{ n: 1 }] } & { at: [{ n: 1 }] }", [{ at: [{ n: 1 }] }], [{ at: [{ n: 2 }] }]],
+  ["Map<1, { n: 1 }> & Map<1, { n: 1 }>", [new Map([[1, { n: 1 }]])], [new Map([[1, {}]])]],
   ["Forest & { brand: 'forest' }", [[[], [[]]]], [[1]]],
   ["Record<string & { brand(): void }, number>", [{ a: 1 }], [{ a: "1" }]],
   ["`${number}`", [".5", "1E3", "-2."], ["", "."]],

@@ -142,6 +142,10 @@ export class StateTracker implements WatchedState {
         this.patterns?.forEach((before, pattern) => {
           if (String(pattern) !== String(before))
             throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
+          if (pattern.lastIndex !== before.lastIndex)
+            throw new TypeError(
+              `${String(pattern)} in the state cannot keep a position. Remove its flag g or y, or reset its lastIndex.`,
+            );
         });
         if (this.opened.size !== 0) this.opened.close(this);
       },
@@ -362,7 +366,7 @@ export class StateTracker implements WatchedState {
   private wrap(value: object, holder: object, place?: Place): object {
     if (value instanceof Uint8Array) return this.lendBytes(value);
     if (value instanceof RegExp && this.patterns?.has(value) !== true)
-      (this.patterns ??= new Map()).set(value, new RegExp(value));
+      (this.patterns ??= new Map()).set(value, Object.assign(new RegExp(value), { lastIndex: value.lastIndex }));
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
     if (isConsole(value)) return value;
@@ -434,15 +438,15 @@ export class StateTracker implements WatchedState {
  * Tests for stateless instances of standard classes, which count as configuration in a field that is never assigned.
  */
 function isUnchanging(value: object): boolean {
-  if (value instanceof RegExp) return !value.global && !value.sticky; // these have a `lastIndex`
+  if (value instanceof RegExp) return true; // an activation that changes one fails
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
   return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
 }
 
-function restorePattern(pattern: RegExp, { source, flags }: RegExp): void {
+function restorePattern(pattern: RegExp, { source, flags, lastIndex }: RegExp): void {
   try {
     // oxlint-disable-next-line typescript/no-deprecated
-    pattern.compile(source, flags);
+    pattern.compile(source, flags).lastIndex = lastIndex;
   } catch {
     // A frozen expression takes the pattern, and then fails to reset its position.
   }

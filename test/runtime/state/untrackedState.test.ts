@@ -195,3 +195,12 @@ it("refuses and undoes a change to a regular expression", () => {
   membrane.rollback();
   expect(node.word).toEqual(/a/i);
 });
+
+it("lends a global regular expression, unless an activation leaves its position changed", () => {
+  const node = { word: /a/g };
+  const membrane = createMembrane(node, {});
+  run(membrane, "commit", () => expect("aa".replace(node.word, "b")).toBe("bb"));
+  expect(() => run(membrane, "commit", () => node.word.test("a"))).toThrow("cannot keep a position");
+  membrane.rollback();
+  expect(node.word.lastIndex).toBe(0);
+});

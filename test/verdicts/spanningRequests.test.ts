@@ -71,6 +71,21 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
       return ${ALL}.${BY_ID};
     }`,
   ],
+  [
+    "prunes by looking each key up",
+    "@Ask() prune(): void { for (const id of this.rooms.keys()) if (this.rooms.get(id)!.seats < 1) this.rooms.delete(id); }",
+  ],
+  [
+    "prunes a record by its keys",
+    `private seen: Record<string, { at: number }> = {};
+    @Ask() see(m: { id: string }): void { this.seen[m.id] = { at: Date.now() }; }
+    @Ask() prune(): void { for (const id of Object.keys(this.seen)) if (this.seen[id]!.at < Date.now()) delete this.seen[id]; }
+    @Ask() sweep(): void { for (const id in this.seen) if (this.seen[id]!.at < 9) delete this.seen[id]; }`,
+  ],
+  [
+    "filters by the clock",
+    `@Ask() list(): { id: string }[] { return ${ALL}.filter((r) => r.seats < Date.now()).map(({ id }) => ({ id })).${BY_ID}; }`,
+  ],
   ["prunes and lists", PRUNE + LIST],
   ["prunes and lists durable entries", PRUNE + LIST, { durable: true }],
   [
@@ -207,6 +222,22 @@ it.each([
     "RVN302",
     "this.rooms.size",
   ],
+  ...[
+    ["has deleted", "for (const id of this.rooms.keys()) { this.rooms.delete(id); void this.rooms.get(id)!.seats; }"],
+    [
+      "has cleared",
+      "const ids = [...this.rooms.keys()]; this.rooms.clear(); for (const id of ids) void this.rooms.get(id)!.seats;",
+    ],
+    [
+      "visits twice",
+      "for (const id of this.rooms.keys()) for (const _ of m.all) if (this.rooms.get(id)!.seats) this.rooms.delete(id);",
+    ],
+  ].map(([name = "", code = ""]) => [
+    `looks up an entry that it ${name}`,
+    `prune(m: { all: number[] }): void { ${code} }`,
+    "RVN337",
+    "this.rooms.get(id)",
+  ]),
   [
     "throws after an await",
     `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,

@@ -18,10 +18,17 @@ import {
   stateFields,
 } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
-import { entryLoop, isOwnKey } from "./entryLists.ts";
+import { entryLoop, isAllEntries, isOwnKey } from "./entryLists.ts";
 import { checkReply, type ReplyProblem } from "./replies.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
+import {
+  dependsOnPartitioned,
+  isEmpty,
+  isWhole,
+  shapeOf,
+  type PartitionedState,
+  isWallClock,
+} from "./partitionedState.ts";
 import { causesOfThrow } from "./throwSites.ts";
 
 export interface ReplicationBlocker {
@@ -141,9 +148,10 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
       if (reason !== undefined) blockers.push(found(effect.span, reason));
     }
   }
+  const throws = body.throws.filter((site) => !needsOnlyOwnEntry(body, site, state));
   blockers.push(
     ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
-    ...body.throws
+    ...throws
       .filter((site) => causesOfThrow(site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
       .map((site) => found(site.span, { kind: "throws", site })),
     ...frozenChanges(body, state).map((site) => found(site.span, { kind: "throws", site })),
@@ -152,13 +160,39 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
     .filter(({ as }) => as.kind !== "once")
     .flatMap(({ effect, as }) => messagesOf(effect).map((message) => [message, as] as const));
   const { isAsync = false, reply } = body.sequence ?? {};
-  const answer = reply && checkReply(body, reply, state);
+  const answer = reply && checkReply(body, throws.length === 0 ? { ...reply, rejectionReads: [] } : reply, state);
   if (answer !== undefined && "reason" in answer) blockers.push(found(answer.span, answer.reason));
   else if (answer?.kind === "sealed") sends.push(["reply", answer]);
-  const [undone] = isAsync ? [...body.throws, ...body.effects.filter(({ kind }) => kind === "timer")] : [];
+  const [undone] = isAsync ? [...throws, ...body.effects.filter(({ kind }) => kind === "timer")] : [];
   if (undone !== undefined) blockers.push(found(undone.span, { kind: "async" }));
   // The checks of a request overlap, so that one cause may fail several.
   return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
+}
+
+/**
+ * Recognises `map.get(key)!.x` in a loop over the keys of `map`, which cannot throw. No earlier statement removes an entry, and an earlier
+ * iteration removes only its own (`checkChange`).
+ */
+function needsOnlyOwnEntry(
+  { reads, effects }: Exact<HandlerBody>,
+  { unless }: ThrowSite,
+  state: PartitionedState,
+): boolean {
+  if (unless?.kind !== "read" || unless.cell.aspect !== "value") return false;
+  const {
+    field,
+    keys: [key, deeper],
+  } = unless.cell;
+  const shape = shapeOf(state.role, field);
+  if (deeper !== undefined || shape?.kind !== "map" || shape.value.kind === "opaque" || shape.value.optional === true)
+    return false;
+  const isOwn =
+    key?.kind === "element" && key.of.kind === "read" && key.of.cell.field === field && isAllEntries(key.of, state);
+  const { after, iterations } = reads.find(({ cell }) => cell === unless.cell) ?? {};
+  const removals = effects.filter(
+    (one) => one.kind === "write" && one.cell.field === field && (isWhole(one.cell) || one.operation === "delete"),
+  );
+  return isOwn && after !== undefined && removals.every(({ id }) => id >= after && iterations?.length === 1);
 }
 
 /** Returns `Role.message` for each possible role of the receiver. */

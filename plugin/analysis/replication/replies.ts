@@ -1,10 +1,10 @@
 /** Decides how the partitions that run an `@Ask` handler answer it together. The argument is in `rules/partitioning/sealing.ts`. */
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
-import { comprehensionOf } from "../../model/comprehension.ts";
+import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, subterms, type Term } from "../../model/term.ts";
+import { cellsRead, subterms, termsWithin, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
@@ -12,6 +12,8 @@ import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 export type ReplyProblem =
   /** The reply is neither a list nor a count of entries. */
   | { readonly kind: "reply-aggregates" }
+  /** The reply lists entries, but the analysis cannot tell that each element depends on one entry only. */
+  | { readonly kind: "reply-unclear"; readonly why: string }
   /** The asker would see the order in which the partitions' entries are merged. */
   | { readonly kind: "reply-order"; readonly sortBlocker: Seal["sortBlocker"] }
   /** The handler has effects, which a reply that exceeds the size limit would have to undo on all partitions. */
@@ -58,7 +60,11 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
   function columnsOfChoice(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
     const refusal = { reason: { kind: "reply-aggregates" }, span: placeOf(term) } as const;
     const alternatives = alternativesOf(term, state);
-    if (alternatives === undefined) return refusal;
+    if (alternatives === undefined) {
+      const parts = sortOf(term) === undefined ? [] : termsWithin(term);
+      const unclear = parts.filter((one) => one.kind === "opaque").find(({ input }) => input === undefined);
+      return unclear === undefined ? refusal : { ...refusal, reason: { kind: "reply-unclear", why: unclear.why } };
+    }
     const merges = alternatives.filter((one) => !isNeutral(one)).map((one) => columnsOf(one, path));
     const isUniform = new Set(merges.map((one) => JSON.stringify(one))).size === 1;
     return merges.find((one) => "reason" in one) ?? (isUniform ? merges[0] : undefined) ?? refusal;

@@ -60,6 +60,8 @@ export function renaming(
         one.spreads.map(term),
         Object.entries(one.fields).map(([name, field]) => [name, term(field)]),
       );
+    // All readings of the clock in one activation agree.
+    if (one.kind === "opaque" && one.input?.source === "clock") return terms.input(one.input);
     const inner = subterms(one).map(term);
     const [before, own] = [terms.scope, scope(terms.scopeOf(one))];
     terms.scope = own;

@@ -254,7 +254,8 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
   return everywhere.some(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||
-      (handler.trigger.kind === "every" && blockers.some(({ reason }) => reason.kind === "input")) ||
+      (handler.trigger.kind === "every" &&
+        blockers.some(({ reason }) => ["input", "throws", "opaque"].includes(reason.kind))) ||
       (handler.trigger.kind === "message" &&
         (replicas.size > 0 || isRequest(handler) || blockers.some(({ reason }) => reason.kind === "opaque"))),
   );

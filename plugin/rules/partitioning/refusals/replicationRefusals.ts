@@ -117,6 +117,17 @@ function explainReplication(
         ],
         help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list in one loop or one `filter`, and sort it last. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
       };
+    case "reply-unclear":
+      return {
+        code: "RVN332",
+        summary: `\`${handler}\` may not treat each entry independently`,
+        label: `the list of these entries depends on ${reason.why}`,
+        scenario: [
+          everywhere,
+          "if an element depended on another entry, a partition without that entry would return another result.",
+        ],
+        help: "use `some` or `every` instead of an inner loop that sets a variable, use no index, and compare only values whose types are primitive, not `any` or `unknown`.",
+      };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");
       return {

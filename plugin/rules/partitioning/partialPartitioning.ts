@@ -132,7 +132,9 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 /** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
   const prepared = preparedDivisions(step)[0]?.();
-  if (prepared === undefined || prepared.everywhere.some(({ blockers }) => blockers.length > 0)) return undefined;
+  // Replicating a field may be legal but unintended, so the refusal of that field should remain.
+  if (prepared?.division.replicas.size !== 0 || prepared.everywhere.some(({ blockers }) => blockers.length > 0))
+    return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },
     partialPartitioning.name,

@@ -3,12 +3,13 @@
  * subtraction, `?:`, `||` between tie-breakers, early returns. A comparator observes only the relative order of its operands, so
  * it is evaluated for every combination of less, equal and greater.
  */
+import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { mapSubterms, termsWithin, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
 import { isEmpty } from "./partitionedState.ts";
-import { isOptional } from "../monotonicity/terms/locations.ts";
+import { isOptional, locationOf } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
@@ -178,8 +179,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
   const initial = findStateField(role, field)?.initial;
   if (initial?.kind !== "record" || Object.keys(initial.fields).length > 0) return undefined;
   if (column.kind === "element") {
-    const isOwn = (key: Term): boolean =>
-      key.kind === "element" && key.of.kind === "read" && key.of.cell.field === field && key.of.cell.keys.length === 0;
+    const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
     return ORDERED.find((type) =>
       writes.every(
         ({
@@ -196,7 +196,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
       ),
     );
   }
-  if (read.cell.aspect !== "value" || isOptional(role, read.cell)) return undefined;
+  if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
   if (read.gives !== "number") return read.gives === "string" ? "string" : undefined;
   // By induction over the writes, a value that is read from the field is not NaN either, unless it is missing.
   const assumed = (term: Term): Term => {
@@ -217,6 +217,43 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
             holdsNumber(handler, assumed(value), keys.slice(cell.keys.length)))),
   );
   return isSafe ? "number" : undefined;
+}
+
+/**
+ * Tests whether a cell exists for every element of a list. A missing value ties with all others, which makes a comparator intransitive.
+ * The key must come from a loop over the cell's own field, the entry must still exist, and only required properties may lead into it.
+ */
+function isInEveryEntry(role: Role, cell: Cell): boolean {
+  const listed = listingOf(cell);
+  if (listed === undefined || isOptional(role, cell) || locationOf(role, cell).includes("*", 2)) return false;
+  // A read inside a removed entry throws, or finds the object that was listed.
+  return (
+    cell.keys.length > 1 || !role.handlers.some(({ body }) => body !== undefined && readsRemovedEntry(body, listed))
+  );
+}
+
+/** Returns the read of all entries that supplies the first key of a cell in the same field. */
+function listingOf({ field, keys: [key] }: Cell): Cell | undefined {
+  const listed = key?.kind === "element" && key.of.kind === "read" ? key.of.cell : undefined;
+  return listed?.field === field && listed.keys.length === 0 ? listed : undefined;
+}
+
+/** Tests whether a handler may remove an entry after listing its key and before reading its value. */
+function readsRemovedEntry({ reads, effects }: HandlerBody, listed: Cell): boolean {
+  const start = reads.find(({ cell }) => cell === listed);
+  const removals = effects.filter(
+    (one): one is WriteEffect =>
+      one.kind === "write" &&
+      one.cell.field === listed.field &&
+      (one.operation === "delete" || one.cell.keys.length === 0) &&
+      one.id >= (start?.after ?? 0),
+  );
+  const precedes = (removal: WriteEffect, { after = Infinity, iterations = [] }: Access): boolean => {
+    // A shared loop repeats the read after the removal, unless each iteration removes only its own entry.
+    const loops = listingOf(removal.cell) === listed ? iterations.slice(0, -1) : iterations;
+    return removal.id < after || loops.some((loop) => removal.iterations?.includes(loop) === true);
+  };
+  return reads.some((read) => listingOf(read.cell) === listed && removals.some((one) => precedes(one, read)));
 }
 
 export function areDifferentNames(a: Term, b: Term | undefined): boolean {

@@ -11,6 +11,7 @@
  *   (analysis/replication/sealConsumers.ts). An external receiver observes the iteration order of lists, maps, sets and
  *   records alike, so it receives only collections that were built from such a sorted list.
  * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads of the elements.
+ * - A sort compares only values that every element has: columns of the message, or the listed entry and its required properties.
  * - All fragments reach one instance. A receiver's routing key is never taken from a collection that may be sealed (chooseKeys.ts),
  *   and senders do not rotate fragments.
  *

@@ -124,7 +124,9 @@ export function nameAssumptions(
     // Fragments of one handler have different names but the same source position.
     const own =
       identifiedBy === undefined ? `${nameSpan.file}:${String(nameSpan.start)}` : `the forward ${handler.name}`;
-    return ` assumed of ${scope ?? own} for ${keys.map((key) => nameTerm(key, [])).join()}`;
+    // The names of segments include their types: 1 and "1" print as one key, but may determine different values.
+    const parts = bindKeys(handler, keys).map(({ term, name }) => `${name}=${nameTerm(term, [])}`);
+    return ` assumed of ${scope ?? own} for ${parts.join()}`;
   });
   return [...new Set(names)].sort().join("");
 }

@@ -23,7 +23,7 @@
  * - a loop variable is not a function of the key, even over a constant list: the activation decides which iteration
  *   writes last;
  * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have different
- *   functions;
+ *   functions. Handlers that share one must build the key from columns of the same types;
  * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that forward
  *   is a function of the key. Its retransmissions store the same value.
  *

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkFixture } from "../../../support/fixtures.ts";
+import { applySource } from "../../../support/protocolInMemory.ts";
 
 jest.mock("../../../../plugin/analysis/reordering/findDivergence.ts", () => ({ findDivergence: () => undefined }));
 
@@ -33,4 +34,27 @@ test.each([
   ["whole-message-with-further-properties", ", x: m.x", ""],
 ])("the proof accepts the safe twin of %s", (name, unsafe, safe) => {
   expect(codesOf(name, (text) => text.replaceAll(unsafe, safe))).toEqual([]);
+});
+
+test.each([
+  ["number", ["RVN219"]],
+  ["string", []],
+])("the proof decides a shared dependency whose key is printed from a string and from a %s", (type, codes) => {
+  const once =
+    "const key = String(m.id); if (!this.done.has(key)) { this.done.add(key); this.log.noted({ text: m.text }); }";
+  const { diagnostics } = applySource(
+    `import { Determines } from "riven";
+    @Role({ external: true }) export abstract class Client { abstract told(m: { count: number }): void; }
+    @Role() export class Log { @On() noted(m: { text: string }): void {} }
+    @Role() export class Desk {
+      private count = 0;
+      private done = new Set<string>();
+      private readonly log = peer(() => Log);
+      @Determines("id", "text", { sharedWith: ["echo"] })
+      @On() put(m: { id: ${type}; text: string }, from: Ref<Client>): void { from.told({ count: this.count++ }); ${once} }
+      @On() echo(m: { id: string; text: string }): void { ${once} }
+    }`,
+    'plan(Desk, { notes: { moves: ["echo", "done"] } })',
+  );
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });

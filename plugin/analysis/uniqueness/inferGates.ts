@@ -5,7 +5,7 @@
  * **gate**, or the key of a timer that only such code arms.
  */
 import type { Effect } from "../../model/effect.ts";
-import { findHandler, findStateField, startsEmpty, type Handler, type Role } from "../../model/protocol.ts";
+import { findHandler, findStateField, findTimer, startsEmpty, type Handler, type Role } from "../../model/protocol.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell, type Term } from "../../model/term.ts";
@@ -22,6 +22,8 @@ export type GateBlocker = { readonly handler: string; readonly field: string; re
   | { readonly kind: "other-entry" }
   /** The field may have entries that no forward has created, so no message can wait for one. */
   | { readonly kind: "no-table" }
+  /** The handler uses a timer that accesses fed state, without waiting for an entry. */
+  | { readonly kind: "ungated-timer" }
   /** The write may create an entry that parked messages wait for, without waking them. */
   | { readonly kind: "creates" }
 );
@@ -47,7 +49,10 @@ export function inferGates(
     if (first === undefined) continue;
     if (trigger.kind === "message" && !keys.has(name)) {
       const gate = findGate(original, name, accesses);
-      if ("kind" in gate) return { blocker: { ...gate, handler: name } };
+      if ("kind" in gate) {
+        const isTimer = gate.kind !== "other-entry" && findTimer(original, gate.field) !== undefined;
+        return { blocker: { ...gate, handler: name, kind: isTimer ? "ungated-timer" : gate.kind } };
+      }
       parks.set(name, gate);
     }
     const key = keys.get(name) ?? parks.get(name)?.key ?? (trigger.kind === "after" ? TIMER_KEY : undefined);

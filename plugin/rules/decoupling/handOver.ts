@@ -138,13 +138,20 @@ function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span
   const { component } = step;
   const name = originalOf(split, handler);
   const [slice] = split.slices;
-  const late = `an entry of \`${field}\` could still be in flight from \`${slice?.handler ?? name}\` to \`${component}\`.`;
+  const forwarded = kind === "ungated-timer" ? "a forward for the timer's key" : `an entry of \`${field}\``;
+  const late = `${forwarded} could still be in flight from \`${slice?.handler ?? name}\` to \`${component}\`.`;
   const { summary, label, note, help } = {
     ungated: {
       summary: `\`${name}\` cannot wait for its entry`,
       label: `this also happens if \`${field}\` has no entry`,
       note: `\`${name}\` would then act as if the entry did not exist, although the original node already has it.`,
       help: `make \`${name}\` return without any effect if the entry is absent`,
+    },
+    "ungated-timer": {
+      summary: `\`${name}\` could use the timer too early`,
+      label: "this uses the timer without waiting for a forwarded entry",
+      note: "The timer could then change or fire before that forward, although the original node has already applied it.",
+      help: `make \`${name}\` return without any effect unless a forwarded table has an entry for the timer's key`,
     },
     "other-entry": {
       summary: `\`${name}\` uses entries that may not have arrived`,

@@ -35,3 +35,21 @@ it.each([
   expect(diagnostics.map(({ span }) => textAt(protocol, span))).toEqual([at]);
   expect(diagnostics[0]?.label).toContain(label);
 });
+
+it.each([
+  ["", ["this uses the timer without waiting for a forwarded entry"]],
+  ["if (!this.table.has(m.id)) return;", []],
+])("decides a timer that a direct handler arms after `%s`", (gate, labels) => {
+  const { diagnostics } = applySource(
+    `@Role({ external: true }) export abstract class Client { abstract told(m: { id: string }): void; }
+    @Role() export class Desk {
+      private next = 0; ${MAP}
+      private readonly timers = timers<"expiry">();
+      @On() put(m: { text: string }, from: Ref<Client>): void { const id = String(this.next++); this.table.set(id, m.text); from.told({ id }); }
+      @On() arm(m: { id: string }): void { ${gate} this.timers.expiry.set(5, m.id); }
+      @After("expiry") expire(id: string): void { this.table.delete(id); }
+    }`,
+    `plan(Desk, { collector: { moves: ["arm", "expire", "table"] } })`,
+  );
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ label }) => label)).toEqual(labels);
+});

@@ -32,7 +32,7 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 export interface Request {
   readonly ask: DeployedAsk;
   readonly asker: Target;
-  /** Undefined if nobody waits, as in a repeated round. A result that cannot be sent fails the handler all the same. */
+  /** Undefined if no caller waits, as in a repeated round. A result that cannot be sent fails the handler all the same. */
   readonly address: ReplyAddress | undefined;
 }
 

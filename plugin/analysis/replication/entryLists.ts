@@ -14,6 +14,7 @@ import {
   isWallClock,
 } from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
+import { isInEveryEntry } from "./totalOrder.ts";
 
 /** An item with exactly one loop over partitioned entries. */
 export interface EntryItem extends Item {
@@ -114,9 +115,11 @@ export function isOwnKey(term: Term, source: Term, state: PartitionedState): boo
   return isIdentifying && isOwnKey(key, source, state);
 }
 
-/** Lists the places in an item's element that hold the key of its entry, with the term at each. */
+/** Lists the places in an item's element that always hold the key of its entry, with the term at each. */
 export function keysIn({ element, source }: EntryItem, state: PartitionedState): readonly Place[] {
-  return placesIn(element, (term) => isOwnKey(term, source, state), state);
+  // An element may hold the result of a failed lookup, which has no identifying column.
+  const isPresent = (term: Term): boolean => term.kind !== "read" || isInEveryEntry(state.role, term.cell);
+  return placesIn(element, (term) => isOwnKey(term, source, state) && isPresent(term), state);
 }
 
 interface Place {

@@ -123,8 +123,9 @@ function orderOf(
   if (order === undefined) return sort.comparison && findTotalOrder(sort.comparison, isKey) ? "incomparable" : "ties";
   const columns = order.flatMap((column) => {
     const name = nameTerm(column.term, []);
-    const same = placesIn(item.element, (one) => nameTerm(one, []) === name, state);
-    const [place] = same.length === 0 && isKey(column.term) ? keysIn(item, state) : same;
+    const isSame = (one: Term): boolean => nameTerm(one, []) === name;
+    const places = isKey(column.term) ? keysIn(item, state) : placesIn(item.element, isSame, state);
+    const place = places.find((one) => isSame(one.term)) ?? places[0];
     return place === undefined ? [] : [{ ...column, path: place.path }];
   });
   if (columns.length < order.length) return "dropped";

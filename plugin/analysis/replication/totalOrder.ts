@@ -81,7 +81,7 @@ export function findTotalOrder(
       [{}],
     )
     .filter((relations) => unique.every((name) => relations[name] !== 0));
-  const order: SortColumn[] = [];
+  const order = new Map<string, SortColumn>();
   for (let open = cases; open.length > 0;) {
     const decides = (name: string, direction: number): boolean =>
       open.some((one) => one[name] !== 0) &&
@@ -91,10 +91,14 @@ export function findTotalOrder(
     const [name, term] = columns.find(([one]) => decides(one, 1) || decides(one, -1)) ?? [];
     if (name === undefined || term === undefined) return undefined;
     const isSubtracted = found.some((pair) => pair.name === name && pair.operator === "-");
-    order.push({ term, isDescending: decides(name, -1), isSubtracted });
+    order.set(name, { term, isDescending: decides(name, -1), isSubtracted });
     open = open.filter((one) => one[name] === 0);
   }
-  return order;
+  // Only the returned columns are checked for NaN and missing values, so the comparator must not evaluate any other.
+  const readsOthers = cases.some((one) =>
+    resultsOf(comparison, Object.fromEntries(Object.entries(one).filter(([name]) => order.has(name)))).includes(NaN),
+  );
+  return readsOthers ? undefined : [...order.values()];
 }
 
 /** For each column, the sign of the first argument's value minus the second's. */
@@ -140,7 +144,9 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
     if (term?.kind !== "pure") return [undefined];
     const pair = pairOf(term);
     if (pair !== undefined) {
-      const difference = (relations[pair.name] ?? 0) * (pair.isSwapped ? -1 : 1);
+      const sign = relations[pair.name];
+      if (sign === undefined) return [undefined];
+      const difference = sign * (pair.isSwapped ? -1 : 1);
       return pair.operator === "-" && difference === 0 ? [0, NaN] : [OPERATORS[pair.operator]?.(difference)];
     }
     const [first, second, third] = term.args;
@@ -223,13 +229,10 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
  * Tests whether a cell exists for every element of a list. A missing value ties with all others, which makes a comparator intransitive.
  * The key must come from a loop over the cell's own field, the entry must still exist, and only required properties may lead into it.
  */
-function isInEveryEntry(role: Role, cell: Cell): boolean {
+export function isInEveryEntry(role: Role, cell: Cell): boolean {
   const listed = listingOf(cell);
   if (listed === undefined || isOptional(role, cell) || locationOf(role, cell).includes("*", 2)) return false;
-  // A read inside a removed entry throws, or finds the object that was listed.
-  return (
-    cell.keys.length > 1 || !role.handlers.some(({ body }) => body !== undefined && readsRemovedEntry(body, listed))
-  );
+  return !role.handlers.some(({ body }) => body !== undefined && readsRemovedEntry(body, listed));
 }
 
 /** Returns the read of all entries that supplies the first key of a cell in the same field. */
@@ -253,7 +256,11 @@ function readsRemovedEntry({ reads, effects }: HandlerBody, listed: Cell): boole
     const loops = listingOf(removal.cell) === listed ? iterations.slice(0, -1) : iterations;
     return removal.id < after || loops.some((loop) => removal.iterations?.includes(loop) === true);
   };
-  return reads.some((read) => listingOf(read.cell) === listed && removals.some((one) => precedes(one, read)));
+  // A read inside a removed entry throws, or finds the object that was listed.
+  return reads.some(
+    (read) =>
+      read.cell.keys.length === 1 && listingOf(read.cell) === listed && removals.some((one) => precedes(one, read)),
+  );
 }
 
 export function areDifferentNames(a: Term, b: Term | undefined): boolean {

@@ -12,6 +12,7 @@
  *   records alike, so it receives only collections that were built from such a sorted list.
  * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads of the elements.
  * - A sort compares only values that every element has: columns of the message, or the listed entry and its required properties.
+ *   The same holds for the place in an element from which the merge or the receiver takes the key.
  * - All fragments reach one instance. A receiver's routing key is never taken from a collection that may be sealed (chooseKeys.ts),
  *   and senders do not rotate fragments.
  *

@@ -56,3 +56,32 @@ it.each([
   const seal = { column: { path: ["rows"] }, isList: true, isKey: (path: readonly string[]) => path.join() === "key" };
   expect(findOrderDependence(protocol, role, handlerOf(role, "list"), seal) !== undefined).toBe(observesOrder);
 });
+
+const IDS = "[...this.users.keys()].sort()";
+const DROP = "for (const [id, user] of this.users) if (user.ratio < 1) this.users.delete(id);";
+const sortedBy = (comparison: string): string => `const rows = [...this.users.values()].sort((a, b) => ${comparison});`;
+
+it.each([
+  [`const rows = ${IDS}.map((id) => this.admins.get(id));`, ["RVN335"]],
+  [`const ids = ${IDS}; ${DROP} const rows = ids.map((id) => this.users.get(id));`, ["RVN335"]],
+  [sortedBy("a.ratio < b.ratio || a.ratio >= b.ratio ? (a.id < b.id ? -1 : 1) : 0"), ["RVN335"]],
+  [`const rows = ${IDS}.map((id) => this.users.get(id));`, []],
+  [`const rows = ${IDS}.map((id) => ({ admin: this.admins.get(id), id }));`, []],
+  [`${sortedBy("a.id < b.id ? -1 : 1")} this.users.clear();`, []],
+  [sortedBy("a.id < b.id ? -1 : a.id > b.id ? 1 : a.ratio - b.ratio"), []],
+])("decides whether a merge can restore the order of `%s`", (body, codes) => {
+  const source = `
+    @Role({ external: true }) export abstract class Client { abstract listed(m: { rows: unknown }): void; }
+    @Role() export class Directory {
+      private epoch = 0;
+      private users = new Map<string, { id: string; ratio: number }>();
+      private admins = new Map<string, { id: string }>();
+      @On() put(m: { id: string; won: number; played: number }): void {
+        this.users.set(m.id, { id: m.id, ratio: m.won / m.played });
+        if (m.won > 0) this.admins.set(m.id, { id: m.id });
+      }
+      @On() list(m: {}, from: Ref<Client>): void { this.epoch++; ${body} from.listed({ rows }); }
+    }`;
+  const { diagnostics } = applySource(source, 'plan(Directory, { main: { by: "id", into: 2 } })');
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
+});

@@ -9,7 +9,7 @@ import { mapSubterms, termsWithin, type Cell, type Primitive, type Term } from "
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
 import { isEmpty } from "./partitionedState.ts";
-import { isOptional, locationOf } from "../monotonicity/terms/locations.ts";
+import { isOptional, locationOf, sameLocation } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
@@ -204,12 +204,13 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
   }
   if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
   if (read.gives !== "number") return read.gives === "string" ? "string" : undefined;
-  // By induction over the writes, a value that is read from the field is not NaN either, unless it is missing.
+  // By induction over the writes, a value that is read from the same column is not NaN either, unless it is missing.
   const assumed = (term: Term): Term => {
+    if (term.kind === "configuration") return literalOf(role, term) ?? term;
     const [first, fallback] = term.kind === "pure" && term.name === "??" ? term.args : [];
-    const isOwn = first?.kind === "read" && first.cell.field === field && first.cell.keys.length === keys.length;
+    const isOwn = first?.kind === "read" && sameLocation(locationOf(role, first.cell), locationOf(role, read.cell));
     return isOwn && fallback !== undefined && isNeverNaN(fallback)
-      ? mapSubterms(term, () => fallback)
+      ? mapSubterms(term, () => assumed(fallback))
       : mapSubterms(term, assumed);
   };
   const isElsewhere = ({ keys: written }: Cell): boolean => written.some((key, i) => areDifferentNames(key, keys[i]));
@@ -223,6 +224,12 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
             holdsNumber(handler, assumed(value), keys.slice(cell.keys.length)))),
   );
   return isSafe ? "number" : undefined;
+}
+
+/** Returns the value of a setting that is a whole field, if the source fixes it. */
+function literalOf(role: Role, { field, path }: Extract<Term, { readonly kind: "configuration" }>): Term | undefined {
+  const initial = role.fields.find(({ name }) => name === field)?.initial;
+  return path === `this.${field}` && initial?.kind === "literal" ? initial : undefined;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The methods of maps, sets and arrays that the analysis implements itself. */
-import type { Term } from "../../model/term.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import {
   ABSENT,
@@ -214,6 +214,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
   const { terms } = run;
   if (kindOf(array) !== "array") return unanalysed(run, "sorting a value that is not an array", [array, compare]);
   const mark = run.mark();
+  const firstLoop = run.loops;
   let by: Term | undefined;
   let inputs: readonly Term[] = [];
   withSource(run, array, run.siteOf(array), (source) => {
@@ -233,7 +234,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       if (!isPrimitive(compare))
         by =
           bitsOf(compare) === FUNCTION
-            ? peek(run, result)
+            ? comparisonOf(run, peek(run, result), firstLoop)
             : terms.opaque("an optional comparison", [peek(run, compare), peek(run, result)]);
       inputs = [...inputs, peek(run, result)];
     });
@@ -253,6 +254,13 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
     run.mutate(array.object, { kind: "sort", by });
   }
   return array;
+}
+
+/** Hides a comparator's result if the variable of an enclosing loop could pass for an argument that the result ignores. */
+function comparisonOf({ terms }: Activation, result: Term, firstLoop: number): Term {
+  const loops = new Set(termsWithin(result).flatMap((one) => (one.kind === "element" ? [one.loop] : [])));
+  const own = [...loops].filter((loop) => loop >= firstLoop).length;
+  return own >= 2 || own === loops.size ? result : terms.opaque("a comparison that ignores an argument", [result]);
 }
 
 /** Implements `iterator.next()`. */

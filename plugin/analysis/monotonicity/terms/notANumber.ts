@@ -76,7 +76,8 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
   const holds = (one: Term): boolean => holdsNumber(handler, one, path);
   const shapeOf = (one: Term) => payloadShapeOf(handler.payload?.columns ?? [], one);
   const [key, ...rest] = path;
-  if (term.kind === "configuration") return true;
+  // An initialiser may compute NaN for any setting but a size.
+  if (term.kind === "configuration") return term.isCount === true && key === undefined;
   if (term.kind === "pure" && term.name === "?:") return term.args.slice(1).every(holds);
   if (term.kind === "pure" && term.name === "??")
     return term.args.every((one, i) => holds(one) || (i === 0 && key === undefined && isNumeric(shapeOf(one))));

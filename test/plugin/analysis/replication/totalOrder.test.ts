@@ -85,3 +85,45 @@ it.each([
   const { diagnostics } = applySource(source, 'plan(Directory, { main: { by: "id", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
+
+it.each([
+  ["for (const row of m.rows) from.listed({ rows: [...m.rows].sort((a) => (a.key < row.key ? -1 : 1)) });", true],
+  [
+    'from.listed({ rows: m.rows.some((row) => [...m.rows].sort((a) => (a.key < row.key ? -1 : 1)).map((a) => a.key).join() === "a,b") });',
+    true,
+  ],
+  ["for (const row of m.rows) from.listed({ rows: [...m.rows].sort((a, b) => (a.key < b.key ? -1 : 1)) });", false],
+])("tells the arguments of a comparator from other variables in `%s`", (body, observesOrder) => {
+  const { protocol } = readSource(board(`${body} const rows: { key: string; by: number }[] = [];`));
+  const role = roleOf(protocol, "Board");
+  const seal = { column: { path: ["rows"] }, isList: true, isKey: (path: readonly string[]) => path.join() === "key" };
+  expect(findOrderDependence(protocol, role, handlerOf(role, "list"), seal) !== undefined).toBe(observesOrder);
+});
+
+it.each([
+  ["user.bonus ?? 0", ["RVN335"]],
+  ["this.parsed", ["RVN335"]],
+  ["this.initial", []],
+  ["m.bonus ?? 0", []],
+])("decides a sort by a number that is set to `%s`", (value, codes) => {
+  const source = `
+    @Role({ external: true }) export abstract class Client { abstract listed(m: { rows: unknown }): void; }
+    @Role() export class Scores {
+      private readonly parsed = Number("none");
+      private readonly initial: number = 100;
+      private epoch = 0;
+      private users = new Map<string, { id: string; score: number; bonus?: number }>();
+      @On() put(m: { id: string; score: number; bonus?: number }): void {
+        const user = this.users.get(m.id);
+        if (user) user.score = ${value};
+        else this.users.set(m.id, { id: m.id, score: m.score, bonus: m.bonus! + 1 });
+      }
+      @On() list(m: {}, from: Ref<Client>): void {
+        this.epoch++;
+        ${sortedBy("a.score - b.score || (a.id < b.id ? -1 : 1)")}
+        from.listed({ rows });
+      }
+    }`;
+  const { diagnostics } = applySource(source, 'plan(Scores, { main: { by: "id", into: 2 } })');
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
+});

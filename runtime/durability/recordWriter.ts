@@ -164,7 +164,8 @@ export class RecordWriter implements ChangeListener {
     this.#arrays ??= new Map();
     const indexes = this.#arrays.get(array) ?? new Set<number>();
     this.#arrays.set(array, indexes);
-    for (let index = from; index < to; index++) indexes.add(index);
+    // The new length accounts for the elements beyond it.
+    for (let index = from; index < to && index < array.length; index++) indexes.add(index);
   }
 
   #writeReordered(): void {
@@ -211,7 +212,7 @@ export class RecordWriter implements ChangeListener {
     const present: number[] = [];
     for (const index of indexes) {
       if (index in array) present.push(index);
-      else if (index < array.length) this.#keyed(number, OPERATION.remove, index);
+      else this.#keyed(number, OPERATION.remove, index);
     }
     this.#change(number, OPERATION.elements, 2);
     items.value(array.length);

@@ -135,7 +135,12 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       return !Object.isFrozen(raw);
     }
     if (!Object.isExtensible(raw) && Number(value) < before) return false; // no rollback could add the elements again
-    const change = new RangeChange(raw, Number(value), before);
+    const end = endOfDense(raw, Number(value));
+    // One assignment can create billions of holes, so the elements among them are saved one by one.
+    if (end < before)
+      for (const index of Object.keys(raw).map(indexOf))
+        if (index >= end) tracker.changes.push(new RangeChange(raw, index, index + 1));
+    const change = new RangeChange(raw, Number(value), end);
     // A truncation that fails at a fixed element has removed those after it.
     const isDone = Reflect.set(raw, "length", value);
     if (!isDone && raw.length === before) return false;
@@ -157,6 +162,14 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   }
 }
 Object.assign(TrackedArray.prototype, REFUSING_TRAPS);
+
+const MAX_HOLES = 1024;
+
+/** Returns the end of the longest range that begins at `from` and has few holes. */
+function endOfDense(array: readonly unknown[], from: number): number {
+  for (let at = from, holes = 0; at < array.length; at++) if (!(at in array) && ++holes > MAX_HOLES) return at;
+  return array.length;
+}
 
 function refuseName(property: string | symbol): never {
   throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);

@@ -94,6 +94,26 @@ it("recovers an array with billions of holes", () => {
   ]);
 });
 
+it("logs and undoes a truncation without visiting the holes", () => {
+  const far = 40_000_000;
+  const incarnation = begin(Object.assign(["a", "b"], { [far]: "far" }));
+  expect(() =>
+    incarnation.activate(({ value }) => {
+      value.length = 1;
+      throw new Error("undone");
+    }),
+  ).toThrow("undone");
+  expect(Object.values(incarnation.object.value)).toEqual(["a", "b", "far"]);
+  incarnation.activate(({ value }) => {
+    value.length = 1;
+    value[2 * far] = "farther";
+    value.length = 3 * far;
+  });
+  incarnation.activate(({ value }) => void (value.length = 2 * far + 1));
+  const array = recovered(incarnation);
+  expect([array.length, ...Object.values(array)]).toEqual([2 * far + 1, "a", "farther"]);
+});
+
 it("preserves a null prototype, and a Buffer that was changed in place", () => {
   const incarnation = begin({ names: Object.create(null) as object, bytes: Buffer.from([1, 2]) });
   incarnation.activate(({ value }) => {

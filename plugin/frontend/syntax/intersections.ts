@@ -35,8 +35,14 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
     return { kind: "unsupported" };
 
   const leading: ts.Type[] = [];
-  for (let next; (next = type.getProperty(String(leading.length))) && !(next.flags & ts.SymbolFlags.Optional);)
-    leading.push(checker.getTypeOfSymbol(next));
+  for (let next; (next = type.getProperty(String(leading.length))) && !(next.flags & ts.SymbolFlags.Optional);) {
+    // The checker does not intersect such a property with the type of the elements, so the narrower one stands for both.
+    const declared = checker.getTypeOfSymbol(next);
+    const element = (isArray ? type.getNumberIndexType() : undefined) ?? declared;
+    if (!(declared.flags & ts.TypeFlags.Any) && checker.isTypeAssignableTo(declared, element)) leading.push(declared);
+    else if (checker.isTypeAssignableTo(element, declared)) leading.push(element);
+    else return { kind: "unsupported" };
+  }
   const isTyped = carrier.getProperty("BYTES_PER_ELEMENT") !== undefined;
   const lengths = isArray || isTyped ? lengthsOf(type, isArray ? LONGEST_TUPLE : Infinity, checker) : undefined;
   const apparent = checker.getApparentType(carrier);

@@ -54,6 +54,7 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
   ["Nest<string>", [{ inner: { value: ["a"] } }], [{ inner: { value: "a" } }]],
   ["{ id: string } & object", [{ id: "a" }], [{ id: 1 }, []]],
   ["string[] & { 0: string }", [["a"], ["a", "b"]], [[], ["a", 1]]],
+  ["number[] & { 0: unknown }", [[1]], [[], ["a"]]],
   ["number[] & { length: 1 | 2 }", [[1], [1, 2]], [[], [1, 2, 3], ["a"]]],
   ["Uint8Array & { length: 2 | 32 }", [new Uint8Array(2), new Uint8Array(32)], [new Uint8Array(31), [0, 0]]],
   ["Uint8Array & { brand: 'hash' }", [new Uint8Array(1)], [{ brand: "hash" }]],

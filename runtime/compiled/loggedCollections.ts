@@ -139,7 +139,7 @@ class LoggedArray {
 
   sort(compare?: (a: unknown, b: unknown) => number): unknown[] {
     const sorted = this.saved().sort(compare);
-    // The comparator may have sent the array, and that encoding is reused until the log grows.
+    // The comparator may have sent the array, which the sort has changed since without a new entry in the log.
     expireEncodings();
     return sorted;
   }

@@ -85,7 +85,10 @@ test("builds, verifies and runs a protocol", async () => {
   const verified = await inFolder("verify", "--seeds", "20", "--verbose");
   expect(verified).toMatchObject({
     exitCode: 0,
-    err: "loading the routing table again under another clock and seed ...\n",
+    // A slow machine also prints the progress of the runs.
+    err: expect.stringMatching(
+      /^(\d+ of \d+ runs.*\n)*loading the routing table again under another clock and seed \.{3}\n$/,
+    ) as string,
   });
   expect(verified.out).toContain("verified echo: the rewritten system refined the original in 20 runs");
   expect(json(await inFolder("verify", "--seed", "7", "--json"))).toMatchObject({

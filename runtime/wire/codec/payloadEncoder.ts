@@ -29,9 +29,7 @@ const ONE_BYTE_HEAD = 24;
 /** A preallocated sentinel. {@link encodePayload} replaces it with an error that names the path. */
 const REFUSED = new Error("This is not plain data.");
 
-// Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
-// overwritten.
-const out = new (class {
+class Cursor {
   /** Cached because `slab.buffer` is a native call. */
   buffer = new ArrayBuffer(SLAB_BYTES);
   slab = new Uint8Array(this.buffer);
@@ -39,7 +37,11 @@ const out = new (class {
   position = 0;
   busy = false;
   keepsUndefined = false;
-})();
+}
+
+// Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
+// overwritten.
+const out = new Cursor();
 
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
@@ -127,9 +129,9 @@ export function encodeItems(produce: () => void): Uint8Array {
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
-/** Makes the encoder usable again after it was terminated in mid-call, which skips its `finally`. */
+/** Makes the encoder usable again after a termination, which may have interrupted any update of its state. */
 export function resetEncoder(): void {
-  out.busy = false;
+  Object.assign(out, new Cursor());
 }
 
 /**

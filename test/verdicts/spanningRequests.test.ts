@@ -72,6 +72,22 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     }`,
   ],
   [
+    "returns an error, an empty result or a count",
+    `@Ask() clear(m: { mode: "bad" | "dry" | "wet" }): { error?: string; removed?: number } {
+      if (m.mode === "bad") return { error: "unknown mode" };
+      if (m.mode === "dry") return { removed: 0 };
+      const removed = this.rooms.size;
+      this.rooms.clear();
+      return { removed };
+    }`,
+  ],
+  [
+    "returns null or a list and a count",
+    `@Ask() list(m: { allowed: boolean }): { rooms: Room[]; total: number } | null {
+      return m.allowed ? { rooms: ${ALL}.${BY_ID}, total: this.rooms.size } : null;
+    }`,
+  ],
+  [
     "prunes by looking each key up",
     "@Ask() prune(): void { for (const id of this.rooms.keys()) if (this.rooms.get(id)!.seats < 1) this.rooms.delete(id); }",
   ],
@@ -195,6 +211,16 @@ it.each([
     "RVN332",
     "this.rooms.size",
   ],
+  ...[
+    ["returns a record with a count or a constant", "{ n: 1 }"],
+    ["returns a record with a count or a column", "{ n: m.n + 1 }"],
+    ["returns a record with a count or a copied constant", "{ ...{ n: 0 }, ...m }"],
+  ].map(([name = "", other = ""]) => [
+    name,
+    `count(m: { real: boolean; n: number }): { n: number } { return m.real ? { n: this.rooms.size } : ${other}; }`,
+    "RVN332",
+    "this.rooms.size",
+  ]),
   ["tests for emptiness", "isEmpty(): boolean { return this.rooms.size === 0; }", "RVN332", "this.rooms.size"],
   [
     "puts a count into an error",

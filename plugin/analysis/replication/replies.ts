@@ -3,6 +3,7 @@ import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
@@ -65,9 +66,15 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
       const unclear = parts.filter((one) => one.kind === "opaque").find(({ input }) => input === undefined);
       return unclear === undefined ? refusal : { ...refusal, reason: { kind: "reply-unclear", why: unclear.why } };
     }
-    const merges = alternatives.filter((one) => !isNeutral(one)).map((one) => columnsOf(one, path));
+    const constants = alternatives.filter((one) => !dependsOnPartitioned(one, state));
+    const merges = alternatives.filter((one) => !constants.includes(one)).map((one) => columnsOf(one, path));
+    const merge = merges.find((one) => "reason" in one) ?? merges[0] ?? refusal;
+    if ("reason" in merge) return merge;
     const isUniform = new Set(merges.map((one) => JSON.stringify(one))).size === 1;
-    return merges.find((one) => "reason" in one) ?? (isUniform ? merges[0] : undefined) ?? refusal;
+    const keepsConstants = merge.every((column) =>
+      constants.every((one) => isNeutral(one, column.path.slice(path.length), state)),
+    );
+    return isUniform && keepsConstants ? merge : refusal;
   }
 }
 
@@ -77,9 +84,15 @@ function alternativesOf(term: Term, state: PartitionedState): readonly Term[] | 
   return condition === undefined || dependsOnPartitioned(condition, state) ? undefined : values;
 }
 
-/** Tests for a value that every merge of its copies returns unchanged. */
-function isNeutral(term: Term): boolean {
-  return term.kind === "literal" ? term.value === undefined || term.value === 0 : isEmpty(term);
+/** Tests whether merging the copies of a value at `path` leaves it unchanged: it has 0, an empty collection or nothing there. */
+function isNeutral(term: Term, path: readonly string[], state: PartitionedState): boolean {
+  const [name, ...rest] = path;
+  if (term.kind === "literal") return name !== undefined || term.value === undefined || term.value === 0;
+  if (term.kind === "record" && term.spreads.length === 0 && name !== undefined) {
+    const property = lookUp(term.fields, name);
+    return property === undefined || isNeutral(property, rest, state);
+  }
+  return alternativesOf(term, state)?.every((one) => isNeutral(one, path, state)) ?? isEmpty(term);
 }
 
 /** Tests whether a value is an integer that equals the sum of its values on the partitions. */

@@ -2,7 +2,8 @@
 import { ts } from "ts-morph";
 import type { Component } from "../../model/component.ts";
 import { memberOfField, type Role } from "../../model/protocol.ts";
-import { isLocalType, localTypesOf } from "../source/fileScope.ts";
+import { localTypesOf } from "../source/fileScope.ts";
+import { isLocalType } from "../source/localValues.ts";
 import { usesIn } from "../source/moduleSlice.ts";
 import type { Sources } from "../source/sources.ts";
 import { withComments } from "../text/layout.ts";

@@ -11,6 +11,7 @@ import { printForwardProperties } from "../forwardShape.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { FileScope, localTypesOf, usesInType, type ScopeContext } from "../source/fileScope.ts";
+import { typesOfOuterValues } from "../source/localValues.ts";
 import { usesIn, type Use } from "../source/moduleSlice.ts";
 import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
 import { printImports, type ImportedName } from "../text/imports.ts";
@@ -177,12 +178,14 @@ function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit
     }
   }
   const localTypes = localTypesOf([...uses], sources).filter(isOutside);
+  for (const node of [slice, ...localTypes.map(rangeOf)].flatMap((range) => typesOfOuterValues(range, sources)))
+    for (const use of usesInType(node.getText(), node, sources)) uses.add(use);
   return {
     slice,
     code,
     sender,
     uses: [...uses],
-    localTypes,
+    localTypes: localTypesOf([...uses], sources).filter(isOutside),
     typeParameters: [...typeParameters].sort((a, b) => a.pos - b.pos),
   };
 }
@@ -305,6 +308,6 @@ function writeMethod(method: Method, { input, writer, scope, copy }: Emission, i
   const forwarder = outputOf(input, slice.shape.forward.from).name;
   writer.generated(printMethodHead({ slice, sender, forwarder, typeParameters, typeText }, indentation));
   writer.generated(`\n${inside}${printMethodPrologue(slice.shape, inside)}`);
-  copy(slice, [...hoistEdits(slice), ...indentEdits(slice, inside)]);
+  copy(slice, [...hoistEdits(slice), ...scope.detach(slice), ...indentEdits(slice, inside)]);
   writer.generated(`${needsSemicolon(slice) ? ";" : ""}\n${indentation}}`);
 }

@@ -10,6 +10,7 @@ import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { isRelative, rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
 import { isStatic } from "./exposure.ts";
+import { expandLocalValues, isLocalType, typesOfOuterValues } from "./localValues.ts";
 import type { Item } from "./moduleGraph.ts";
 import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type Use } from "./moduleSlice.ts";
 import type { Sources } from "./sources.ts";
@@ -143,7 +144,7 @@ export class FileScope {
         const all = ts.isVariableStatement(statement) ? statement.declarationList.declarations : [];
         const removed = removeFromList(all.map(rangeOf), (i) => !copied.has(all[i] ?? statement));
         const exported = this.isUnused(statement) ? [insertAt(range, range.start, "export ")] : [];
-        return { ...withComments(range, statement), edits: [...exported, ...removed] };
+        return { ...withComments(range, statement), edits: [...exported, ...removed, ...this.detach(range)] };
       });
   }
 
@@ -180,10 +181,18 @@ export class FileScope {
     return [...renamed, ...specifiers, ...hiddenStatics(range, sources)];
   }
 
+  /** Returns the further edits that code needs when it leaves its function. */
+  detach(range: Range): readonly Edit[] {
+    return typesOfOuterValues(range, this.context.sources).map((node) => ({
+      ...rangeOf(node),
+      text: this.typeText(node.getText(), node),
+    }));
+  }
+
   /** Translates the text of a type that is valid at a node. */
   typeText(text: string, at: ts.Node): string {
     const { sources, folder, ending } = this.context;
-    return rewriteType(text, (node) => {
+    return rewriteType(expandLocalValues(text, at, sources), (node) => {
       if (!isImportTypeSpecifier(node)) return this.nameOf(resolveInType(node, at, sources));
       // TypeScript prints a type that has no name in scope as an import, possibly of an absolute path without an extension.
       const path = posix.isAbsolute(node.text)
@@ -257,7 +266,7 @@ function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Sym
  */
 export function usesInType(text: string, at: ts.Node, sources: Sources): readonly Use[] {
   const uses: Use[] = [];
-  rewriteType(text, (node) => {
+  rewriteType(expandLocalValues(text, at, sources), (node) => {
     const symbol = resolveInType(node, at, sources);
     if (symbol !== undefined) uses.push({ symbol, asValue: false });
     else if (meaningOf(node) !== undefined) {
@@ -284,9 +293,4 @@ export function localTypesOf(uses: readonly Use[], sources: Sources): readonly I
   };
   uses.forEach(visit);
   return [...found];
-}
-
-export function isLocalType(node: ts.Node): node is ts.InterfaceDeclaration | ts.TypeAliasDeclaration {
-  const isType = ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);
-  return isType && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
 }

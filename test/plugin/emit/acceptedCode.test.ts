@@ -31,6 +31,26 @@ it.each<[what: string, head: string, members: string, body: string]>([
     "",
     "interface Row { id: string } const row: Row = { id: m.id }; this.asked += row.id.length; from.done({ text: (row as Row).id });",
   ],
+  ...[
+    ["a value of a local enumeration", "const kind = this.asked++ > 2 ? Kind.A : Kind.B; from.done({ text: kind });"],
+    [
+      "a comparison with a local enumeration",
+      "const kind = this.asked++ > 2 ? Kind.A : Kind.B; from.done({ text: String(kind === Kind.A) });",
+    ],
+    [
+      "a local type that names a local enumeration",
+      "interface Row { kind: Kind } const row: Row = { kind: this.asked++ > 2 ? Kind.A : Kind.B }; from.done({ text: JSON.stringify(row) });",
+    ],
+    [
+      "the type of a local variable",
+      "const first = { n: this.asked++, kind: Kind.A }; type Row = typeof first; const next: Row = { ...first, n: 1 }; from.done({ text: JSON.stringify(next) });",
+    ],
+  ].map(([what = "", body = ""]): [string, string, string, string] => [
+    what,
+    "",
+    "",
+    `enum Kind { A = "a", B = "b" } ${body}`,
+  ]),
   [
     "a hoisted value of a literal type",
     "",

@@ -1,0 +1,81 @@
+/** Moved code lies outside its handler, so its types cannot name the handler's variables or enumerations. */
+import { ts } from "ts-morph";
+import { FORMAT } from "../../frontend/regions/types.ts";
+import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
+import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
+import type { Sources } from "./sources.ts";
+
+/**
+ * Replaces each type that names a value of a function with its structure. After `enum Kind { A, B }`, for example,
+ * `Kind[]` becomes `(0 | 1)[]`. A recursive type keeps its name, and the check of the output then reports it.
+ *
+ * @param text A type that is valid at the node `at`.
+ */
+export function expandLocalValues(text: string, at: ts.Node, sources: Sources, open: readonly ts.Type[] = []): string {
+  const { checker } = sources;
+  const structureOf = (type: ts.Type): string => {
+    if (type.isUnion() && type.flags & ts.TypeFlags.EnumLike) return type.types.map(structureOf).join(" | ");
+    if (type.isStringLiteral() || type.isNumberLiteral()) return JSON.stringify(type.value);
+    if (type.flags & ts.TypeFlags.Enum) return "number";
+    if (((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Enum) === 0) return checker.typeToString(type, at, FORMAT);
+    const members = type
+      .getProperties()
+      .map((member) => `${JSON.stringify(member.name)}: ${structureOf(checker.getTypeOfSymbol(member))}`);
+    return `{ ${members.join("; ")} }`;
+  };
+  return rewriteType(text, (node) => {
+    const type = isNamedType(node) ? localTypeAt(node, at, sources) : undefined;
+    if (type === undefined || open.includes(type)) return undefined;
+    return `(${expandLocalValues(structureOf(type), at, sources, [...open, type])})`;
+  });
+}
+
+/** Lists the types in a local type or in moved statements that name a value which their function declares elsewhere. */
+export function typesOfOuterValues(code: Range, { checker }: Sources): readonly NamedType[] {
+  return findNodes([code], isNamedType).filter((node) => {
+    // A forward carries the variables that its statements name, so `typeof` stays valid there.
+    if (ts.isTypeQueryNode(node) && ts.findAncestor(node, isLocalType) === undefined) return false;
+    let name = nameIn(node);
+    while (ts.isQualifiedName(name)) name = name.left;
+    const declaration = localValueOf(checker.getSymbolAtLocation(name));
+    return declaration !== undefined && !within(code, rangeOf(declaration));
+  });
+}
+
+type NamedType = ts.TypeQueryNode | ts.TypeReferenceNode;
+
+function isNamedType(node: ts.Node): node is NamedType {
+  return (ts.isTypeQueryNode(node) || ts.isTypeReferenceNode(node)) && node.typeArguments === undefined;
+}
+
+function nameIn(node: NamedType): ts.EntityName {
+  return ts.isTypeQueryNode(node) ? node.exprName : node.typeName;
+}
+
+/** Returns the declaration of a variable or an enumeration that is declared inside a function. */
+function localValueOf(symbol: ts.Symbol | undefined): ts.Node | undefined {
+  const isValue = ((symbol?.flags ?? 0) & (ts.SymbolFlags.Variable | ts.SymbolFlags.Enum)) !== 0;
+  const declaration = isValue ? symbol?.valueDeclaration : undefined;
+  return ts.findAncestor(declaration, ts.isFunctionLike) && declaration;
+}
+
+/** Returns the type that a name denotes, if it begins with a value of a function. */
+function localTypeAt(node: NamedType, at: ts.Node, { checker }: Sources): ts.Type | undefined {
+  const resolve = (name: ts.EntityName): ts.Symbol | undefined => {
+    if (ts.isQualifiedName(name)) {
+      const owner = resolve(name.left);
+      return owner && checker.getTypeOfSymbol(owner).getNonNullableType().getProperty(name.right.text);
+    }
+    const meaning = meaningOf(name);
+    const symbol = meaning === undefined ? undefined : checker.resolveName(name.text, at, meaning, false);
+    return localValueOf(symbol) && symbol;
+  };
+  const symbol = resolve(nameIn(node));
+  if (symbol === undefined) return undefined;
+  return ts.isTypeQueryNode(node) ? checker.getTypeOfSymbol(symbol) : checker.getDeclaredTypeOfSymbol(symbol);
+}
+
+export function isLocalType(node: ts.Node): node is ts.InterfaceDeclaration | ts.TypeAliasDeclaration {
+  const isType = ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);
+  return isType && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
+}

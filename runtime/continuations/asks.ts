@@ -6,6 +6,7 @@ import type { DeployedAsk } from "../system/deployment.ts";
 import type { Target } from "../system/references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
+import { HEADROOM } from "../wire/codec/plainData.ts";
 import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
@@ -86,7 +87,7 @@ export function readReply(
 ): Outcome {
   let problem: string | undefined;
   try {
-    const { value, error } = decodeMessage(payload, undefined, 0, findProblem !== undefined) as {
+    const { value, error } = decodeMessage(payload, undefined, HEADROOM, findProblem !== undefined) as {
       readonly value?: unknown;
       readonly error?: unknown;
     };

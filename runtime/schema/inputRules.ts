@@ -14,6 +14,7 @@ import {
   type Schema,
 } from "../../decorators/schema.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { HEADROOM } from "../wire/codec/plainData.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { compileAcceptor } from "./compileAcceptor.ts";
@@ -90,7 +91,7 @@ export function createInputRules(
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = decodeMessage(bytes, shapes.reading, HEADROOM, true);
+        const payload = decodeMessage(bytes, shapes.reading, CLIENT_HEADROOM, true);
         if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
         const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
@@ -105,8 +106,8 @@ export function createInputRules(
 /** Generating code would slow down simulations, whose deployments see few messages. */
 const READS_BEFORE_COMPILING = 256;
 
-/** A forward wraps the payload, and must not exceed the nesting limit where the original handler does not. */
-const HEADROOM = 16;
+/** A server can wrap a client's payload in a message that another server accepts. */
+const CLIENT_HEADROOM = 2 * HEADROOM;
 
 /** The path of a NaN contains property names, whose length the sender chooses. */
 const LONGEST_PROBLEM = 1_000;

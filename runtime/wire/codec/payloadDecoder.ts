@@ -9,7 +9,7 @@ import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedSh
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
-import { MAX_NESTING } from "./plainData.ts";
+import { HEADROOM, MAX_NESTING } from "./plainData.ts";
 import { typedArrayClass } from "./typedArrays.ts";
 import { skipItem, Unread, UNREAD_DEPTH } from "./unread.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
@@ -53,8 +53,13 @@ const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_N
  * @param headroom The number of levels by which the payload must stay below the nesting limit.
  * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
  */
-export function decodeMessage(bytes: Uint8Array, site?: DecodingSite, headroom = 0, isUntrusted = false): unknown {
-  if (headroom === 0 && validated.bytes === bytes) {
+export function decodeMessage(
+  bytes: Uint8Array,
+  site?: DecodingSite,
+  headroom = HEADROOM,
+  isUntrusted = false,
+): unknown {
+  if (!isUntrusted && validated.bytes === bytes) {
     validated.bytes = undefined;
     return validated.payload;
   }
@@ -122,7 +127,7 @@ function makeRecordReader(
     return `position = from.position;
       if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = ${needed.includes(name) ? "read" : "(depth === 0 ? pass : read)"}(depth + 1, ${site});`;
+      const ${value} = ${needed.includes(name) ? "read" : "(depth === from.headroom ? pass : read)"}(depth + 1, ${site});`;
   });
   const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};

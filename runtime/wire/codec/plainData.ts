@@ -6,7 +6,13 @@ import { isLattice } from "../../../decorators/lattice.ts";
 export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
 
 /** The encoder and the decoder reject deeper nesting, which indicates a cycle or could overflow the stack. */
-export const MAX_NESTING = 200;
+export const MAX_NESTING = 216;
+
+/**
+ * The levels by which a handler's input stays below {@link MAX_NESTING}. The compiler relies on a received value being
+ * encodable inside a message, a forward or a journal record, because a rewrite may separate such an exception from its rollback.
+ */
+export const HEADROOM = 16;
 
 /** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");

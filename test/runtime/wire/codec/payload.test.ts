@@ -232,7 +232,7 @@ describe("a value that is not plain data", () => {
     ["an object as a member", new Set([[1]]), /a member of payload is an object/],
     ["a fault inside a Map", new Map([["k", { f: Math.abs }]]), /payload\.get\("k"\)\.f is a function/],
     ["a cycle", cyclic(), /payload\.items\[0\]\.order leads back/],
-    ["endless nesting", nested(300), /nested more than 200 deep/],
+    ["endless nesting", nested(300), /nested more than 216 deep/],
     ["a reference to a node", { to: bound() }, /payload\.to is a reference.*Send its id: payload\.to: ref\.id/],
   ];
 

@@ -1,6 +1,6 @@
 import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
-import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
+import { inferMessageFlow, isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -23,8 +23,8 @@ import { headline } from "../wording.ts";
  *   ordered is refused, because two instances of S have no common order. `channelShapes.ts` has the further conditions.
  * - Only R is partitioned: R may apply an earlier activation of S after a later one. Only a direct input of R that an output
  *   of S or R caused can observe this, so there must be no such input. R's durable state is also divided among several logs,
- *   and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R must not access state
- *   in S, which would reveal the order.
+ *   and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R must neither access
+ *   state in S nor be `@Fifo`, because either would order it against a writer of another log.
  * - Both are partitioned by the same columns: the forwards of one key pass between two instances, and activations with
  *   different keys share no cell in S or R. That suffices for an acknowledged channel. On an ordered channel, no output may
  *   cause a direct input of R either, because the forwards of another key may be late.
@@ -71,22 +71,25 @@ function refuseLogs(
     lookUp(sender.partitioning?.keys, forward.handler),
     lookUp(receiver.partitioning.keys, forward.name),
   ];
-  const upstream = isSameKey(one, other)
-    ? undefined
-    : findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
-  if (upstream === undefined) return [];
+  const upstream = findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
+  if (isSameKey(one, other) || (upstream === undefined && !isFifo(handler))) return [];
   const span = plan.components.find(({ name }) => name === receiver.name)?.into?.span ?? plan.span;
   return [
     createDiagnostic("RVN319", cannotPartition(receiver.name, "a crash could reorder its durable writes"), span, {
       label: "each partition would have its own log",
       related: [
         { message: `this durable write runs in \`${receiver.name}\``, span: durable.span },
-        { message: `\`${upstream.cell.field}\` in \`${forward.from}\` orders the activations`, span: upstream.span },
+        upstream === undefined
+          ? { message: "`@Fifo` orders the activations", span: handler.nameSpan }
+          : {
+              message: `\`${upstream.cell.field}\` in \`${forward.from}\` orders the activations`,
+              span: upstream.span,
+            },
       ],
       scenario: [
         `\`${forward.handler}\` runs twice and forwards to two partitions. A crash could keep the later record and lose the earlier one.`,
       ],
-      help: `do not partition \`${receiver.name}\`, or add \`${forward.handler}\` to its \`moves\`.`,
+      help: `do not partition \`${receiver.name}\`, or ${isFifo(handler) ? "remove `@Fifo` if the order does not matter" : `add \`${forward.handler}\` to its \`moves\``}.`,
     }),
   ];
 }

@@ -38,18 +38,23 @@ function decide(step: DecouplingStep, obligation: Obligation): Decided {
 
 type Refused = Extract<Verdict<Separation>, { readonly kind: "refused" }>;
 
-/**
- * Selects the refusal to show: that of a rule that nearly holds, or else that of the last and most permissive rule. The
- * first refusal of each other rule goes into `otherRefusals`.
- */
+/** Selects the refusal to show: that of a rule that nearly holds, or else that of the last and most permissive rule. */
 function selectRefusals(refused: readonly Refused[]): readonly Diagnostic[] {
   const selected =
     refused.findLast(({ nearMiss }) => nearMiss === true) ?? refused.findLast(({ refusals }) => refusals.length > 0);
-  const [main, ...more] = selected?.refusals ?? [];
-  if (main === undefined) return [];
-  const others = refused.flatMap(({ refusals: [first] }) =>
-    first === undefined || first.code === main.code ? [] : [first],
+  return withOtherRefusals(
+    selected?.refusals ?? [],
+    refused.map(({ refusals }) => refusals),
   );
+}
+
+/** Adds the first refusal of each other rule to the first of the selected diagnostics. */
+export function withOtherRefusals(
+  [main, ...more]: readonly Diagnostic[],
+  byRule: readonly (readonly Diagnostic[])[],
+): readonly Diagnostic[] {
+  if (main === undefined) return [];
+  const others = byRule.flatMap(([first]) => (first === undefined || first.code === main.code ? [] : [first]));
   const otherRefusals = others.map(({ message, span }) => ({ message, span }));
   return [others.length === 0 ? main : { ...main, otherRefusals }, ...more];
 }

@@ -8,6 +8,7 @@ import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
+import { withOtherRefusals } from "./decideStep.ts";
 import type { Draft } from "./draft.ts";
 import { forcePartitioning } from "./forceSteps.ts";
 import { validateKeys } from "./validateKeys.ts";
@@ -66,7 +67,7 @@ export function partitionComponent(
     if (verdict.nearMiss === true) refusals.unshift(verdict.refusals);
     else refusals.push(verdict.refusals);
   }
-  const [diagnostics = []] = refusals.filter((one) => one.length > 0);
+  const diagnostics = withOtherRefusals(refusals.find((one) => one.length > 0) ?? [], refusals);
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 

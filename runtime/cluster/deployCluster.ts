@@ -101,7 +101,8 @@ export function deployMembership(
   for (const { role, id } of local) {
     const ids = membership.clients[role];
     if (ids === undefined) {
-      throw new Error(`${role} is not an external role of ${system.name}.${hint}`);
+      const problem = hint === "" ? "is not an external role of" : "is unknown without the schema of";
+      throw new Error(`${role} ${problem} ${system.name}.${hint}`);
     }
     if (ids !== "any" && !ids.includes(id)) throw new Error(`There is no ${role} ${id}. There are: ${ids.join(", ")}.`);
   }

@@ -280,6 +280,29 @@ it.each([
   expect(findMismatches(checkFixture(service(name, `@Ask() ${member}`)), [{ code, at }])).toEqual([]);
 });
 
+describe("a request that can run on every partition is not blamed", () => {
+  it("for a keyed handler that sweeps", () => {
+    const members = `private connected = false;
+    @Ask() connect(): void { this.connected = true; }
+    @Ask() take(m: { id: string }): boolean {
+      if (!this.connected) throw new Error("not connected");
+      for (const [id, room] of this.rooms.entries()) if (room.seats === 0) this.rooms.delete(id);
+      return this.rooms.has(m.id);
+    }`;
+    const checked = checkFixture(service("sweeps", members));
+    expect(findMismatches(checked, [{ code: "RVN302", at: "this.rooms.entries()" }])).toEqual([]);
+    expect(checked.errors[0]?.otherRefusals?.[0]?.message).toContain("`connected` has no key");
+  });
+
+  it("for the order of keyed requests", () => {
+    const { files } = service("ordered", "@Ask() reset(): void { this.rooms = new Map(); }");
+    const ordered = files["protocol.ts"].replace("{ Ask,", "{ Ask, Fifo,").replaceAll("@Ask()", "@Fifo() @Ask()");
+    const { errors } = checkFixture({ files: { ...files, "protocol.ts": ordered } });
+    expect(errors).not.toEqual([]);
+    for (const { help } of errors) expect(help).toContain("remove `@Fifo`");
+  });
+});
+
 it.each([
   [
     "throws",

@@ -22,7 +22,7 @@ export interface Seal {
   /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
   /** The reason why the merged elements cannot be sorted as the sender sorted them. Absent if it did not sort them. */
-  readonly sortBlocker?: "ties" | "incomparable" | "dropped" | "changed";
+  readonly sortBlocker?: "ties" | "incomparable" | "dropped" | "changed" | "several";
   /** The cells whose values the order compares, apart from the key. @defaultValue none */
   readonly sortedBy?: readonly Cell[];
 }
@@ -73,7 +73,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
     keysIn(item, state).some((key) => key.path.length === at.length && key.path.every((name, i) => name === at[i]));
   const only = onlyItem(items);
   // A map, set or record iterates in the order of the list that it is built from.
-  const sorting = only === undefined ? undefined : orderOf(term, only, state);
+  const sorting = only === undefined ? sortOf(term) && "several" : orderOf(term, only, state);
   const ordered =
     typeof sorting === "object"
       ? { column: { path, order: sorting.order }, sortedBy: sorting.sortedBy }

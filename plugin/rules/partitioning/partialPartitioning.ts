@@ -132,9 +132,10 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 /** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
   const prepared = preparedDivisions(step)[0]?.();
-  // Replicating a field may be legal but unintended, so the refusal of that field should remain.
-  if (prepared?.division.replicas.size !== 0 || prepared.everywhere.some(({ blockers }) => blockers.length > 0))
-    return undefined;
+  if (prepared === undefined) return undefined;
+  // The keyed handlers lose their `@Fifo` order too, and their refusal says so.
+  const problems = prepared.checks.flatMap(({ blockers }) => blockers.map(({ reason }) => reason));
+  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : one.kind !== "fifo"))) return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },
     partialPartitioning.name,

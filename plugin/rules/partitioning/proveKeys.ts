@@ -67,12 +67,12 @@ export function proveKeys(
       ),
       ...about(
         stateless,
-        (handlers, verb) => `${handlers} ${verb("uses", "use")} no mutable state, so any routing key is safe.`,
+        (handlers, verb) => `${handlers} ${verb("uses", "use")} no partitioned state, so any routing key is safe.`,
       ),
       ...about(
         unrouted,
         (handlers, verb) =>
-          `${handlers} ${verb("uses", "use")} no mutable state and ${verb("lacks", "lack")} the routing key, so ${verb("it runs", "they run")} on the first partition.`,
+          `${handlers} ${verb("uses", "use")} no partitioned state and ${verb("lacks", "lack")} the routing key, so ${verb("it runs", "they run")} on the first partition.`,
       ),
       ...about(
         pinned,

@@ -12,7 +12,7 @@
  *
  * Co-hashing: `closer` has no mutable state, so any routing key is safe: `sendCloseOnCheckout` is routed by
  * `cart`.
- * - `sendCloseOnClosingOverdue` uses no mutable state and lacks the routing key, so it runs on the first
+ * - `sendCloseOnClosingOverdue` uses no partitioned state and lacks the routing key, so it runs on the first
  *   partition.
  */
 import { peers } from "riven";

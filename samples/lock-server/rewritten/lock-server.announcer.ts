@@ -13,7 +13,7 @@
  *
  * Co-hashing: `announcer` has no mutable state, so any routing key is safe: `sendChangedOnAcquire` and
  * `sendChangedOnRelease` are routed by `lock`.
- * - `sendChangedOnLeaseOver` uses no mutable state and lacks the routing key, so it runs on the first
+ * - `sendChangedOnLeaseOver` uses no partitioned state and lacks the routing key, so it runs on the first
  *   partition.
  */
 import { peers } from "riven";

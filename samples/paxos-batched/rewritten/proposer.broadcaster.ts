@@ -15,7 +15,7 @@
  *
  * Co-hashing: `broadcaster` has no mutable state, so any routing key is safe: `sendP2aOnFlush` is routed by
  * `from.id`; `sendP2aOnP1b` is routed by `settled`.
- * - `sendP2aOnUpkeep` uses no mutable state and lacks the routing key, so it runs on the first partition.
+ * - `sendP2aOnUpkeep` uses no partitioned state and lacks the routing key, so it runs on the first partition.
  */
 import { peers } from "riven";
 import { Acceptor, type Command, type Value } from "../protocol.ts";

@@ -14,7 +14,7 @@
  *
  * Co-hashing: `broadcaster` has no mutable state, so any routing key is safe: `sendP2aOnRequest` is routed by
  * `sequence`; `sendP2aOnP1b` is routed by `settled`.
- * - `sendP2aOnUpkeep` uses no mutable state and lacks the routing key, so it runs on the first partition.
+ * - `sendP2aOnUpkeep` uses no partitioned state and lacks the routing key, so it runs on the first partition.
  */
 import { peers } from "riven";
 import { Acceptor, type Command, type Operation, type Value } from "../protocol.ts";

@@ -12,7 +12,7 @@
  *
  * Co-hashing: `committer` has no mutable state, so any routing key is safe: `sendCommitOnVoted` is routed by
  * `id`.
- * - `sendCommitOnAcksOverdue` uses no mutable state and lacks the routing key, so it runs on the first
+ * - `sendCommitOnAcksOverdue` uses no partitioned state and lacks the routing key, so it runs on the first
  *   partition.
  */
 import { peers } from "riven";

@@ -1,15 +1,17 @@
 /** Refusals for state accesses that do not use the routing key. */
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
+import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
-import { cellsRead, type Term } from "../../../model/term.ts";
+import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
@@ -85,7 +87,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "two-keys":
       return explainTwoKeys(step, blocker);
     case "other-key":
-      return explainOtherKey(blocker);
+      return explainOtherKey(step, blocker);
     case "derived":
     case "from-state":
     case "per-element":
@@ -180,10 +182,11 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
 
 function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusal {
   const { field } = access.cell;
+  const isScalar = shapeOf(role, field)?.kind === "scalar";
+  const counts = (cell: Cell): boolean =>
+    cell.field === field && cell.keys.length === 0 && (isScalar || cell.aspect === "size");
   const isCounter = (findHandler(role, access.handler)?.body?.effects ?? []).some(
-    (effect) =>
-      effect.kind === "write" &&
-      effect.cell.keys.some((key) => cellsRead(key).some((cell) => cell.field === field && cell.keys.length === 0)),
+    (effect) => effect.kind === "write" && effect.cell.keys.some((key) => cellsRead(key).some(counts)),
   );
   return {
     code: "RVN301",
@@ -236,9 +239,13 @@ function explainTwoKeys(
   };
 }
 
-function explainOtherKey({ access, key, route, other }: Extract<Blocker, { kind: "other-key" }>): Refusal {
+function explainOtherKey(
+  { role, handlers }: PartitioningStep,
+  { access, key, route, other }: Extract<Blocker, { kind: "other-key" }>,
+): Refusal {
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
+  const isOrdered = route.kind === "sender" && role.handlers.some((one) => handlers.includes(one.name) && isFifo(one));
   return {
     code: "RVN304",
     summary: `\`${field}\` is keyed by ${actual}`,
@@ -247,9 +254,12 @@ function explainOtherKey({ access, key, route, other }: Extract<Blocker, { kind:
     label: `this access uses the key ${actual}, not ${routed}`,
     related: otherUse(other),
     scenario: [
+      ...(isOrdered
+        ? [`\`@Fifo\` order holds only within a partition, so ordered messages are routed by ${routed}.`]
+        : []),
       `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `key \`${field}\` by ${routed}.`,
+    help: `key \`${field}\` by ${routed}${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
   };
 }
 

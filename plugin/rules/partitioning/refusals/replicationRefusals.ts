@@ -115,7 +115,7 @@ function explainReplication(
           everywhere,
           "each partition would answer from its own entries, and Riven can merge only sorted lists and counts.",
         ],
-        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list in one loop or one `filter`, and sort it last. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
+        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list with one `filter`, or with one `push` in one loop, and sort it last. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
       };
     case "reply-unclear":
       return {
@@ -435,6 +435,11 @@ function describeSortBlocker(
       return {
         label: `${column} is sorted by a value that the handler changes before it sends the elements`,
         help: `change the entries before you list and sort them, or after you send ${column}.`,
+      };
+    case "several":
+      return {
+        label: `${column} may get several elements from one entry, which would tie in the sort`,
+        help: `build ${column} with one \`filter\`, or with one \`push\` in one loop.`,
       };
     case "dropped":
       return {

@@ -7,7 +7,7 @@
  * Co-hashing: Each message to `main` accesses only state that belongs to its routing key: `acked` and
  * `insert` are routed by `id`.
  * - Every access to `stored` uses the routing key as its first key.
- * - `insert` uses no mutable state, so any routing key is safe.
+ * - `insert` uses no partitioned state, so any routing key is safe.
  */
 import { On, peers, type Ref } from "riven";
 import { type Cipher, seal, unseal } from "../../cipher.ts";

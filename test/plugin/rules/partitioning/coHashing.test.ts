@@ -333,8 +333,8 @@ describe("co-hashing", () => {
     expect(facts).toEqual([
       "Every access to `store` and `timers.late` uses the routing key as its first key.",
       "`late` is routed by its timer key.",
-      "`echo` uses no mutable state, so any routing key is safe.",
-      "`ping` uses no mutable state and lacks the routing key, so it runs on the first partition.",
+      "`echo` uses no partitioned state, so any routing key is safe.",
+      "`ping` uses no partitioned state and lacks the routing key, so it runs on the first partition.",
     ]);
   });
 

@@ -11,7 +11,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer } from "../../../model/protocol.ts";
-import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
+import { cellsRead, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
@@ -183,10 +183,12 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
 function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusal {
   const { field } = access.cell;
   const isScalar = shapeOf(role, field)?.kind === "scalar";
-  const counts = (cell: Cell): boolean =>
-    cell.field === field && cell.keys.length === 0 && (isScalar || cell.aspect === "size");
+  const counts = (key: Term): boolean => {
+    const cells = cellsRead(key).filter((cell) => cell.field === field);
+    return cells.length > 0 && cells.every(({ keys, aspect }) => keys.length === 0 && (isScalar || aspect === "size"));
+  };
   const isCounter = (findHandler(role, access.handler)?.body?.effects ?? []).some(
-    (effect) => effect.kind === "write" && effect.cell.keys.some((key) => cellsRead(key).some(counts)),
+    (effect) => effect.kind === "write" && effect.cell.keys.some(counts),
   );
   return {
     code: "RVN301",

@@ -295,7 +295,13 @@ describe("co-hashing", () => {
     [
       "each of two places",
       ["RVN301 this.seq += 1", "RVN308 this.store.set(id, 1)"],
-      `@On() put(m: { id: string }): void { this.seq += 1; this.store.set(m.id, 1); }
+      `@On() put(m: { id: string }): void { if (Math.random() < 0.5) this.seq += 1; }
+  @On() all(m: { ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
+    ],
+    [
+      "two places of which one can be replicated",
+      ["RVN308 this.store.set(id, 1)"],
+      `@On() put(m: { id: string }): void { this.seq += 1; }
   @On() all(m: { ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
     ],
     [

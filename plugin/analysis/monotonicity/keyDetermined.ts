@@ -141,9 +141,10 @@ function isDetermined(
   find: (term: Term) => Term | undefined,
   ignoresOrder: boolean,
 ): boolean {
-  const name = path.join(".");
   const columns = handler.payload?.columns ?? [];
-  const assumptions = (handler.determines ?? []).filter(({ to }) => to === name);
+  const assumptions = (handler.determines ?? []).filter(({ to }) =>
+    sameTerm(requestedColumn(to), { kind: "payload", path }),
+  );
   if (assumptions.some(({ from }) => from.every((column) => find(requestedColumn(column)) === undefined))) return true;
   const inside = columns.filter(
     (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),

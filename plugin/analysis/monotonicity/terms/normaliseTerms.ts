@@ -168,8 +168,15 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
           : Object.is(one.value, -0)
             ? "-0"
             : String(one.value);
-      case "payload":
-        return `payload${JSON.stringify(one.path)}`;
+      case "payload": {
+        // Two handlers may bind the columns of one object to different keys, or to different segments of a key.
+        const columns = bindings.flatMap(({ term: column, name: key }) =>
+          column.kind === "payload" && one.path.every((part, i) => part === column.path[i])
+            ? ` with ${JSON.stringify(column.path)}=${key}`
+            : [],
+        );
+        return `payload${JSON.stringify(one.path)}${columns.sort().join("")}`;
+      }
       case "sender":
       case "timerKey":
       case "self":

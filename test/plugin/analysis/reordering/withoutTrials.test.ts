@@ -58,3 +58,50 @@ test.each([
   );
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
+
+function codesOfDesk(members: string): readonly string[] {
+  const { diagnostics } = applySource(
+    `import { Determines } from "riven";
+    @Role({ external: true }) export abstract class Client { abstract told(m: { count: number }): void; }
+    @Role() export class Log { @On() noted(m: { value: unknown }): void {} }
+    @Role() export class Desk {
+      private count = 0;
+      private done = new Set<string>();
+      private readonly log = peer(() => Log);
+      ${members}
+      // A direct input of the component excludes the rules that keep the order of forwards.
+      private seen = new Set<string>();
+      @On() see(m: { id: string }): void { this.seen.add(m.id); }
+    }`,
+    'plan(Desk, { notes: { moves: ["done", "see"] } })',
+  );
+  return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
+}
+
+const noteOnce = (name: string, type: string, key: string, value: string): string =>
+  `@On() ${name}(m: ${type}, from: Ref<Client>): void {
+    from.told({ count: this.count++ });
+    const key = ${key};
+    if (!this.done.has(key)) { this.done.add(key); this.log.noted({ value: ${value} }); }
+  }`;
+
+const EDGE = ["{ x: number; y: number }", "`${m.e.x}/${m.e.y}`"] as const;
+
+test.each([
+  ["in the same way", EDGE, EDGE, true],
+  ["in another order", EDGE, [EDGE[0], "`${m.e.y}/${m.e.x}`"], false],
+  ["under another name", ["{ user: string }", "m.e.user"], ["{ group: string }", "m.e.group"], false],
+  ["with another type", ["{ id: number }", "`${m.e.id}`"], ["{ id: string }", "`${m.e.id}`"], false],
+] as const)("the proof decides an object whose columns two handlers put into a key %s", (_, first, second, isSafe) => {
+  const handlers = [first, second].map(([type, key], i) => noteOnce(`put${String(i)}`, `{ e: ${type} }`, key, "m.e"));
+  expect(codesOfDesk(handlers.join("\n")).length === 0).toBe(isSafe);
+});
+
+test.each([
+  ["a.b", "{ a: { b: string } }", "m.a.b", []],
+  ["a.b", '{ a: { b: string }; "a.b": string }', 'm["a.b"]', ["RVN224"]],
+  ["from.id", "{ from: { id: string } }", "m.from.id", ["RVN224"]],
+])("the proof decides whether a dependency of %s in %s covers %s", (column, type, value, codes) => {
+  const handler = noteOnce("put", `{ slot: string } & ${type}`, "m.slot", value);
+  expect(codesOfDesk(`@Determines("slot", "${column}") ${handler}`)).toEqual(codes);
+});

@@ -1,6 +1,6 @@
 /**
  * An ownership is the function that maps an entry's key to its routing key: the identity, a segment of a compound key,
- * or a function of either. An entry has one key, so it has one partition under any ownership. The rules must show that
+ * or a function of the key or of its segments. An entry has one key, so it has one partition under any ownership. The rules must show that
  * every handler that accesses the entry is routed by the value of this function.
  */
 import type { KeySegment } from "../../model/component.ts";
@@ -49,18 +49,38 @@ export function ownershipsFor(
   const routes = formsOf(route, equations);
   const found = recoverableSegments(handler, key, equations).flatMap(({ segments, term }) =>
     routes.flatMap((form): readonly Ownership[] => {
-      const image = replaceTerm(form, term, KEY);
-      const isOfKeyAlone = leavesOf(image).every((leaf) => sameTerm(leaf, KEY));
-      if (!isOfKeyAlone || leavesOf(image).length === 0) return [];
+      const image = [replaceTerm(form, term, KEY), overSegments(handler, term, form)].find(isOfKeyAlone);
+      if (image === undefined) return [];
       return isZeroSafe(handler, term, image) ? [{ segments, image }] : [];
     }),
   );
   return found.filter((one, i) => found.findIndex((other) => isSameOwnership(one, other)) === i);
 }
 
-/** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. */
-function isZeroSafe(handler: Handler | undefined, term: Term, image: Term): boolean {
-  return primitiveOfTerm(handler, term) === "string" || ignoresSignOfZero(image, KEY);
+function isOfKeyAlone(image: Term): boolean {
+  const leaves = leavesOf(image);
+  return leaves.length > 0 && leaves.every((leaf) => sameTerm(leaf, KEY));
+}
+
+/** Pairs each recoverable segment of a compound key with the term that extracts it from `whole`. */
+function extractions(handler: Handler | undefined, key: Term, whole: Term): readonly Equation[] {
+  const { id = "", segments = [] } = compoundOf(handler, key) ?? {};
+  return segments.flatMap(({ term, reason }, index): readonly Equation[] => {
+    const name = `segment ${String(index)} of ${id}`;
+    return reason === undefined ? [{ of: term, is: { kind: "pure", name, args: [whole], injective: false } }] : [];
+  });
+}
+
+/** Expresses a function of several segments in terms of `KEY`. A function of a single segment has a simpler ownership. */
+function overSegments(handler: Handler | undefined, key: Term, route: Term): Term {
+  const used = extractions(handler, key, KEY).filter(({ of, is }) => replaceTerm(route, of, is) !== route);
+  const isValid = used.length > 1 && used.every(({ of }) => isZeroSafe(handler, of, route, of));
+  return isValid ? used.reduce((image, { of, is }) => replaceTerm(image, of, is), route) : route;
+}
+
+/** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. `variable` stands for `term` in it. */
+function isZeroSafe(handler: Handler | undefined, term: Term, image: Term, variable = KEY): boolean {
+  return primitiveOfTerm(handler, term) === "string" || ignoresSignOfZero(image, variable);
 }
 
 export function isSameOwnership(a: Ownership, b: Ownership): boolean {
@@ -118,7 +138,11 @@ export function applyOwnership(
   if (taken.length === 0 && key.kind === "timerKey") {
     return [{ kind: "pure", name: `${ownershipId(ownership)} of`, args: [key], injective: false, display: "timerKey" }];
   }
-  const owners = taken.flatMap(({ term }) => formsOf(replaceTerm(image, KEY, term), equations));
+  const owners = taken.flatMap(({ term }) => {
+    const applied = replaceTerm(image, KEY, term);
+    const owner = extractions(handler, term, term).reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
+    return formsOf(owner, equations);
+  });
   return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))]);
 }
 

@@ -27,7 +27,7 @@ import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable, visitLocals } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
-import { awaitValue } from "../operations/continuations.ts";
+import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
 import { append, forEach, knownElements, spread } from "../operations/iteration.ts";
 import { allocate, idOf, libraryValue } from "../operations/objects.ts";
 import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
@@ -410,7 +410,9 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const site = {
         why: run.frame.isModel
           ? "this method throws for some arguments"
-          : "this throws, which undoes the whole activation",
+          : run.events.some((one) => one.kind === "inexact" && one.construct.why === CONTINUATION)
+            ? "this throws"
+            : "this throws, which undoes the whole activation",
         span: run.span,
       };
       run.record({ kind: "throw", site: { ...site, causes: [] }, guard: run.guard, explicit: !run.frame.isModel });

@@ -35,6 +35,18 @@ export function isPartitionedState(deployment: Deployment, { cell, instance }: A
   return route?.coordinator !== undefined && !isReplicatedCell(deployment, instance, cell);
 }
 
+/**
+ * Tests whether an access is to a container that lies above the routing key, such as a row of a `Tally` that is partitioned by
+ * source. Each partition creates its own copy of the container, so only the entries in it are cells of the original.
+ */
+export function isAboveRoutingKey(deployment: Deployment, { cell, instance }: Access): boolean {
+  let depth = 0;
+  for (let container = cell.parent; container !== undefined; container = container.parent) depth += 1;
+  if (cell.aspect !== "value" || depth === 0) return false;
+  const share = routeOf(deployment, instance)?.state?.[cell.field];
+  return typeof share === "object" && share.at.some((position) => position >= depth);
+}
+
 /** Tests whether a cell lies in a replicated field, which may be a property of a helper object. */
 export function isReplicatedCell(
   deployment: Deployment,

@@ -2,7 +2,7 @@
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import type { Access, Activation, Cell, Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
@@ -101,7 +101,9 @@ function compareReads(
   const isPartitionedRecovery =
     cause.kind === "recover" && fragments.some(({ instance }) => isPartition(deployment, instance));
   if (isPartitionedRecovery) return comparePartitionReads(deployment, activation, original, isUnspecified);
-  const accesses = fragments.flatMap((fragment) => fragment.accesses);
+  const accesses = fragments
+    .flatMap((fragment) => fragment.accesses)
+    .filter((access) => access.kind !== "read" || !isAboveRoutingKey(deployment, access));
   const difference = firstDifference(
     readsBeforeChanges(accesses),
     readsBeforeChanges(original.accesses),

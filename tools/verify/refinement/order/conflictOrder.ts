@@ -10,7 +10,7 @@
 import type { DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
-import { isPartitionedState, replicationOf, logsForwards } from "../../replication.ts";
+import { isAboveRoutingKey, isPartitionedState, replicationOf, logsForwards } from "../../replication.ts";
 
 /**
  * Adds the conflict edges, and returns the number of activations that have one.
@@ -26,6 +26,7 @@ export function addConflictOrder(
   const orders = ordersRead(run);
   const isLocalView = (touch: ActivationAccess): boolean =>
     touch.access.mayBeLogged === true ||
+    isAboveRoutingKey(run.deployment, touch.access) ||
     (isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined);
   for (const byCell of touchesByCell(run)) {
     for (const cell of byCell.keys()) {
@@ -137,7 +138,8 @@ function orderOnOneInstance(touches: readonly ActivationAccess[], add: AddEdge):
  * A replicated activation sees only the local keys of partitioned state. It therefore gets no edge for missing a write
  * on another partition: another of its fragments ran there, or would have run but for a crash.
  *
- * @param isLocalView Tests whether an access is by a replicated activation to partitioned state, or may only be logged.
+ * @param isLocalView Tests whether an access is by a replicated activation to partitioned state, is to a container
+ *   that each partition has a copy of, or may only be logged.
  */
 function orderAcrossInstances(
   touches: readonly ActivationAccess[],

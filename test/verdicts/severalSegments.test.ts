@@ -82,3 +82,34 @@ it.each<[string, Variant]>([
 ])("refuses %s", (name, variant) => {
   expect(checkFixture(tally(name, variant)).errors.map(({ code }) => code)).toEqual([expect.stringMatching(/^RVN3/)]);
 });
+
+/** A counter whose first handler receives strings, and whose second receives `type`. */
+function counter(key: string, type: string) {
+  const count = (name: string, segment: string): string => `@On() ${name}(m: { a: ${segment}; b: ${segment} }): void {
+    const key = ${key};
+    this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+  }`;
+  const files = {
+    "protocol.ts": `import { injective, On, pure, Role } from "riven";
+export type Segment = string | number;
+export const path = injective((a: Segment, b: Segment): string => JSON.stringify([a, b]));
+export const shard = pure((a: Segment, b: Segment): string => String(1 / Number(a)) + String(b));
+@Role() export class Counter {
+  private readonly counts = new Map<string, number>();
+  ${count("put", "string")}
+  ${count("echo", type)}
+}`,
+    "riven.plan.ts": `import { plan } from "riven";
+import { Counter, shard, type Segment } from "./protocol.ts";
+export default [plan(Counter, { main: { by: (m: { a: Segment; b: Segment }) => shard(m.a, m.b), into: 3 } })];`,
+  };
+  return { name: "counter", files };
+}
+
+it.each([
+  ["path(m.a, m.b)", "string", []],
+  ["JSON.stringify([m.a, m.b])", "string", []],
+  ["path(m.a, m.b)", "number", [expect.stringMatching(/^RVN3/)]],
+])("decides a function that may tell 0 from -0 for the key %s, if a later handler has a %s", (key, type, codes) => {
+  expect(checkFixture(counter(key, type)).errors.map(({ code }) => code)).toEqual(codes);
+});

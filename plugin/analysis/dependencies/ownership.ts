@@ -66,7 +66,8 @@ function isOfKeyAlone(image: Term): boolean {
 function extractions(handler: Handler | undefined, key: Term, whole: Term): readonly Equation[] {
   const { id = "", segments = [] } = compoundOf(handler, key) ?? {};
   return segments.flatMap(({ term, reason }, index): readonly Equation[] => {
-    const name = `segment ${String(index)} of ${id}`;
+    // The id may be the name of a module's function, which the name must not resemble.
+    const name = `segment ${String(index)} of (${id})`;
     return reason === undefined ? [{ of: term, is: { kind: "pure", name, args: [whole], injective: false } }] : [];
   });
 }
@@ -74,8 +75,7 @@ function extractions(handler: Handler | undefined, key: Term, whole: Term): read
 /** Expresses a function of several segments in terms of `KEY`. A function of a single segment has a simpler ownership. */
 function overSegments(handler: Handler | undefined, key: Term, route: Term): Term {
   const used = extractions(handler, key, KEY).filter(({ of, is }) => replaceTerm(route, of, is) !== route);
-  const isValid = used.length > 1 && used.every(({ of }) => isZeroSafe(handler, of, route, of));
-  return isValid ? used.reduce((image, { of, is }) => replaceTerm(image, of, is), route) : route;
+  return used.length > 1 ? used.reduce((image, { of, is }) => replaceTerm(image, of, is), route) : route;
 }
 
 /** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. `variable` stands for `term` in it. */
@@ -140,7 +140,10 @@ export function applyOwnership(
   }
   const owners = taken.flatMap(({ term }) => {
     const applied = replaceTerm(image, KEY, term);
-    const owner = extractions(handler, term, term).reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
+    const parts = extractions(handler, term, term);
+    // The types of the segments may differ between handlers, so each handler needs its own test.
+    if (!parts.every(({ of, is }) => isZeroSafe(handler, of, applied, is))) return [];
+    const owner = parts.reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
     return formsOf(owner, equations);
   });
   return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))]);

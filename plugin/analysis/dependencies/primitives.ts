@@ -71,6 +71,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       return types[0] === "string" && form.name === "length" ? "number" : "unknown";
     case "language":
       if (form.name === "String") return "string";
+      if (form.name === "JSON.stringify" && args.length === 1 && isTuple(args[0])) return "string";
       return form.name.startsWith("Math.") || form.name === "Number" ? "number" : "unknown";
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";

@@ -302,7 +302,7 @@ function nameUpdate({ update, effect, handler }: ClassifiedWrite): string | unde
   switch (update.kind) {
     case "create":
     case "value":
-      return `value ${nameBy(handler.handler, update.value, keys)}${nameAssumptions(handler.handler, [update.value], [keys])}`;
+      return `value ${nameBy(handler.handler, update.value, keys)}${nameAssumptions(handler.handler, [update.value], keys)}`;
     case "max":
       return `maximum of ${update.of}`;
     case "count":

@@ -102,33 +102,25 @@ export function withoutIdentity({ identifiedBy: _, ...handler }: Handler): Handl
  * Names what makes these terms functions of these keys, or returns "" if they are so in any case. The function may differ for
  * each declaration of `@Determines` and each unique key, so equal terms denote equal values only if this name is also equal.
  */
-export function nameAssumptions(
-  handler: Handler,
-  terms: readonly Term[],
-  keySets: readonly (readonly Term[])[],
-): string {
+export function nameAssumptions(handler: Handler, terms: readonly Term[], keys: readonly Term[]): string {
   const { determines = [], identifiedBy, nameSpan } = handler;
   if (determines.length === 0 && identifiedBy === undefined) return "";
   const bare = withoutAssumptions(handler);
-  const scopes = determines
+  const relying = terms.filter((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys));
+  if (relying.length === 0) return "";
+  const scope = determines
     .map(({ handlers }) => handlers)
     .toSorted((a, b) => b.length - a.length)
-    .map(String);
-  const names = keySets.flatMap((keys) => {
-    const relying = terms.filter((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys));
-    if (relying.length === 0) return [];
-    const scope = scopes.find((one) => {
+    .map(String)
+    .find((one) => {
       const declared = { ...bare, determines: determines.filter(({ handlers }) => String(handlers) === one) };
       return relying.every((term) => isOfKey(declared, term, keys));
     });
-    // Fragments of one handler have different names but the same source position.
-    const own =
-      identifiedBy === undefined ? `${nameSpan.file}:${String(nameSpan.start)}` : `the forward ${handler.name}`;
-    // The names of segments include their types: 1 and "1" print as one key, but may determine different values.
-    const parts = bindKeys(handler, keys).map(({ term, name }) => `${name}=${nameTerm(term, [])}`);
-    return ` assumed of ${scope ?? own} for ${parts.join()}`;
-  });
-  return [...new Set(names)].sort().join("");
+  // Fragments of one handler have different names but the same source position.
+  const own = identifiedBy === undefined ? `${nameSpan.file}:${String(nameSpan.start)}` : `the forward ${handler.name}`;
+  // The names of segments include their types: 1 and "1" print as one key, but may determine different values.
+  const parts = bindKeys(handler, keys).map(({ term, name }) => `${name}=${nameTerm(term, [])}`);
+  return ` assumed of ${scope ?? own} for ${parts.join()}`;
 }
 
 /**

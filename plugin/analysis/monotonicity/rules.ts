@@ -49,20 +49,29 @@ function distinctKeysOf(component: ComponentView, rule: Rule): readonly Term[] {
   return keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
 }
 
+const UNUSED_KEY: Term = { kind: "literal", value: undefined };
+
 /**
- * Names each key that is a function of the others. The bindings hide that function, but `done[k + 1]` and `done[k - 1]` belong
- * to different rules about `k`.
+ * Names the rule's keys and its effect as functions of the keys of one cell. Activations of two handlers that share the cell
+ * must agree on all of them. The bindings hide these functions, but `done[k + 1]` and `done[k - 1]` belong to different rules
+ * about `k`. Naming each key by all others would not do, because two keys may each be a function of the other.
+ * Returns "" if the bindings hide nothing.
  */
-function nameDerivedKeys(component: ComponentView, rule: Rule): readonly string[] {
+function nameFromCell(component: ComponentView, rule: Rule, cellKeys: readonly Term[], used: readonly Term[]): string {
   const { handler } = rule.handler;
   const keys = distinctKeysOf(component, rule);
-  return keys.map((key) => {
-    const others = keys.filter((other) => other !== key);
-    // A loop variable takes every value, unless it is a segment of another key.
-    const isFree = key.kind === "element" && !bindKeys(handler, others).some(({ term }) => sameTerm(term, key));
-    const loops = bindingsOf(component, rule).filter(({ term }) => term.kind === "element" && isFixed(term));
-    return !isFree && isOfKey(handler, key, others) ? nameTerm(key, [...bindKeys(handler, others), ...loops]) : "";
-  });
+  // The cell's keys keep their canonical positions.
+  const known = keys.map((key) => (cellKeys.some((other) => sameTerm(key, other)) ? key : UNUSED_KEY));
+  const bindings = [
+    ...bindKeys(handler, known).filter(({ term }) => !isFixed(term)),
+    // A loop variable takes every value.
+    ...bindingsOf(component, rule).filter(({ term }) => term.kind === "element" || !isOfKey(handler, term, known)),
+  ];
+  const nameBy = (names: readonly Binding[]): string =>
+    `keys(${keys.map((key) => nameTerm(key, names)).join()}) ${nameEffect(rule, names)}`;
+  const name = nameBy(bindings) + nameAssumptions(handler, used, known);
+  const cell = known.map((key) => nameTerm(key, bindings)).join();
+  return name === nameBy(bindingsOf(component, rule)) ? "" : ` given(${cell}) ${name}`;
 }
 
 /** A canonical form of a rule, comparable across handlers. */
@@ -90,21 +99,15 @@ export function nameRule(component: ComponentView, rule: Rule): RuleName {
   const { effect } = rule;
   const replied: readonly Term[] =
     effect.kind === "send" && effect.destination.kind === "reply" ? [{ kind: "sender" }] : [];
-  const assumed = nameAssumptions(
-    rule.handler.handler,
-    [...terms, ...keySets.flat(), ...replied].flatMap(columnsIn),
-    keySets,
-  );
+  const used = [...terms, ...keySets.flat(), ...replied].flatMap(columnsIn);
+  const fromCells = [...new Set(keySets.map((keys) => nameFromCell(component, rule, keys, used)))].sort();
   // The loops that the mark does not share decide how often the effect happens.
   const shared = (once?.mark ?? rule).effect.loops ?? [];
   const repeats = (effect.loops ?? [])
     .filter(({ variable }) => !shared.some((loop) => sameTerm(loop.variable, variable)))
     .map(({ variable }) => nameTerm(variable, bindings));
-  const derived = nameDerivedKeys(component, rule).flatMap((name, i) =>
-    name === "" ? [] : [` key${String(i)}=${name}`],
-  );
   return {
-    effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${derived.join("")}${assumed}`,
+    effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${fromCells.join("")}`,
     conditions: conditions.map(({ formula, ofLoop }) => `${ofLoop ? "turn of " : ""}${nameFormula(formula, bindings)}`),
     facts: put.map((write) => nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings)),
   };

@@ -59,7 +59,7 @@ test.each([
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
 
-function codesOfDesk(members: string): readonly string[] {
+function codesOfDesk(members: string, moves: readonly string[] = []): readonly string[] {
   const { diagnostics } = applySource(
     `import { Determines } from "riven";
     @Role({ external: true }) export abstract class Client { abstract told(m: { count: number }): void; }
@@ -73,7 +73,7 @@ function codesOfDesk(members: string): readonly string[] {
       private seen = new Set<string>();
       @On() see(m: { id: string }): void { this.seen.add(m.id); }
     }`,
-    'plan(Desk, { notes: { moves: ["done", "see"] } })',
+    `plan(Desk, { notes: { moves: ${JSON.stringify(["done", "see", ...moves])} } })`,
   );
   return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
 }
@@ -104,4 +104,40 @@ test.each([
 ])("the proof decides whether a dependency of %s in %s covers %s", (column, type, value, codes) => {
   const handler = noteOnce("put", `{ slot: string } & ${type}`, "m.slot", value);
   expect(codesOfDesk(`@Determines("slot", "${column}") ${handler}`)).toEqual(codes);
+});
+
+/** A handler that votes in two tables, and notes `value` once when both have a quorum. */
+const noteOnQuorum = (name: string, [mark, first, second]: readonly string[], value: string): string =>
+  `@On() ${name}(m: { s: number; t: number; text: string; voter: string }, from: Ref<Client>): void {
+    from.told({ count: this.count++ });
+    const value = ${value};
+    const votes = this.votes.get(${first ?? ""}) ?? new Set<string>();
+    this.votes.set(${first ?? ""}, votes.add(m.voter));
+    const acks = this.acks.get(${second ?? ""}) ?? new Set<string>();
+    this.acks.set(${second ?? ""}, acks.add(m.voter));
+    if (votes.size < 3 || acks.size < 3 || this.done.has(${mark ?? ""})) return;
+    this.done.add(${mark ?? ""});
+    this.log.noted({ value });
+  }`;
+
+const TABLES = "private votes = new Map<string, Set<string>>(); private acks = new Map<string, Set<string>>();";
+const isAccepted = (members: string): boolean => codesOfDesk(TABLES + members, ["votes", "acks"]).length === 0;
+
+test.each([
+  ["m.s + 1", true],
+  ["m.s + 2", false],
+])("the proof compares m.s + 1 with %s if two keys each contain the value", (value, isSafe) => {
+  const keys = ["`${m.s}`", "`${m.s}/${value}`", "`${value}:${m.s}`"];
+  expect(isAccepted(noteOnQuorum("put", keys, "m.s + 1") + noteOnQuorum("echo", keys, value))).toBe(isSafe);
+});
+
+const [FORWARDS, BACKWARDS] = ["`${m.s}/${m.t}`", "`${m.t}/${m.s}`"];
+
+test.each([
+  ["the same cells", [FORWARDS, BACKWARDS, BACKWARDS], true],
+  ["exchanged cells", [BACKWARDS, FORWARDS, FORWARDS], false],
+])("the proof decides a shared dependency whose columns form the keys of %s", (_, keys, isSafe) => {
+  const first = noteOnQuorum("put", [FORWARDS, BACKWARDS, BACKWARDS], "m.text");
+  const declaration = '@Determines(["s", "t"], "text", { sharedWith: ["echo"] })';
+  expect(isAccepted(declaration + first + noteOnQuorum("echo", keys, "m.text"))).toBe(isSafe);
 });

@@ -272,6 +272,8 @@ export function contentsOf(run: Activation, value: Value): Contents {
   for (const object of objects) {
     const parts = [object.elements, object.keys, ...object.properties.values()];
     bits = parts.reduce((all, type) => all | type.bits, bits);
+    // The properties that a type does not declare may hold any primitive, such as a bigint that JSON refuses.
+    if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
     inner.push(...parts.flatMap((type) => type.objects));
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
     // Validated and restored values are trees, so only the program's own stores can close a cycle.

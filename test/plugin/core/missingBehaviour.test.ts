@@ -100,3 +100,29 @@ export default plan(Node, { store: { moves: ["jobs"] } });`,
   };
   expect(checkFixture({ files }).errors).toEqual([]);
 });
+
+it.each([
+  ["JSON.stringify(m.row)", true],
+  ["JSON.stringify(structuredClone(m.row))", true],
+  ["JSON.stringify(m.row.id)", false],
+])("decides whether an undeclared bigint can make a moved %s throw", (expression, isRefused) => {
+  const files = {
+    "protocol.ts": `import { Every, On, peer, Role, type Ref } from "riven";
+      @Role() export class Log { @On() note(m: { text: string }): void {} }
+      @Role() export class Front {
+        private readonly server = peer(() => Server);
+        @Every(10) tick(): void { const row = { id: "a", amount: 1n }; this.server.go({ row }); }
+      }
+      @Role() export class Server {
+        private count = 0;
+        private readonly log = peer(() => Log);
+        @On() go(m: { row: { id: string } }, _from: Ref<Front>): void { this.count += 1; this.log.note({ text: ${expression} }); }
+      }`,
+    "riven.plan.ts": `import { plan } from "riven";
+      import { Server } from "./protocol.ts";
+      export default plan(Server, { other: { moves: ["go -> Log.note"] } });`,
+  };
+  const { errors, files: emitted } = checkFixture({ files });
+  const moved = emitted.filter(({ path }) => path.includes("other")).map(({ text }) => text);
+  expect(errors.length > 0 || !moved.join().includes("JSON.stringify")).toBe(isRefused);
+});

@@ -101,7 +101,10 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           if (prototype !== undefined) object.prototype = prototype;
           if (schema.kind === "typedArray" && schema.name === "Buffer") object.prototype = "Buffer";
           // Recovery restores only what the program has stored, and the heap knows that already.
-          else if (schema.kind === "typedArray" && origin !== "restored") object.flags.add("mayBeBuffer");
+          else if (schema.kind === "typedArray" && (origin !== "restored" || declaration.isUnvalidated === true))
+            object.flags.add("mayBeBuffer");
+          // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
+          if (declaration.isUnvalidated === true) object.flags.add("exotic");
           if (declaration.isSingle === true) object.flags.add("single");
           if (
             declaration.open &&

@@ -126,3 +126,24 @@ it.each([
   const moved = emitted.filter(({ path }) => path.includes("other")).map(({ text }) => text);
   expect(errors.length > 0 || !moved.join().includes("JSON.stringify")).toBe(isRefused);
 });
+
+it.each([
+  ["Reflect.construct(URL, [text])", ["RVN207"]],
+  ["({ pathname: text })", []],
+])("forwards the result of a pure function only if it is known to be plain data: %s", (result, codes) => {
+  const files = {
+    "protocol.ts": `import { On, peer, pure, Role } from "riven";
+      const parse = pure((text: string): { pathname: string } => ${result});
+      function show(url: { pathname: string }): string { return url.pathname; }
+      @Role() export class Log { @On() note(m: { text: string }): void {} }
+      @Role() export class Server {
+        private count = 0;
+        private readonly log = peer(() => Log);
+        @On() go(): void { const url = parse("http://a/" + String(this.count++)); this.log.note({ text: show(url) }); }
+      }`,
+    "riven.plan.ts": `import { plan } from "riven";
+      import { Server } from "./protocol.ts";
+      export default plan(Server, { other: { moves: ["go -> Log.note"] } });`,
+  };
+  expect(checkFixture({ files }).errors.map(({ code }) => code)).toEqual(codes);
+});

@@ -32,11 +32,13 @@ export function restoreNarrowing(
       const program = project.getProgram().compilerObject;
       const file = program.getSourceFile(posix.join(open.root, path));
       const map = files.find((one) => one.path === `${path}.map`);
-      const places = errors.flatMap(({ emitted, original }) =>
-        emitted.file === path && original ? [emitted.start] : [],
-      );
-      if (file === undefined || map === undefined || places.length === 0) return [];
-      const insertions = findInsertions(program, file, new TraceMap(map.text), places).toSorted((a, b) => b.at - a.at);
+      const own = errors.filter(({ emitted }) => emitted.file === path);
+      if (file === undefined || map === undefined || own.length === 0) return [];
+      const places = own.flatMap(({ emitted, original }) => (original ? [emitted.start] : []));
+      const insertions = [
+        ...restoreDirectives(program, open.root, file, own),
+        ...findInsertions(program, file, new TraceMap(map.text), places),
+      ].toSorted((a, b) => b.at - a.at);
       if (insertions.length === 0) return [];
       return [
         { path, text: insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text) },
@@ -71,10 +73,11 @@ function findInsertions(
     const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
     if (original === undefined) return inner;
     const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
-    const isWide = now.isUnion() || (now.flags & ts.TypeFlags.Unknown) !== 0;
-    if (!isWide || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
+    // `any` and `never` are assignable in one direction for other reasons than a narrowing.
+    const isNarrowable = ((now.flags | before.flags) & (ts.TypeFlags.Any | ts.TypeFlags.Never)) === 0;
+    if (!isNarrowable || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
     const isPresent = checker.isTypeAssignableTo(now.getNonNullableType(), before);
-    const type = checker.typeToString(before, node, FORMAT);
+    const type = isInScope(before, node, checker) ? checker.typeToString(before, node, FORMAT) : "any";
     const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];
     if (ts.isShorthandPropertyAssignment(node.parent))
       return [insert(node.end, `: ${opening}${node.getText()}${closing}`)];
@@ -82,6 +85,38 @@ function findInsertions(
   };
   return visit(file);
 }
+
+/** A component copies only the private types that its code names, and a guard upstream may have been the only use of one. */
+function isInScope(type: ts.Type, node: ts.Node, checker: ts.TypeChecker): boolean {
+  const symbol = type.aliasSymbol ?? type.getSymbol();
+  const isPrivate = (declaration: ts.Declaration): boolean =>
+    ts.getNameOfDeclaration(declaration) !== undefined &&
+    (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Export) === 0;
+  return (
+    symbol?.declarations?.some(isPrivate) !== true ||
+    checker.resolveName(symbol.name, node, ts.SymbolFlags.Type, false) !== undefined
+  );
+}
+
+/** Lets a directive of the author cover the parts of its line, which hoisting may have put on other lines and in two files. */
+function restoreDirectives(
+  program: ts.Program,
+  root: string,
+  file: ts.SourceFile,
+  errors: readonly EmittedError[],
+): readonly Insertion[] {
+  const insert = (at: number, text: string): Insertion => ({ at, text, ...file.getLineAndCharacterOfPosition(at) });
+  const insertions = errors.flatMap(({ code, emitted, original }) => {
+    if (code === UNUSED_DIRECTIVE) return [insert(file.text.indexOf("@", emitted.start), "@ts-ignore ")];
+    const lines = original && program.getSourceFile(posix.join(root, original.file))?.text.split("\n");
+    const isSuppressed = DIRECTIVE.test(lines?.[(original?.line ?? 0) - 2] ?? "");
+    return isSuppressed ? [insert(emitted.start - emitted.column, " // @ts-ignore")] : [];
+  });
+  return [...new Map(insertions.map((one) => [one.at, one])).values()];
+}
+
+const DIRECTIVE = /^\s*\/[/*]\s*@ts-(?:ignore|expect-error)/;
+const UNUSED_DIRECTIVE = 2578;
 
 /** Each component copies the types that the author does not export, and two copies of a nominal type, such as a brand, are unrelated. */
 function expectsCopiedType(value: ts.Expression, checker: ts.TypeChecker): boolean {

@@ -28,6 +28,9 @@ export interface Access {
   readonly input?: Input;
 }
 
+/** The reason for which an access to one object counts as an access to every field that may hold it. */
+export const ALIASED = "an object that is mutable and may be reachable in two ways";
+
 /** A call of the clock or of a random source. */
 export interface InputSite extends Input {
   readonly span: Span;

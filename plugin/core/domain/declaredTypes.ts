@@ -97,9 +97,9 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "object":
       return pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
-          if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
+          if (origin === "message" && schema.kind !== "typedArray") object.flags.add("frozen");
           if (prototype !== undefined) object.prototype = prototype;
-          if (schema.kind === "typedArray" && schema.name === "Buffer") object.prototype = "Buffer";
+          if (schema.kind === "typedArray" && schema.name !== "Uint8Array") object.prototype = schema.name;
           // Recovery restores only what the program has stored, and the heap knows that already.
           else if (schema.kind === "typedArray" && (origin !== "restored" || declaration.isUnvalidated === true))
             object.flags.add("mayBeBuffer");
@@ -208,6 +208,7 @@ function within(declaration: Declaration, step: string): Declaration {
 }
 
 function kindOf(schema: Schema): ObjectKind | undefined {
+  if (schema.kind === "typedArray" && schema.name !== "Uint8Array" && schema.name !== "Buffer") return "instance";
   const kinds: { readonly [kind in Schema["kind"]]?: ObjectKind } = {
     typedArray: "bytes",
     array: "array",

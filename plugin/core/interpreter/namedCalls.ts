@@ -2,12 +2,14 @@
 import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
+import { prototypesOf } from "../domain/classes.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
 import { BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
+import { mayHoldAliases } from "../memory/aliases.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { closuresOf, share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
@@ -143,7 +145,8 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
         term.path.every((name, i) => name === run.variant?.path[i]) &&
         run.variant !== undefined,
     );
-  if (isExact && (isDecided || isTransparent(peek(run, result), args, terms))) return result;
+  const compares = run.inComparator && args.length > 1;
+  if (isExact && (isDecided || compares || isTransparent(peek(run, result), args, terms))) return result;
   const failsAt = failureIn(run, mark);
   const general =
     mark.guard.facts.size === 0
@@ -212,9 +215,20 @@ export function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
+  // Code that was not analysed may test the class and the identity of any part of its arguments.
+  const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
+  for (const { locals, objects } of inspected.map((arg) => contentsOf(run, arg)))
+    for (const prototype of [...locals, ...objects].flatMap((object) => prototypesOf(object) ?? []))
+      run.heap.flag(prototype, "tested");
+  const compares = mayHoldAliases(run, inspected);
+  if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
-  return run.data(callTerm(run, name, terms, { injective, ...(gives && { gives }) }), fresh);
+  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }) });
+  return run.data(
+    compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
+    fresh,
+  );
 }
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */

@@ -71,6 +71,7 @@ declare function $requireObject(value: unknown): void;
 declare function $requireEntry(value: unknown): void;
 declare function $index(relative: unknown, length: number): number;
 declare function $flatten(out: unknown[], array: unknown[], depth: number): void;
+declare function $likeBytes(source: Uint8Array, items: number[]): Uint8Array;
 declare function $arrayLike(source: ArrayLike<unknown>, f?: Function, thisArg?: unknown): unknown[];
 declare function $replaceMatches(text: string, pattern: RegExp, f: Function): string;
 declare function $onceAdd(key: unknown): void;
@@ -172,13 +173,16 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
     const out: number[] = [];
     const it = $elements(this);
     for (const x of it) out.push(+f.call(thisArg, x, $position(it), this));
-    return new Uint8Array(out);
+    return $likeBytes(this, out);
   },
   "Uint8Array.prototype.filter"(this: Uint8Array, f: Function, thisArg: unknown) {
     const out: number[] = [];
     const it = $elements(this);
     for (const x of it) if (f.call(thisArg, x, $position(it), this)) out.push(x);
-    return new Uint8Array(out);
+    return $likeBytes(this, out);
+  },
+  "$likeBytes"(source: Uint8Array, items: number[]) {
+    return Buffer.isBuffer(source) ? Buffer.from(items) : new Uint8Array(items);
   },
   "Array"(...items: unknown[]) {
     return items.length === 1 && typeof items[0] === "number" ? $holes(items[0]) : items;

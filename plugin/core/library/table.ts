@@ -74,7 +74,7 @@ const MODELLED: Entries = [
   ...rows("Function.prototype.", "apply bind", MODEL),
   ...rows(
     "$",
-    "list forIn requireObject requireEntry index flatten arrayLike replace replaceAll replaceMatches",
+    "list forIn requireObject requireEntry index flatten arrayLike likeBytes replace replaceAll replaceMatches",
     MODEL,
   ),
 ];

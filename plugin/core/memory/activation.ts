@@ -274,6 +274,8 @@ export class Activation {
   awaits = false;
   /** The execution is inside a function of a module. */
   inFunction = false;
+  /** A comparator is running. The rules read its order from the operators in its result, which a name would hide. */
+  inComparator = false;
   /** The execution is an attempt that is taken back if it meets an opaque construct, so nothing escapes. */
   speculates = false;
   /** The execution will run the functions that it stores; see `runStoredFunctions`. */

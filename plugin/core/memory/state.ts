@@ -5,7 +5,7 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
  * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
-import type { WriteOperation } from "../../model/effect.ts";
+import { ALIASED, type WriteOperation } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
@@ -20,7 +20,6 @@ import { iterationsOf, type Activation, type Event } from "./activation.ts";
 import { withGuard } from "./branches.ts";
 import { demote, ownedBy, pathTo } from "./helpers.ts";
 
-const ALIASED = "an object that is mutable and may be reachable in two ways";
 const UNTRACKED = "a mutable object whose place is not tracked";
 const DETACHED = "an object that is used after its entry may have been replaced";
 

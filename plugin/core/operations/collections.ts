@@ -224,11 +224,14 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       // Whether two elements are compared at all depends on the others.
       run.assume(terms.opaque("a pair that is compared", [element, over.term]), false);
       const [first, second] = [source.enter(element), source.enter(terms.element(run.loops++, over.term))];
+      const { inComparator } = run;
+      run.inComparator = true;
       const result = dispatch(run, compare, (one) =>
         isPrimitive(one)
           ? run.data(operand(run, first).term, NOTHING)
           : operand(run, run.world.call(run, one, run.undefined, [first, second])),
       );
+      run.inComparator = inComparator;
       if (!isPrimitive(compare) && bitsOf(result) & BIGINT)
         run.mayThrow("sorting throws if the comparison returns a bigint");
       if (!isPrimitive(compare))

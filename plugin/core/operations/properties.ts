@@ -397,11 +397,22 @@ function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
 }
 
+/** The members whose rows hold for elements of any type. Bytes inside an `unknown` may be any typed array. */
+const OF_ANY_TYPED_ARRAY: ReadonlySet<string> = new Set(
+  [
+    "length byteLength slice subarray join includes indexOf lastIndexOf keys values entries",
+    "forEach some every find findIndex findLast findLastIndex reduce reduceRight",
+  ].flatMap((names) => names.split(" ")),
+);
+
 /** Finds a member that an object inherits from a class of the library. */
 function fromLibrary(run: Activation, heir: Case, owner: string, name: string): Value | undefined {
   const mayBeBuffer = heir.kind === "data" && heir.objects.some(({ flags }) => flags.has("mayBeBuffer"));
+  const isUntyped =
+    heir.kind === "data" && heir.objects.some(({ kind, flags }) => kind === "bytes" && flags.has("untyped"));
+  const lacksRow = isUntyped && !OF_ANY_TYPED_ARRAY.has(name) && name in Uint8Array.prototype && !(name in {});
   // The slice of a buffer shares its memory.
-  const own = libraryMember(run, owner, mayBeBuffer && name === "slice" ? "subarray" : name);
+  const own = libraryMember(run, lacksRow ? "TypedArray" : owner, mayBeBuffer && name === "slice" ? "subarray" : name);
   const member = own ?? (mayBeBuffer ? libraryMember(run, "Buffer", name) : undefined);
   // An accessor without a row may return another name for its receiver's content.
   const cause = member?.objects[0]?.escape;

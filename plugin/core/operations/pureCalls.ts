@@ -22,6 +22,7 @@ import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts
 import { between } from "../library/operands.ts";
 import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
+import { mayHoldAliases } from "../memory/aliases.ts";
 import { dispatch, required } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
 import { liveEntries } from "../memory/locals.ts";
@@ -119,6 +120,8 @@ export function callPure(
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
   const own = isZoned || converts ? terms.opaque(isZoned ? ZONED : "a conversion", [term]) : term;
   const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
+  // A write to one part of a clone shows in the parts that were identical to it.
+  if (original !== undefined && mayHoldAliases(run, [original])) run.record({ kind: "comparison" });
   const result =
     original === undefined ? finish(run, results, own) : run.data(own, cloneOf(run, summarise(run, original)));
   if (row.changes === true) {

@@ -45,7 +45,8 @@ export class TypeQueries {
   ofVariable(identifier: ts.Identifier, declaration: ts.Node): string {
     const type = this.at(identifier);
     const written = ts.isParameter(declaration) || ts.isVariableDeclaration(declaration) ? declaration.type : undefined;
-    if (written === undefined) return this.print(type, identifier);
+    // `this` is another class in the component that receives the value.
+    if (written === undefined || mentionsThis(written)) return this.print(type, identifier);
     const declared = this.at(written);
     const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
     return isSame ? written.getText() : this.print(type, identifier);
@@ -94,6 +95,11 @@ export class TypeQueries {
     const isPresent = isObject(actual) && excluded.every((part) => part === "undefined" || part === "null");
     return isPresent ? `NonNullable<(${objectType})[${JSON.stringify(access.name.text)}]>` : this.print(actual, access);
   }
+}
+
+function mentionsThis(node: ts.Node): boolean {
+  const isThis = ts.isIdentifier(node) && ts.identifierToKeywordKind(node) === ts.SyntaxKind.ThisKeyword;
+  return isThis || node.kind === ts.SyntaxKind.ThisType || node.forEachChild(mentionsThis) === true;
 }
 
 export function isScalar(type: ts.Type): boolean {

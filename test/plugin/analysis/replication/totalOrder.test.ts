@@ -48,6 +48,25 @@ it.each([
 });
 
 it.each([
+  ["byKey", []],
+  ["(a, b) => byKey(b, a)", []],
+  ["(a, b) => compare(a[0], b[0])", []],
+  ["(a, b) => compare(a[1], b[1])", ["RVN335"]],
+])("reads the order of the comparator %s from the functions that it names", (comparator, codes) => {
+  const source = `
+function byKey<T>(a: [string, T], b: [string, T]): number { return a[0] < b[0] ? -1 : 1; }
+function compare(a: string, b: string): number { if (a < b) return -1; return a > b ? 1 : 0; }
+@Role({ external: true }) export abstract class Client { abstract listed(m: { rows: [string, string][] }): void; }
+@Role() export class Store {
+  private readonly data = new Map<string, string>();
+  @On() put(m: { key: string; value: string }): void { this.data.set(m.key, m.value); }
+  @On() list(_m: object, from: Ref<Client>): void { from.listed({ rows: [...this.data].sort(${comparator}) }); }
+}`;
+  const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "key", into: 2 } })');
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
+});
+
+it.each([
   ["this.ranks.get(row.key)!", true],
   ["row.score", false],
 ])("decides a receiver that sorts by `%s`", (value, observesOrder) => {

@@ -130,7 +130,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   $requireObject: "(x) => { const {} = x; return x; }",
 };
 /** These helpers are tested through the models that call them. */
-const INNER = ["$requireEntry", "$index", "$flatten", "$arrayLike", "$replaceMatches"];
+const INNER = ["$requireEntry", "$index", "$flatten", "$arrayLike", "$likeBytes", "$replaceMatches"];
 
 /** Prints the result or exception of a call, the calls of its callbacks, and its operands afterwards. */
 function observe(name: string, member: Member, [receiver, ...args]: readonly string[]): string {

@@ -1,0 +1,41 @@
+/** Finds the values whose objects do not form a tree. Neither a term nor a decoded copy shows that an object occurs twice. */
+import { leavesOf } from "../domain/choices.ts";
+import { isNode, reachable, type HeapObject } from "../domain/heap.ts";
+import { isWithin, type Iteration } from "../domain/terms.ts";
+import { loopsOf, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import { resolve } from "./locals.ts";
+import { nested } from "./observe.ts";
+
+/** Tests whether one object may occur twice in or among some values. */
+export function mayHoldAliases(run: Activation, values: readonly Value[]): boolean {
+  const seen = new Set<Local | HeapObject>();
+  const recurs = (object: Local | HeapObject): boolean => seen.size === seen.add(object).size;
+  const inData = ({ objects: all, term }: Data, loops: readonly Iteration[]): boolean => {
+    const objects = all.filter((object) => !isNode(object));
+    if (objects.length === 0) return false;
+    if (loops.some(({ element }) => element !== term) || [...reachable(objects)].some(recurs)) return true;
+    // The codec decodes trees.
+    if (objects.every(({ origin }) => origin === "message") && loops.every(isOverPayload)) return false;
+    const parts = objects.flatMap((one) => [one.elements, one.keys, ...one.properties.values()]);
+    const inner = loops.length > 0 ? objects : parts.flatMap((type) => type.objects);
+    return [...reachable(inner)].some(({ flags }) => flags.has("shared") || flags.has("copied") || flags.has("exotic"));
+  };
+  const inLocal = (object: Local, loops: readonly Iteration[]): boolean =>
+    recurs(object) ||
+    loops.some((loop) => !isWithin(object.scope, loop)) ||
+    object.log.some((entry) => {
+      const parts = entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
+      const keys = entry.kind === "put" ? [entry.key] : [];
+      return [...parts, ...keys].some((part) => visit(part, [...loops, ...loopsOf(entry)]));
+    });
+  const visit = (value: Value, loops: readonly Iteration[]): boolean =>
+    leavesOf(run.terms, resolve(run, value)).some((leaf) =>
+      leaf.kind === "data" ? inData(leaf, loops) : inLocal(leaf.object, loops),
+    );
+  return values.some((value) => visit(value, []));
+}
+
+function isOverPayload({ element }: Iteration): boolean {
+  return element?.of.kind === "payload";
+}

@@ -1,0 +1,95 @@
+/** Code that tells a value from another with the same content: by its class, its aliases or the kind of its elements. */
+import { checkFixture } from "../../support/fixtures.ts";
+
+const TWICE = `function twice(list: { n: number }[]): boolean {
+  const copy = structuredClone(list);
+  for (const one of copy) one.n++;
+  return copy[0]?.n === 3;
+}`;
+const DISTINCT =
+  "const distinct = pure((...all: object[][]): number => (Reflect.construct(Set, [all.flat()]) as Set<object>).size);";
+const KIND = `class Point { constructor(readonly x: number) {} }
+  const kind = pure((o: object): boolean => Reflect.getPrototypeOf(Reflect.getPrototypeOf(o) ?? {}) !== null);`;
+const DECODE = "const decode = pure((s: string): BigInt64Array => Reflect.construct(BigInt64Array, [s.length]));";
+
+function check(top: string, statements: string, components: string): ReturnType<typeof checkFixture> {
+  const files = {
+    "protocol.ts": `import { On, peer, pure, Role } from "riven";
+      ${top}
+      @Role() export class Log { @On() note(m: { text: string }): void {} }
+      @Role() export class Server {
+        private readonly counts = new Map<string, number>();
+        private readonly log = peer(() => Log);
+        @On() go(m: { user: string; other: string; rows: { n: number }[]; bytes: Uint8Array; any: unknown }): void {
+          ${statements}
+        }
+      }`,
+    "riven.plan.ts": `import { plan } from "riven";
+      import { Server } from "./protocol.ts";
+      export default plan(Server, ${components});`,
+  };
+  return checkFixture({ files });
+}
+
+function isPartitioned(top: string, statements: string): boolean {
+  const counting = `${statements} this.counts.set(key, (this.counts.get(key) ?? 0) + 1);`;
+  const codes = check(top, counting, '{ main: { by: "user", into: 3 } }').errors.map(({ code }) => code);
+  expect(codes.filter((code) => !code.startsWith("RVN3"))).toEqual([]);
+  return codes.length === 0;
+}
+
+describe.each([
+  ["twice(_)", TWICE],
+  ["distinct(_) === 1", DISTINCT],
+])("the test %s", (test, top) => {
+  it.each([
+    ["[a, a]", "[{ n: 1 }, { n: 1 }]", false],
+    ["m.rows.map(() => a)", "m.rows.map(() => ({ n: 1 }))", false],
+    ["[{ n: 1 }, { n: 1 }]", "[{ n: 1 }, { n: 1 }]", true],
+    ["m.rows", "m.rows", true],
+  ])("of %s decides that of %s: %s", (first, second, decides) => {
+    const [x, y] = [test.replace("_", first), test.replace("_", second)];
+    const statements = `const a = { n: 1 }; const x = ${x}, y = ${y}; const key = x ? (y ? m.user : m.other) : m.user;`;
+    expect(isPartitioned(top, statements)).toBe(decides);
+  });
+});
+
+it.each([
+  ["const v = new Point(n);", "kind(v)", KIND, false],
+  ["const v = { x: n };", "kind(v)", KIND, true],
+  ["const a = { n }; const v = [a, a];", "distinct(v)", DISTINCT, false],
+  ["const v = [{ n }]; const w = v;", "distinct(v, w)", DISTINCT, false],
+  ["const v = [{ n }, { n }];", "distinct(v)", DISTINCT, true],
+  ["const a = { n }; const v = [a, a];", "twice(v)", TWICE, false],
+])("after `%s`, evaluates %s on a copy only if that is the same", (statements, call, top, moves) => {
+  const body = `const n = m.user.length; ${statements} this.counts.set(m.user, JSON.stringify(v).length); this.log.note({ text: String(${call}) });`;
+  const { errors, files } = check(top, body, '{ other: { moves: ["go -> Log.note"] } }');
+  const moved = files.find(({ path }) => path.endsWith("other.ts"))?.text ?? "";
+  expect(errors.length === 0 && moved.includes(call)).toBe(moves);
+});
+
+it.each([
+  'typeof decode(m.user).at(0) === "bigint"',
+  "decode(m.user).toSorted().some((x) => x + 1n > 0n)",
+  'm.any instanceof BigInt64Array && typeof m.any.at(0) === "bigint"',
+  '"copy" in m.bytes.map((x) => x)',
+  "(m.bytes.filter((x) => x > 0) as { copy?: unknown }).copy !== undefined",
+])("does not take the condition %s on a typed array for false", (condition) => {
+  expect(isPartitioned(DECODE, `const key = ${condition} ? m.other : m.user;`)).toBe(false);
+});
+
+it.each([
+  "const w = { u: { s: String(n) } }; if (w.u.s !== '1') return; this.log.note({ text: one(w.u.s) });",
+  "const w: { u: { v: object } } = { u: { v: { n } } }; if (!('n' in w.u.v)) return; this.log.note({ text: String(w.u.v.n) });",
+  "const w = { u: { v: make(n) } }; if (!isSub(w.u.v)) return; this.log.note({ text: w.u.v.extra });",
+  "const size: typeof this.counts.size = n; this.log.note({ text: String(size) });",
+  "\n// @ts-ignore\nthis.log.note({ text: m.user + String(this.counts.size.missing) });",
+  "\n// @ts-expect-error\nthis.log.note({ text: m.user + String(this.counts.size.missing) });",
+])("emits components that type-check for %j", (statements) => {
+  const top = `function one(text: "1"): string { return text; }
+    interface Base { id: number } interface Sub extends Base { extra: string }
+    function make(id: number): Base { const sub = { id, extra: "x" }; return id > 0 ? sub : { id }; }
+    function isSub(base: Base): base is Sub { return "extra" in base; }`;
+  const body = `const n = this.counts.size; this.counts.set(m.user, n); ${statements}`;
+  expect(check(top, body, '{ other: { moves: ["go -> Log.note"] } }').errors).toEqual([]);
+});

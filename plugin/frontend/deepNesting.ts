@@ -13,11 +13,19 @@ const HARMLESS_DEPTH = 200;
 export function deepNesting(open: OpenProject): Diagnostic | undefined {
   let level: readonly ts.Node[] = [...modulesReached(open, () => true).keys()];
   for (let depth = 0; level[0] !== undefined; depth += 1) {
+    // The clauses of a switch become nested blocks.
+    const long = level.filter(ts.isSwitchStatement).find(({ caseBlock }) => caseBlock.clauses.length > HARMLESS_DEPTH);
+    if (long !== undefined) {
+      const summary = `cannot compile a \`switch\` with ${String(long.caseBlock.clauses.length)} clauses`;
+      return createDiagnostic("RVN431", summary, spanIn(open, long.expression), {
+        label: "each clause counts as one level of nesting",
+        help: "divide the statement, or look the value up in a `Map`.",
+      });
+    }
     const next: ts.Node[] = [];
     for (const node of level) ts.forEachChild(node, (child) => void next.push(child));
     if (next.length === 0 && depth > HARMLESS_DEPTH) {
-      const file = level[0].getSourceFile();
-      const span = placeIn(file, level[0].getStart(file), level[0].end, relativePath(open.root, file.fileName));
+      const span = spanIn(open, level[0]);
       return createDiagnostic("RVN431", `cannot compile code that is nested ${String(depth)} levels deep`, span, {
         label: "this is the innermost part",
         help: "divide the expression or the statement, for example with variables for its parts.",
@@ -26,4 +34,9 @@ export function deepNesting(open: OpenProject): Diagnostic | undefined {
     level = next;
   }
   return undefined;
+}
+
+function spanIn({ root }: OpenProject, node: ts.Node): Diagnostic["span"] {
+  const file = node.getSourceFile();
+  return placeIn(file, node.getStart(file), node.end, relativePath(root, file.fileName));
 }

@@ -1,5 +1,6 @@
 /** The inputs of an activation: the values that protocol code obtains from its host instead of from a message. */
 import { randomBytes, randomUUID } from "node:crypto";
+import { ambient } from "../../decorators/ambient.ts";
 
 /** The type of each kind of input. */
 export interface InputValues {
@@ -24,15 +25,26 @@ export interface InputSource {
   discard(): void;
 }
 
+/** An application may have replaced a global by a bound function that calls the original, which must not ask the host again. */
+function outsideHost(read: () => number): number {
+  const { scope } = ambient;
+  ambient.scope = globalThis;
+  try {
+    return read();
+  } finally {
+    ambient.scope = scope;
+  }
+}
+
 /** Creates the source of one host in a real process. */
 export function machineInputs(): InputSource {
   // A client has no incarnation number, and must still not take a reply to its predecessor for its own.
   let prefix: string | undefined;
   let names = 0;
   const sources: { readonly [Kind in InputKind]: (size: number) => InputValues[Kind] } = {
-    clock: () => Date.now(),
-    elapsed: () => performance.now(),
-    random: () => Math.random(),
+    clock: () => outsideHost(() => Date.now()),
+    elapsed: () => outsideHost(() => performance.now()),
+    random: () => outsideHost(() => Math.random()),
     uuid: () => randomUUID(),
     bytes: (size) => randomBytes(size),
     name: () => (prefix ??= randomBytes(6).toString("base64url")) + (names++).toString(36),

@@ -15,6 +15,12 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
   const { serveStandardStreams } = await import("../../plugin/editor/lsp/serveStandardStreams.ts");
   await serveStandardStreams(version);
 } else {
+  // A reader such as `head` may close its pipe early. The command still finishes, so that it leaves no partial output.
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "EPIPE") throw error;
+    });
+  }
   process.exitCode = await runCommand();
 }
 

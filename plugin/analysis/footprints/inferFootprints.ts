@@ -1,5 +1,6 @@
 /** Infers which mutable state each handler reads and writes. */
 import {
+  ALIASED,
   timerCell,
   type Access,
   type Effect,
@@ -9,7 +10,7 @@ import {
 } from "../../model/effect.ts";
 import { findStateField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
-import type { Span } from "../../model/span.ts";
+import { isSameSpan, type Span } from "../../model/span.ts";
 
 export interface StateAccess {
   readonly handler: string;
@@ -17,6 +18,8 @@ export interface StateAccess {
   /** Undefined for a read. */
   readonly write: WriteOperation | undefined;
   readonly span: Span;
+  /** The code names one entry. The access covers the field only because the entry's object may be stored elsewhere too. */
+  readonly isAliased?: true;
 }
 
 export interface Footprint {
@@ -77,6 +80,8 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     ...body.reads.filter((read) => !isImplied(read)),
     ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads),
   ];
+  const isAliased = ({ cell, span }: StateAccess): boolean =>
+    cell.keys.length === 0 && body.inexact.some((one) => one.why === ALIASED && isSameSpan(one.span, span));
   const accesses = [
     ...distinct(reads).map(({ cell, span }) => ({ handler: handler.name, cell, write: undefined, span })),
     ...[...writes, ...firings(role, handler)].map(({ cell, operation, span }) => ({
@@ -85,7 +90,9 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
       write: operation,
       span,
     })),
-  ].filter(({ cell }) => isState(role, cell.field));
+  ]
+    .filter(({ cell }) => isState(role, cell.field))
+    .map((access): StateAccess => (isAliased(access) ? { ...access, isAliased: true } : access));
   const touched = accesses.map(({ cell }) => cell.field.split(".")[0] ?? cell.field);
   return {
     ...base,

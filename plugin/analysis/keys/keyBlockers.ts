@@ -96,11 +96,18 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   const { position } = place;
   const fits = (access: StateAccess): boolean => key !== undefined && matches(problem, access, place, key);
   const misfits = accesses.filter((access) => !fits(access));
-  const [first] = misfits;
+  const first = misfits.find(({ isAliased }) => isAliased !== true) ?? misfits[0];
   if (first === undefined) throw new Error("A mismatch must contain an access that does not match.");
-  if (first.cell.keys.length === 0)
+  // An object becomes aliased when it is stored again, so a store under a key that is no column is the likely cause.
+  const isStrayStore = ({ write, cell: { keys } }: StateAccess): boolean =>
+    write === "set" && keys.length === 1 && keys.every((one) => kindOfKey(one) !== "exact");
+  const cause = (first.isAliased === true ? elsewhere.find(isStrayStore) : undefined) ?? first;
+  if (cause.cell.keys.length === 0)
     return keylessBlocker(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
-  const bad = first;
+  // The code names the key where it accesses the entry, and not where it uses a part of that entry.
+  const isEntry = ({ cell: { keys } }: StateAccess): boolean =>
+    keys.length === position + 1 && keys.every((one, i) => one === cause.cell.keys[i]);
+  const bad = misfits.find(isEntry) ?? cause;
   const term = bad.cell.keys[position] ?? bad.cell.keys[0];
   if (term === undefined) throw new Error("Accesses without keys must have been handled above.");
   const byFunction = problem.scope === undefined ? undefined : explainFunction(problem, mismatch, bad, term);

@@ -21,6 +21,13 @@ export function literalOf(expression: Expression): LiteralResult {
     const operand = literalOf(bare.getOperand());
     return operand.kind === "literal" && typeof operand.value === "number" ? literal(-operand.value) : computed(bare);
   }
+  // Durations are commonly written as products, such as `60 * 1000`.
+  if (Node.isBinaryExpression(bare) && bare.getOperatorToken().isKind(SyntaxKind.AsteriskToken)) {
+    const [left, right] = [bare.getLeft(), bare.getRight()]
+      .map(literalOf)
+      .map((one) => one.kind === "literal" && one.value);
+    return typeof left === "number" && typeof right === "number" ? literal(left * right) : computed(bare);
+  }
   if (Node.isArrayLiteralExpression(bare)) return literalArray(bare.getElements());
   if (Node.isObjectLiteralExpression(bare)) return literalObject(bare.getProperties());
   return computed(bare);

@@ -41,6 +41,19 @@ beforeAll(() => {
           return [isOneReading, await pause(), crypto.randomUUID().length, namespace.createHash("md5").digest().length];
         }
       }`,
+    "shifted.ts": `import { Ask, Role } from "riven";
+      import { instances, start, system } from "riven/runtime";
+      import { Client } from "./roles.ts";
+      @Role() class Clock { @Ask() read(): number[] { return [Date.now(), Math.random()]; } }
+      const [now, random] = [Date.now, Math.random];
+      Date.now = () => now() + 1e13;
+      Math.random = () => random() / 1e9;
+      const driver = class extends Client { request(): undefined {} };
+      void start({ system: system({ name: "s", roles: [instances(Clock, ["c"])], clients: { driver } }) }).then(async (running) => {
+        const [time, draw] = await running.connect(Client).ask(Clock, "c", "read", undefined, { deadline: 60_000 });
+        console.log(time > 1e13 && time < 2e13, draw < 1e-9);
+        await running.stop();
+      });`,
     "main.ts": `import { instances, start, system } from "riven/runtime";
       import { Client, Server } from "./roles.ts";
       const driver = class extends Client { request(): undefined {} };
@@ -52,15 +65,19 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(...imports: readonly string[]): { readonly stdout: string; readonly stderr: string } {
+function run(file: string, ...imports: readonly string[]): { readonly stdout: string; readonly stderr: string } {
   const options = [typescriptLoaderUrl(), ...imports].flatMap((url) => ["--import", url]);
-  return spawnSync(process.execPath, [...options, join(folder, "main.ts")], { encoding: "utf8" });
+  return spawnSync(process.execPath, [...options, join(folder, file)], { encoding: "utf8" });
 }
 
 it("binds ES modules, CommonJS modules and their imports from Node, whose functions see the state as plain data", () => {
-  expect(run(register)).toMatchObject({ stdout: "[true,true,36,16]\n[true,true,true]\n", stderr: "" });
+  expect(run("main.ts", register)).toMatchObject({ stdout: "[true,true,36,16]\n[true,true,true]\n", stderr: "" });
+});
+
+it("reads inputs through the application's replacements, which call the original functions", () => {
+  expect(run("shifted.ts", register)).toMatchObject({ stdout: "true true\n", stderr: "" });
 });
 
 it("is named when a role starts without it", () => {
-  expect(run().stderr).toMatch(/Server uses async, but .* node --import riven\/register/);
+  expect(run("main.ts").stderr).toMatch(/Server uses async, but .* node --import riven\/register/);
 });

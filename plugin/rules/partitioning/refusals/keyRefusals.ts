@@ -204,6 +204,18 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
 
 function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
   const { field } = access.cell;
+  if (access.isAliased === true) {
+    return {
+      code: "RVN302",
+      summary: `\`${access.handler}\` ${verbOf(access)} an object that several entries of \`${field}\` may share`,
+      span: access.span,
+      label: "this object is mutable, and may be stored in more than one place",
+      scenario: [
+        "each partition would have its own copy of the object. A change on partition 0 would not show in the entries on partition 1.",
+      ],
+      help: `store a copy wherever an object of \`${field}\` is stored a second time, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    };
+  }
   const fix =
     access.write === "set"
       ? `change single entries instead of assigning \`${field}\``

@@ -73,9 +73,11 @@ function findInsertions(
     const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
     if (original === undefined) return inner;
     const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
-    // `any` and `never` are assignable in one direction for other reasons than a narrowing.
-    const isNarrowable = ((now.flags | before.flags) & (ts.TypeFlags.Any | ts.TypeFlags.Never)) === 0;
-    if (!isNarrowable || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
+    // An object type may also be wider because the forward omits columns, which needs no assertion.
+    const symbol = checker.getSymbolAtLocation(original);
+    const wasNarrowed = symbol !== undefined && !checker.isTypeAssignableTo(checker.getTypeOfSymbol(symbol), before);
+    const isWide = wasNarrowed || now.isUnion() || (now.flags & ts.TypeFlags.Unknown) !== 0;
+    if (!isWide || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
     const isPresent = checker.isTypeAssignableTo(now.getNonNullableType(), before);
     const type = isInScope(before, node, checker) ? checker.typeToString(before, node, FORMAT) : "any";
     const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];

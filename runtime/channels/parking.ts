@@ -85,6 +85,7 @@ function entryId(field: string, key: KeyValue): string {
 }
 
 function textOf(key: KeyValue): string {
-  if (typeof key === "object" && key !== null) return `(${key.map(textOf).join(",")})`;
+  // A column may have a wider type than the keys of its table, and the handler then narrows it.
+  if (typeof key === "object" && key !== null) return Array.isArray(key) ? `(${key.map(textOf).join(",")})` : "object";
   return typeof key === "string" ? JSON.stringify(key) : `${typeof key} ${String(key)}`;
 }

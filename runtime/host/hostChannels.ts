@@ -148,6 +148,7 @@ export class HostChannels {
     const found = tryKeyOf(parks.key, message);
     if (found === undefined) return true; // the activation will fail and report the error
     const { key } = found;
+    if (typeof key === "object" && key !== null) return true; // no entry has such a key
     if (hasEntry(peek(parks.field), key) || this.#parking.hasArrived(parks.field, key)) return true;
     counters.parked++;
     const dropped = this.#parking.park(parks.field, key, keep?.(message) ?? message);

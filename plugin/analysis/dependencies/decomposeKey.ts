@@ -14,15 +14,26 @@ import { compoundOf, endsBeforeSeparator, segmentReaders, type Compound } from "
 import { KEY, replaceTerm } from "./equations.ts";
 import { isFunction } from "./inferDependencies.ts";
 import { primitiveOfTerm } from "./primitives.ts";
+import { ignoresSignOfZero } from "./signOfZero.ts";
 
 /** Replaces every recognised extraction in a term by the segment that it extracts. */
 export function decompose(handler: Handler | undefined, term: Term): Term {
+  const numbers: Term[] = [];
+  const simplified = simplify(handler, term, numbers);
+  // The text of -0 reads back as 0.
+  return numbers.every((number) => ignoresSignOfZero(simplified, number)) ? simplified : term;
+}
+
+/** @param numbers Receives each number that replaces the parse of its own text. */
+function simplify(handler: Handler | undefined, term: Term, numbers: Term[]): Term {
   if (term.kind !== "pure") return term;
-  const args = term.args.map((arg) => decompose(handler, arg));
+  const args = term.args.map((arg) => simplify(handler, arg, numbers));
   const whole = args.every((arg, i) => arg === term.args[i]) ? term : { ...term, args };
   const [first] = args;
   if (whole.name === "??" && first !== undefined && primitiveOfTerm(handler, first) !== "unknown") return first;
-  const known = cancelRoundTrip(handler, whole) ?? expandDefinition(handler, whole);
+  const number = cancelRoundTrip(handler, whole);
+  if (number !== undefined) numbers.push(number);
+  const known = number ?? expandDefinition(handler, whole, numbers);
   if (known !== undefined) return known;
   for (const compound of compoundsIn(handler, whole)) {
     const asFunction = abstractOver(whole, compound.term);
@@ -33,11 +44,11 @@ export function decompose(handler: Handler | undefined, term: Term): Term {
 }
 
 /** Inlines a module function if its body then simplifies. */
-function expandDefinition(handler: Handler | undefined, { args, means }: Applied): Term | undefined {
+function expandDefinition(handler: Handler | undefined, { args, means }: Applied, numbers: Term[]): Term | undefined {
   const [argument] = args;
   if (means === undefined || argument === undefined) return undefined;
   const written = replaceTerm(means, KEY, argument);
-  const known = decompose(handler, written);
+  const known = simplify(handler, written, numbers);
   return known === written || !isFunction(known) ? undefined : known;
 }
 

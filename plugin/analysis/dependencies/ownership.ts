@@ -5,7 +5,7 @@
  */
 import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { termSignature, sameTerm, type Term } from "../../model/term.ts";
+import { termSignature, termsWithin, sameTerm, type Term } from "../../model/term.ts";
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
 import { primitiveOfTerm } from "./primitives.ts";
@@ -136,7 +136,10 @@ export function applyOwnership(
   // The handler that armed the timer knew the segments. The timer has only the whole key, and fires on the partition
   // that owns it.
   if (taken.length === 0 && key.kind === "timerKey") {
-    return [{ kind: "pure", name: `${ownershipId(ownership)} of`, args: [key], injective: false, display: "timerKey" }];
+    // The id prints functions without their modules.
+    const functions = termsWithin(image).flatMap((one) => (one.kind === "pure" ? [one.name] : []));
+    const name = `${ownershipId(ownership)} (${functions.join()}) of`;
+    return [{ kind: "pure", name, args: [key], injective: false, display: "timerKey" }];
   }
   const owners = taken.flatMap(({ term }) => {
     const applied = replaceTerm(image, KEY, term);

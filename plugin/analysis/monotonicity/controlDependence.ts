@@ -3,7 +3,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView, mayChange } from "./component.ts";
-import { countOf, increasesByOne, mayMatchInitially } from "./counting.ts";
+import { countOf, increasesByOne, mayMatchInitially, outlivesMark } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
@@ -101,7 +101,8 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
         write.guards.filter((guard) => !isEnsured(component, write, guard)),
         writtenGuards(item),
       );
-    if (mayMatchInitially(component, item, first, accompanies)) return done(notMonotone(item, first));
+    if (mayMatchInitially(component, item, first, accompanies) || outlivesMark(component, first, once))
+      return done(notMonotone(item, first));
   }
   return done();
 }

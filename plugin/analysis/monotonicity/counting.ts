@@ -3,6 +3,7 @@
  * each value.
  */
 import type { WriteEffect } from "../../model/effect.ts";
+import { findStateField } from "../../model/protocol.ts";
 import { subterms, type Term } from "../../model/term.ts";
 import { mayChange, type ComponentView } from "./component.ts";
 import type { ClassifiedWrite } from "./joins.ts";
@@ -67,6 +68,16 @@ export function mayMatchInitially(
   const differs = (start: Term): boolean =>
     start.kind === "literal" && is.kind === "literal" && start.value !== is.value;
   return keys.length > 0 || !initialValuesAt(component.role, here).every(differs);
+}
+
+/**
+ * Tests whether a restart keeps a count but loses its mark. The count may then start at the threshold, and whether the effect
+ * happens again depends on which message is first.
+ */
+export function outlivesMark({ role, monotoneState }: ComponentView, { formula }: Guard, { mark }: Once): boolean {
+  const size = exactSize(formula, monotoneState)?.size;
+  const isDurable = (field: string): boolean => findStateField(role, field)?.durable === true;
+  return size?.kind === "read" && isDurable(size.cell.field) && !isDurable(mark.effect.cell.field);
 }
 
 function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {

@@ -62,11 +62,16 @@ function nameFromCell(component: ComponentView, rule: Rule, cellKeys: readonly T
   const keys = distinctKeysOf(component, rule);
   // The cell's keys keep their canonical positions.
   const known = keys.map((key) => (cellKeys.some((other) => sameTerm(key, other)) ? key : UNUSED_KEY));
-  const bindings = [
-    ...bindKeys(handler, known).filter(({ term }) => !isFixed(term)),
-    // A loop variable takes every value.
-    ...bindingsOf(component, rule).filter(({ term }) => term.kind === "element" || !isOfKey(handler, term, known)),
-  ];
+  const others = bindingsOf(component, rule).filter(
+    ({ term }) => term.kind === "element" || !isOfKey(handler, term, known),
+  );
+  const given = bindKeys(handler, known).filter(({ term }) => !isFixed(term));
+  // A loop variable takes every value of its list, so two handlers must agree on the list of each key.
+  const withList = ({ term, name }: Binding): Binding =>
+    term.kind === "element" && name.startsWith("key")
+      ? { term, name: `${name} in ${nameTerm(term.of, [...given, ...others])}` }
+      : { term, name };
+  const bindings = [...given, ...others.map(withList)];
   const nameBy = (names: readonly Binding[]): string =>
     `keys(${keys.map((key) => nameTerm(key, names)).join()}) ${nameEffect(rule, names)}`;
   const name = nameBy(bindings) + nameAssumptions(handler, used, known);

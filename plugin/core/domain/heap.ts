@@ -282,6 +282,8 @@ export class Heap {
     const isIndex =
       object.kind === "record" || object.kind === "function" || object.flags.has("named") || INDEX.test(name);
     const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
+    // No computed key can replace a validated property of a message, which is frozen.
+    if (object.origin === "message" && object.kind === "record" && object.properties.has(name)) return declared;
     // Removing an element of an array sets ABSENT in its properties, so the elements need not supply that bit.
     return isIndex ? union(declared, present(object.elements)) : declared;
   }

@@ -51,7 +51,14 @@ export function printOwner(
       ? [{ type: "string", isStringified: false }]
       : keyLevels(checker.getTypeAtLocation(declaration), checker);
   const width = Math.max(-1, ...used) + 1;
-  const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? (levels[i]?.type ?? "never") : "unknown"));
+  // A function may accept only the keys that handlers really store, which the declaration of the field need not describe.
+  const isApplied = owner.some(({ kind }) => kind === "applied");
+  const typeAt = (i: number): string => {
+    const type = levels[i]?.type;
+    const isLattice = field.is.kind === "state" && "lattice" in field.is.shape;
+    return isApplied && ((isLattice && i > 0) || type?.includes("|") !== false) ? "any" : (type ?? "never");
+  };
+  const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? typeAt(i) : "unknown"));
   // A plain object converts its keys to strings, so a column that is routed as a number is converted back. Applied
   // functions already account for this.
   const numbers = owner.map(

@@ -22,7 +22,8 @@ interface Buffer extends Uint8Array {
 }
 declare var Buffer: {
   from(data: string | Uint8Array | readonly number[], encoding?: string): Buffer; alloc(size: number): Buffer;
-  concat(parts: readonly Uint8Array[]): Buffer; byteLength(text: string): number; compare(a: Uint8Array, b: Uint8Array): number;
+  concat(parts: readonly Uint8Array[]): Buffer; isBuffer(value: unknown): value is Buffer;
+  byteLength(text: string): number; compare(a: Uint8Array, b: Uint8Array): number;
 };
 declare function atob(text: string): string;
 declare function btoa(text: string): string;

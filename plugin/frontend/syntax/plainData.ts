@@ -103,7 +103,7 @@ function search(
 
   const symbol = type.getSymbol();
   const name = symbol?.getName() ?? "__type";
-  if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol)) {
+  if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
@@ -132,6 +132,12 @@ function search(
       return found(`an instance of ${name}, which \`instanceof\` tests`);
   }
   return inContent(type.getProperties());
+}
+
+/** Tests for an interface without methods that a package exports. It describes records, as one of the author's would. */
+function isRecordOfPackage(type: Type, symbol: MorphSymbol): boolean {
+  const isExported = (node: Node): boolean => Node.isInterfaceDeclaration(node) && node.isExported();
+  return symbol.getDeclarations().every(isExported) && !type.getProperties().some(isBehaviour);
 }
 
 function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], walk: Walk): NotPlain | undefined {

@@ -33,7 +33,7 @@ import {
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
-import { isCoordinator, ownFragments, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isCoordinator, ownFragments, replicationOf } from "../replication.ts";
 
 /** The durable writes of one activation in the original. */
 interface DurableWrites {
@@ -146,12 +146,19 @@ export class DurableHistory {
     return undefined;
   }
 
+  /** Lists the reads of a step, except those of containers that each partition creates for itself. */
+  #sharedReads({ fragments }: Activation, step: Step): Step["accesses"] {
+    return readsOf(step).filter(
+      (read) => !fragments.some(({ instance }) => isAboveRoutingKey(this.#rewritten, { ...read, instance })),
+    );
+  }
+
   #findUnstableRead(activation: Activation, step: Step, durable: ReadonlySet<string>): string | undefined {
     const first = firstRelease(activation);
     if (first === undefined) return undefined;
     const writers = this.#writersOf(activation.node);
     if (writers.size === 0) return undefined;
-    for (const { cell } of readsOf(step)) {
+    for (const { cell } of this.#sharedReads(activation, step)) {
       if (!durable.has(cell.field)) continue;
       const writer = lastWriter(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
@@ -166,7 +173,7 @@ export class DurableHistory {
   #findUnstableDependency(activation: Activation, step: Step): string | undefined {
     const first = firstRelease(activation);
     if (first === undefined) return undefined;
-    for (const { cell } of readsOf(step)) {
+    for (const { cell } of this.#sharedReads(activation, step)) {
       for (const earlier of this.#dependenciesAt(activation.node, cell)) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;

@@ -62,10 +62,11 @@ function compareTimersAtQuiescence(
 export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
   const sent = step.sent.map((message) => printMessage({ ...message, to: message.destination }));
   const changed = step.accesses.filter(({ kind }) => kind !== "read").map(({ cell }) => `changes ${cell.name}`);
-  const effects = [...sent.map((message) => `sends ${message}`), ...changed];
-  if (effects.length === 0 && step.failure === undefined) return undefined;
+  // A failed activation is rolled back, so a client can observe only the error reply to a request.
+  const effects = [...sent.map((message) => `sends ${message}`), ...(step.failure === undefined ? changed : [])];
+  const [first] = effects;
+  if (first === undefined) return undefined;
   const description = describeActivation(run, activation);
-  const first = effects[0] ?? `throws ${String(step.failure?.error)}`;
   return {
     kind: "lost wake-up",
     summary: `${description} only in the original, which then ${first}; in the rewritten system the message is still parked at quiescence.`,

@@ -102,6 +102,16 @@ it.each([
   ).toEqual([]);
 });
 
+it("verifies a durable tally that is partitioned by source", async () => {
+  const members = `@Durable() private readonly table = new Tally<number>();
+    @On() put(m: { n: number; name: string }, from: Ref<Client>): void {
+      from.got({ text: String(this.table.has(m.n, m.name)) });
+      this.table.add(m.n, m.name);
+    }`;
+  const sources = fixture("tally", members, '{ main: { by: "name", into: 3 } }');
+  expect((await verifyGenerated(sources, checkFixture(sources), 1500)).counterexample).toBeUndefined();
+});
+
 it("routes by a declared column of a payload that also has an index signature", () => {
   const members = `private seen = new Set<string>();
     @On() put(m: { id: string; [name: string]: unknown }): void { if (!this.seen.has(m.id)) this.seen.add(m.id); }`;
@@ -111,7 +121,7 @@ it("routes by a declared column of a payload that also has an index signature", 
 it.each([
   ["id: string; extra?: unknown", []],
   ["id: string; close(): void", ["RVN121"]],
-])("judges a package's interface { %s } by its members", (members, codes) => {
+])("checks a package's interface { %s } by its members", (members, codes) => {
   const { files } = fixture(
     "package",
     "@On() put(_m: { account: Account }): void {}",

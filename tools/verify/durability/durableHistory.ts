@@ -70,7 +70,8 @@ export class DurableHistory {
   }
 
   /** Records a replayed activation. Returns a violation as a clause that continues the activation's description. */
-  add(activation: Activation, step: Step): string | undefined {
+  add(activation: Activation, replayed: Step): string | undefined {
+    const step = this.#withoutLocalContainers(activation, replayed);
     const durable = this.#durableFields(activation);
     const changed = step.wroteRecord ? changesOf(step.accesses).filter(({ cell }) => durable.has(cell.field)) : [];
     const written: DurableWrites = {
@@ -146,11 +147,14 @@ export class DurableHistory {
     return undefined;
   }
 
-  /** Lists the reads of a step, except those of containers that each partition creates for itself. */
-  #sharedReads({ fragments }: Activation, step: Step): Step["accesses"] {
-    return readsOf(step).filter(
-      (read) => !fragments.some(({ instance }) => isAboveRoutingKey(this.#rewritten, { ...read, instance })),
+  /** Omits a keyed activation's accesses to the containers that each partition creates for itself. */
+  #withoutLocalContainers(activation: Activation, step: Step): Step {
+    if (replicationOf(this.#rewritten, activation) !== undefined) return step;
+    const accesses = step.accesses.filter(
+      (access) =>
+        !activation.fragments.some(({ instance }) => isAboveRoutingKey(this.#rewritten, { ...access, instance })),
     );
+    return { ...step, accesses };
   }
 
   #findUnstableRead(activation: Activation, step: Step, durable: ReadonlySet<string>): string | undefined {
@@ -158,7 +162,7 @@ export class DurableHistory {
     if (first === undefined) return undefined;
     const writers = this.#writersOf(activation.node);
     if (writers.size === 0) return undefined;
-    for (const { cell } of this.#sharedReads(activation, step)) {
+    for (const { cell } of readsOf(step)) {
       if (!durable.has(cell.field)) continue;
       const writer = lastWriter(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
@@ -173,7 +177,7 @@ export class DurableHistory {
   #findUnstableDependency(activation: Activation, step: Step): string | undefined {
     const first = firstRelease(activation);
     if (first === undefined) return undefined;
-    for (const { cell } of this.#sharedReads(activation, step)) {
+    for (const { cell } of readsOf(step)) {
       for (const earlier of this.#dependenciesAt(activation.node, cell)) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || this.#wasDecidedBy(earlier, first)) continue;

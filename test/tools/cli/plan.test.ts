@@ -32,7 +32,8 @@ it("writes a plan for generated clients, replaces only its own plan, and checks 
   });
   expect(readFileSync(file, "utf8")).toContain('main: { by: "key", into: 3 }');
   expect((await plan("--check")).out).toContain("The existing plan is this plan.");
-  expect(await plan("--check", "--machines", "8")).toMatchObject({
+  // With few machines, the margin would depend on the measured cost of the handler.
+  expect(await plan("--check", "--machines", "32")).toMatchObject({
     exitCode: 1,
     out: expect.stringContaining("% behind the best") as string,
   });

@@ -207,13 +207,13 @@ function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): R
   if (access.isAliased === true) {
     return {
       code: "RVN302",
-      summary: `\`${access.handler}\` ${verbOf(access)} an object that several entries of \`${field}\` may share`,
+      summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,
       span: access.span,
       label: "this object is mutable, and may be stored in more than one place",
       scenario: [
-        "each partition would have its own copy of the object. A change on partition 0 would not show in the entries on partition 1.",
+        "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
       ],
-      help: `store a copy wherever an object of \`${field}\` is stored a second time, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+      help: `store a copy instead of storing that object a second time, or keep \`${field}\` and its handlers in an unpartitioned component.`,
     };
   }
   const fix =

@@ -1,7 +1,8 @@
 /**
  * A moved statement may rely on a test that stays upstream, as `m.user.nick` does after `if (m.user.nick === undefined)
  * return`. The value is the same, but TypeScript no longer knows its type. This pass asserts the type that the expression has
- * in the author's source. It runs only on files that do not type-check, and the result is checked again.
+ * in the author's source, and repeats the author's directives that suppress an error. It runs only on files that do not
+ * type-check, and the result is checked again.
  */
 import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
@@ -19,7 +20,7 @@ interface Insertion extends ts.LineAndCharacter {
   readonly text: string;
 }
 
-/** Returns the files with the assertions, or undefined if no error is due to a lost narrowing. */
+/** Returns the changed files, or undefined if no error is due to a lost narrowing or directive. */
 export function restoreNarrowing(
   open: OpenProject,
   files: readonly EmittedFile[],
@@ -112,9 +113,16 @@ function restoreDirectives(
     if (code === UNUSED_DIRECTIVE) return [insert(file.text.indexOf("@", emitted.start), "@ts-ignore ")];
     const lines = original && program.getSourceFile(posix.join(root, original.file))?.text.split("\n");
     const isSuppressed = DIRECTIVE.test(lines?.[(original?.line ?? 0) - 2] ?? "");
-    return isSuppressed ? [insert(emitted.start - emitted.column, " // @ts-ignore")] : [];
+    const previousLineEnd = emitted.start - emitted.column;
+    // A comment inside a template would become a part of its text.
+    return isSuppressed && !isInsideToken(file, previousLineEnd) ? [insert(previousLineEnd, " // @ts-ignore")] : [];
   });
   return [...new Map(insertions.map((one) => [one.at, one])).values()];
+}
+
+function isInsideToken(node: ts.Node, at: number): boolean {
+  if (at <= node.getStart() || node.end <= at) return false;
+  return ts.isToken(node) || node.forEachChild((child) => isInsideToken(child, at)) === true;
 }
 
 const DIRECTIVE = /^\s*\/[/*]\s*@ts-(?:ignore|expect-error)/;

@@ -418,6 +418,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       definitions: known(),
       key: `${key} field ${name}`,
       origin: "restored",
+      isVolatile: !isDurable,
       open: false,
       span: role.span,
       prototypeOf: world.prototypeOf,

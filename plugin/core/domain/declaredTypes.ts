@@ -30,6 +30,8 @@ export interface Declaration {
   readonly isSingle?: boolean;
   /** The runtime does not check the value, so one of unknown type need not be data. */
   readonly isUnvalidated?: true;
+  /** The type only completes the shape of a volatile field, which holds nothing but what the program stores. */
+  readonly isVolatile?: boolean;
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -106,6 +108,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
           if (declaration.isUnvalidated === true) object.flags.add("exotic");
           if (declaration.isSingle === true) object.flags.add("single");
+          if (declaration.isVolatile === true && schema.kind === "map") object.keyProperties = "all";
           if (
             declaration.open &&
             prototype === undefined &&
@@ -171,7 +174,7 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
   );
   for (const { name, type: member } of members) {
     if (name === KEYS) declaration.heap.addKeys(only, member);
-    else declaration.heap.add(only, name, member);
+    else declaration.heap.add(only, name, member, declaration.isVolatile === true ? "all" : []);
   }
   if (members.some(({ name }) => name === undefined)) {
     for (const name of only.properties.keys()) declaration.heap.add(only, name, primitive(ABSENT));

@@ -98,6 +98,8 @@ export interface HeapObject {
   elements: Type;
   /** The keys of a map, or the members of a set. */
   keys: Type;
+  /** The properties in which every value that a map has received held its key; see `keyProperties.ts`. */
+  keyProperties?: KeyProperties;
   /** The properties that may change after the object's construction, or {@link EVERY_KEY}. */
   readonly written: Set<string | typeof EVERY_KEY>;
   readonly flags: Set<Flag>;
@@ -137,6 +139,13 @@ export interface Escape extends OpaqueConstruct {
   readonly isCaller?: true;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
   readonly isAfterLoading?: true;
+}
+
+/** `all` holds vacuously, for a map that has received no value. */
+export type KeyProperties = readonly string[] | "all";
+
+export function keyPropertiesOf({ keyProperties, elements }: HeapObject): KeyProperties {
+  return keyProperties ?? (elements === NOTHING ? "all" : []);
 }
 
 export const EVERY_KEY = Symbol("every key");
@@ -228,8 +237,13 @@ export class Heap {
     return type;
   }
 
-  /** Adds values to a property, or to the elements. */
-  add(object: HeapObject, name: Name, type: Type): void {
+  /**
+   * Adds values to a property, or to the elements.
+   *
+   * @param keyProperties For a map, the properties of the values that equal their key.
+   */
+  add(object: HeapObject, name: Name, type: Type, keyProperties: KeyProperties = []): void {
+    if (object.kind === "map") this.#restrictKeyProperties(object, keyProperties);
     if (object.constants !== undefined) this.version += 1;
     object.constants = undefined;
     const before = name === undefined ? object.elements : object.properties.get(name);
@@ -237,6 +251,14 @@ export class Heap {
     if (after === before) return;
     if (name === undefined) object.elements = after;
     else object.properties.set(name, after);
+    this.version += 1;
+  }
+
+  #restrictKeyProperties(map: HeapObject, allowed: KeyProperties): void {
+    const before = keyPropertiesOf(map);
+    map.keyProperties = before;
+    if (allowed === "all" || (before !== "all" && before.every((name) => allowed.includes(name)))) return;
+    map.keyProperties = allowed.filter((name) => before === "all" || before.includes(name));
     this.version += 1;
   }
 

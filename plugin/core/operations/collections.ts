@@ -18,6 +18,7 @@ import type { RearrangeRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
+import { canonicalKey, keyPropertiesAfter } from "../memory/keyProperties.ts";
 import { liveEntries, lookup } from "../memory/locals.ts";
 import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
@@ -31,7 +32,7 @@ import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } fro
 
 /** Converts a value to the key of a map or a set. An object is a key by its identity, which no term expresses. */
 export function entryKey(run: Activation, value: Value): Data {
-  if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
+  if (value.kind !== "local" && isPrimitive(value)) return canonicalKey(run, flatten(run.terms, value));
   checkKnown(run, value);
   noteComparison(run, [objectsOf(run, value), objectsOf(run, value)]);
   return run.data(run.terms.opaque("an object as a key", [peek(run, value)]), publish(run, value, undefined));
@@ -85,7 +86,8 @@ export function insert(run: Activation, collection: Case, key: Data, value?: Val
   const type = value && publish(run, value, collection.place && [...collection.place.path, key.term]);
   for (const object of writable(run, collection)) {
     run.heap.addKeys(object, key);
-    if (type !== undefined) run.heap.add(object, undefined, type);
+    if (value !== undefined && type !== undefined)
+      run.heap.add(object, undefined, type, keyPropertiesAfter(run, object, key, value, type));
   }
   update(
     run,

@@ -1,0 +1,61 @@
+/** Keys that are read from the property in which each entry of a map holds its own key. */
+import { checkFixture } from "../../support/fixtures.ts";
+import { verifyGenerated } from "../../support/generatedClients.ts";
+import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
+
+const BY_ID = '{ main: { by: "id", into: 3 } }';
+const TABLE = "private table = new Map<string, { id: string; n: number }>();";
+const SAVE = "const next = { ...entry, n: entry.n + 1 }; this.table.set(next.id, next);";
+
+const members = (statements: string, table = TABLE): string => `${table}
+  @On() open(m: { id: string }): void { this.table.set(m.id, { id: m.id, n: 0 }); }
+  @On() count(m: { id: string }, from: Ref<Client>): void {
+    const entry = this.table.get(m.id);
+    if (entry === undefined) return;
+    ${SAVE}
+    from.got({ text: String(next.n) });
+  }
+  @On() other(m: { id: string; alias: string; patch: { id?: string } }): void { const entry = this.table.get(m.id); ${statements} }`;
+
+it("partitions a repository that saves an entity under its own id", async () => {
+  const top = `export class Cart { items: string[] = []; constructor(private readonly user: string) {} getUser() { return this.user; } }
+    export class Carts {
+      private carts = new Map<string, Cart>();
+      async find(id: string) { return this.carts.get(id); }
+      async save(cart: Cart) { this.carts.set(cart.getUser(), cart); }
+    }`;
+  const service = `private carts = new Carts();
+    @Ask() async add(m: { id: string; item: string }) {
+      const cart = (await this.carts.find(m.id)) ?? new Cart(m.id);
+      cart.items.push(m.item);
+      await this.carts.save(cart);
+      return cart.items.length;
+    }`;
+  await expectVerified(service, BY_ID, top);
+});
+
+it("replicates a sweep that deletes by the id of each entry", async () => {
+  const sweep =
+    "@Every(100) sweep(): void { for (const e of this.table.values()) if (e.n > 1) this.table.delete(e.id); }";
+  await expectVerified(members("") + sweep, BY_ID);
+});
+
+it.each([
+  "this.table.set(m.id, { id: m.alias, n: 0 });",
+  'this.table.set(m.id, m.alias > "a" ? { id: m.id, n: 0 } : { id: m.alias, n: 0 });',
+  "if (entry) entry.id = m.alias;",
+  "if (entry) this.table.set(m.id, { ...entry, ...m.patch });",
+  "const fresh = { id: m.id, n: 0 }; this.table.set(m.id, fresh); fresh.id = m.alias;",
+])("refuses the key if another handler runs `%s`", (statements) => {
+  expect(codesOf(members(statements), BY_ID)).toEqual([expect.stringMatching(/^RVN30/)]);
+});
+
+it.each([`@Durable() ${TABLE}`, 'private table = new Map([["a", { id: "b", n: 0 }]]);'])(
+  "refuses the key if entries come from elsewhere: `%s`",
+  (table) => expect(codesOf(members("", table), BY_ID)).toEqual(["RVN307"]),
+);
+
+it("finds a counterexample if a plan with a changing id is forced", async () => {
+  const fixture = serverFixture(members("this.table.set(m.id, { id: m.alias, n: 0 });"), BY_ID);
+  expect((await verifyGenerated(fixture, checkFixture(fixture, true), 60_000)).counterexample).toBeDefined();
+});

@@ -1,0 +1,39 @@
+/** Builds a fixture with one role, `Server`, from its members and its plan. */
+import { checkFixture, type Fixture } from "./fixtures.ts";
+import { verifyGenerated } from "./generatedClients.ts";
+
+let built = 0;
+
+/**
+ * @param components The second argument of `plan`. It can name the functions that `top` exports.
+ * @param top Further declarations of the module.
+ */
+export function serverFixture(members: string, components: string, top = ""): Pick<Fixture, "name" | "files"> {
+  built += 1;
+  const exported = [...top.matchAll(/export function (\w+)/g)].map(([, name]) => name);
+  return {
+    name: `server-${String(built)}`,
+    files: {
+      "protocol.ts": `import { Ask, Determines, Durable, Every, injective, On, peer, peers, pure, Role, Tally, type Ref } from "riven";
+        ${top}
+        @Role({ external: true }) export abstract class Client { abstract got(m: { text: string }): void; }
+        @Role() export class Server { private readonly clients = peers(() => Client); ${members} }`,
+      "riven.plan.ts": `import { plan } from "riven";
+        import { ${["Server", ...exported].join(", ")} } from "./protocol.ts";
+        export default plan(Server, ${components});`,
+    },
+  };
+}
+
+/** Lists the codes of the fixture's errors. */
+export function codesOf(...args: Parameters<typeof serverFixture>): readonly string[] {
+  return checkFixture(serverFixture(...args)).errors.map(({ code }) => code);
+}
+
+/** Expects the plan to be accepted, and the verifier to find no counterexample. */
+export async function expectVerified(...args: Parameters<typeof serverFixture>): Promise<void> {
+  const fixture = serverFixture(...args);
+  const checked = checkFixture(fixture);
+  expect(checked.errors).toEqual([]);
+  expect((await verifyGenerated(fixture, checked, 1500)).counterexample).toBeUndefined();
+}

@@ -13,11 +13,16 @@ import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned } from "../frontend/syntax/references.ts";
 import type { EmittedError } from "./checkEmitted.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
+import { largestNodes } from "./text/ranges.ts";
 
 /** Text to insert. `line` and `character` count from 0. */
 interface Insertion extends ts.LineAndCharacter {
   readonly at: number;
   readonly text: string;
+}
+
+function insert(file: ts.SourceFile, at: number, text: string): Insertion {
+  return { at, text, ...file.getLineAndCharacterOfPosition(at) };
 }
 
 /** Returns the changed files, or undefined if no error is due to a lost narrowing or directive. */
@@ -34,21 +39,53 @@ export function restoreNarrowing(
       const file = program.getSourceFile(posix.join(open.root, path));
       const map = files.find((one) => one.path === `${path}.map`);
       const own = errors.filter(({ emitted }) => emitted.file === path);
-      if (file === undefined || map === undefined || own.length === 0) return [];
+      if (file === undefined || own.length === 0) return [];
       const places = own.flatMap(({ emitted, original }) => (original ? [emitted.start] : []));
-      const insertions = [
-        ...restoreDirectives(program, open.root, file, own),
-        ...findInsertions(program, file, new TraceMap(map.text), places),
-      ].toSorted((a, b) => b.at - a.at);
+      const insertions = (
+        map === undefined
+          ? narrowKeyArguments(program, file, own)
+          : [
+              ...restoreDirectives(program, open.root, file, own),
+              ...findInsertions(program, file, new TraceMap(map.text), places),
+            ]
+      ).toSorted((a, b) => b.at - a.at);
       if (insertions.length === 0) return [];
       return [
         { path, text: insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text) },
-        { path: map.path, text: shiftMap(map.text, insertions) },
+        ...(map === undefined ? [] : [{ path: map.path, text: shiftMap(map.text, insertions) }]),
       ];
     }),
   );
   if (changed.length === 0) return undefined;
   return files.map((file) => ({ ...file, ...changed.find(({ path }) => path === file.path) }));
+}
+
+/**
+ * The routing table declares keys by their primitive types, and a key function may accept fewer values, such as a union of
+ * literals. The rules have analysed that function on the values that it really receives.
+ */
+function narrowKeyArguments(
+  program: ts.Program,
+  file: ts.SourceFile,
+  errors: readonly EmittedError[],
+): readonly Insertion[] {
+  const checker = program.getTypeChecker();
+  const isTooWide = (argument: ts.Expression): boolean => {
+    const [actual, expected] = [checker.getTypeAtLocation(argument), checker.getContextualType(argument)];
+    return (
+      expected !== undefined &&
+      !checker.isTypeAssignableTo(actual, expected) &&
+      checker.isTypeAssignableTo(expected.getNonNullableType(), actual)
+    );
+  };
+  return errors
+    .flatMap(({ emitted }) => largestNodes({ ...emitted, file }))
+    .flatMap(({ parent }) => (ts.isCallExpression(parent) ? parent.arguments.filter(isTooWide) : []))
+    .flatMap((argument) =>
+      isReference(argument)
+        ? [insert(file, argument.end, " as never")]
+        : [insert(file, argument.getStart(), "("), insert(file, argument.end, ") as never")],
+    );
 }
 
 /** Finds the narrowed references in the members that contain the errors. */
@@ -59,15 +96,14 @@ function findInsertions(
   errors: readonly number[],
 ): readonly Insertion[] {
   const checker = program.getTypeChecker();
-  const insert = (at: number, text: string): Insertion => ({ at, text, ...file.getLineAndCharacterOfPosition(at) });
   const visit = (node: ts.Node): readonly Insertion[] => {
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
     if (errors.includes(node.getStart())) {
       if (ts.isShorthandPropertyAssignment(node) && expectsCopiedType(node.name, checker))
-        return [insert(node.end, `: ${node.name.text} as never`)];
+        return [insert(file, node.end, `: ${node.name.text} as never`)];
       if (ts.isPropertyAssignment(node) && expectsCopiedType(node.initializer, checker))
-        return [insert(node.initializer.getStart(), "("), insert(node.end, ") as never")];
+        return [insert(file, node.initializer.getStart(), "("), insert(file, node.end, ") as never")];
     }
     const inner: Insertion[] = [];
     node.forEachChild((child) => void inner.push(...visit(child)));
@@ -83,8 +119,8 @@ function findInsertions(
     const type = isInScope(before, node, checker) ? checker.typeToString(before, node, FORMAT) : "any";
     const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];
     if (ts.isShorthandPropertyAssignment(node.parent))
-      return [insert(node.end, `: ${opening}${node.getText()}${closing}`)];
-    return [insert(node.getStart(), opening), insert(node.end, closing)];
+      return [insert(file, node.end, `: ${opening}${node.getText()}${closing}`)];
+    return [insert(file, node.getStart(), opening), insert(file, node.end, closing)];
   };
   return visit(file);
 }
@@ -108,14 +144,15 @@ function restoreDirectives(
   file: ts.SourceFile,
   errors: readonly EmittedError[],
 ): readonly Insertion[] {
-  const insert = (at: number, text: string): Insertion => ({ at, text, ...file.getLineAndCharacterOfPosition(at) });
   const insertions = errors.flatMap(({ code, emitted, original }) => {
-    if (code === UNUSED_DIRECTIVE) return [insert(file.text.indexOf("@", emitted.start), "@ts-ignore ")];
+    if (code === UNUSED_DIRECTIVE) return [insert(file, file.text.indexOf("@", emitted.start), "@ts-ignore ")];
     const lines = original && program.getSourceFile(posix.join(root, original.file))?.text.split("\n");
     const isSuppressed = DIRECTIVE.test(lines?.[(original?.line ?? 0) - 2] ?? "");
     const previousLineEnd = emitted.start - emitted.column;
     // A comment inside a template would become a part of its text.
-    return isSuppressed && !isInsideToken(file, previousLineEnd) ? [insert(previousLineEnd, " // @ts-ignore")] : [];
+    return isSuppressed && !isInsideToken(file, previousLineEnd)
+      ? [insert(file, previousLineEnd, " // @ts-ignore")]
+      : [];
   });
   return [...new Map(insertions.map((one) => [one.at, one])).values()];
 }

@@ -108,7 +108,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       return true;
     }
     if (tracker.observer !== undefined) tracker.noteWrite(raw, index, next);
-    if (raw.length !== length) this.noteLengthWrite();
+    if (raw.length !== length) this.noteLengthWrite(true);
     return true;
   }
 
@@ -147,7 +147,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     tracker.changes.push(change);
     if (tracker.observer === undefined) return isDone;
     for (let index = raw.length; index < before; index++) tracker.noteWrite(raw, index, undefined);
-    this.noteLengthWrite();
+    this.noteLengthWrite(false);
     return isDone;
   }
 
@@ -156,9 +156,9 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
   }
 
-  /** Reports a length change. It never commutes, because the length determines where the next element goes. */
-  private noteLengthWrite(): void {
-    if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, false);
+  /** Reports a length change. Stores beyond the end commute, as maxima do. A `push` also reads the length, so it does not. */
+  private noteLengthWrite(commutes: boolean): void {
+    if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, commutes);
   }
 }
 Object.assign(TrackedArray.prototype, REFUSING_TRAPS);

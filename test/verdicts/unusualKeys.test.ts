@@ -1,21 +1,8 @@
 /** Keys whose lists, types or functions a proof, the emitter or the runtime once lost. */
 import { checkFixture } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
+import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
 
-const fixture = (name: string, members: string, components: string, top = "") => ({
-  name: `unusual-keys-${name.replaceAll(/\W+/g, "-")}`,
-  files: {
-    "protocol.ts": `import { Durable, injective, On, peers, pure, Role, Tally, type Ref } from "riven";
-      ${top}
-      @Role({ external: true }) export abstract class Client { abstract got(m: { text: string }): void; }
-      @Role() export class Server { private readonly clients = peers(() => Client); ${members} }`,
-    "riven.plan.ts": `import { plan } from "riven";
-      import { Server } from "./protocol.ts";
-      export default plan(Server, ${components});`,
-  },
-});
-const codesOf = (...args: Parameters<typeof fixture>): readonly string[] =>
-  checkFixture(fixture(...args)).errors.map(({ code }) => code);
 const announce = (text: string): string => `for (const client of this.clients) client.got({ text: ${text} });`;
 /** Its first statement stays in `main`, so the rest is forwarded. */
 const sliced = (name: string, type: string, body: string): string =>
@@ -45,7 +32,7 @@ it.each([
   const members = `private receipts = 0; private readonly votes = new Tally<string>(); private done = new Set<string>();
     private skipped = new Set<string>(); @On() skip(m: { k: string }): void { this.skipped.add(m.k); }
     ${vote("a", "readers", "writers")} ${vote("b", outer, inner)}`;
-  expect(codesOf("lists", members, '{ counter: { moves: ["votes", "done", "skip", "skipped"] } }', top)).toEqual(codes);
+  expect(codesOf(members, '{ counter: { moves: ["votes", "done", "skip", "skipped"] } }', top)).toEqual(codes);
 });
 
 it.each([
@@ -57,7 +44,7 @@ it.each([
   const members = `private receipts = 0; ${decorator} private readonly votes = new Tally<string>(); private done = new Set<string>();
     ${sliced("poll", "{ k: string }", test)}
     @On() vote(m: { k: string; who: string }): void { this.votes.add(m.k, m.who); ${test} }`;
-  expect(codesOf("threshold", members, '{ counter: { moves: ["votes", "done", "vote"] } }')).toEqual(codes);
+  expect(codesOf(members, '{ counter: { moves: ["votes", "done", "vote"] } }')).toEqual(codes);
 });
 
 it.each([
@@ -70,13 +57,13 @@ it.each([
     @On() byParts(m: { a: number; b: number }): void { ${count("`${m.a}/${m.b}`")} }`;
   const parsed = image.replace("_", 'Number(m.key.slice(0, m.key.indexOf("/")))');
   const by = `{ byKey: (m: { key: string }) => ${parsed}, byParts: (m: { a: number }) => ${image.replace("_", "m.a")} }`;
-  expect(codesOf("zero", members, `{ main: { by: ${by}, into: 3 } }`).length === 0).toBe(isAccepted);
+  expect(codesOf(members, `{ main: { by: ${by}, into: 3 } }`).length === 0).toBe(isAccepted);
 });
 
 it.each([
   ["a column that the handler narrows", "string | { all: true }", 'if (typeof m.k !== "string") return;'],
   ["a handler that validates its message", "string", 'if (m.k !== "") throw new RangeError("unknown key");'],
-])("parks the messages of %s", async (name, type, guard) => {
+])("parks the messages of %s", async (_, type, guard) => {
   const members = `private receipts = 0; private table = new Map<string, string>();
     private skipped = new Set<string>(); @On() skip(m: { k: string }): void { this.skipped.add(m.k); }
     ${sliced("open", "{ k: string }", 'this.table.set(m.k, m.k + "!");')}
@@ -85,7 +72,7 @@ it.each([
       const text = this.table.get(m.k);
       if (text !== undefined) from.got({ text });
     }`;
-  const sources = fixture(name, members, '{ store: { moves: ["table", "get", "skip", "skipped"] } }');
+  const sources = serverFixture(members, '{ store: { moves: ["table", "get", "skip", "skipped"] } }');
   const checked = checkFixture(sources);
   expect(checked.files.some(({ text }) => text.includes("parks"))).toBe(true);
   expect((await verifyGenerated(sources, checked, 1500)).counterexample).toBeUndefined();
@@ -97,9 +84,7 @@ it.each([
   ["new Tally<number>()", "this.table.add(m.n, m.name);"],
 ])("emits the owners of the durable table %s", (initial, statement) => {
   const members = `@Durable() private readonly table = ${initial}; @On() put(m: { name: string; n: number }): void { ${statement} }`;
-  expect(
-    codesOf("owners", members, "{ main: { by: (m: { name: string }) => m.name.toLowerCase(), into: 3 } }"),
-  ).toEqual([]);
+  expect(codesOf(members, "{ main: { by: (m: { name: string }) => m.name.toLowerCase(), into: 3 } }")).toEqual([]);
 });
 
 it("verifies a durable tally that is partitioned by source", async () => {
@@ -108,22 +93,20 @@ it("verifies a durable tally that is partitioned by source", async () => {
       from.got({ text: String(this.table.has(m.n, m.name)) });
       this.table.add(m.n, m.name);
     }`;
-  const sources = fixture("tally", members, '{ main: { by: "name", into: 3 } }');
-  expect((await verifyGenerated(sources, checkFixture(sources), 1500)).counterexample).toBeUndefined();
+  await expectVerified(members, '{ main: { by: "name", into: 3 } }');
 });
 
 it("routes by a declared column of a payload that also has an index signature", () => {
   const members = `private seen = new Set<string>();
     @On() put(m: { id: string; [name: string]: unknown }): void { if (!this.seen.has(m.id)) this.seen.add(m.id); }`;
-  expect(codesOf("signature", members, '{ main: { by: "id", into: 3 } }')).toEqual([]);
+  expect(codesOf(members, '{ main: { by: "id", into: 3 } }')).toEqual([]);
 });
 
 it.each([
   ["id: string; extra?: unknown", []],
   ["id: string; close(): void", ["RVN121"]],
 ])("checks a package's interface { %s } by its members", (members, codes) => {
-  const { files } = fixture(
-    "package",
+  const { files } = serverFixture(
     "@On() put(_m: { account: Account }): void {}",
     "{}",
     'import type { Account } from "accounts";',
@@ -133,4 +116,21 @@ it.each([
     "node_modules/accounts/index.d.ts": `export interface Account { ${members} }`,
   };
   expect(checkFixture({ files: all }).errors.map(({ code }) => code)).toEqual(codes);
+});
+
+it.each(["private log: string[] = [];", '@Durable() private log = ["a", "b", "c", "d"];'])(
+  "verifies the array `%s`, partitioned by index",
+  async (field) => {
+    const members = `${field} @On() put(m: { i: number; v: string }): void { this.log[m.i] = m.v; }
+    @On() get(m: { i: number }, from: Ref<Client>): void { from.got({ text: this.log[m.i] ?? "" }); }`;
+    await expectVerified(members, '{ main: { by: "i", into: 3 } }');
+  },
+);
+
+it("routes by a function whose parameter is a union of literals", async () => {
+  const top =
+    'export function sum(k: "a" | "b"): number { let n = 0; for (const c of k) n += c.charCodeAt(0); return n; }';
+  const members =
+    '@Durable() private table = new Map<string, number>(); @On() put(m: { k: "a" | "b" }): void { this.table.set(m.k, 1); }';
+  await expectVerified(members, '{ main: { by: (m: { k: "a" | "b" }) => sum(m.k), into: 3 } }', top);
 });

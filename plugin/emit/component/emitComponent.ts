@@ -84,9 +84,13 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
     .slice(first)
     .map((node, i) => editHead(node, i > 0, bodyUses, input, neighbours.length > 0));
   const escapes = escapingSelves(code, input);
+  // An operand that stays here may name a type that has moved with its statement.
+  const movedTypes = localTypesOf(bodyUses, sources).filter(
+    (type) => !code.some((range) => within(range, rangeOf(type))),
+  );
   const scope = new FileScope(
     [...bodyUses, ...heads.flatMap(({ remaining }) => usesIn(remaining, sources)), ...escapes.map(({ use }) => use)],
-    methods.flatMap(({ localTypes }) => localTypes),
+    [...new Set([...methods.flatMap(({ localTypes }) => localTypes), ...movedTypes])],
     [output.name, ...neighbours.map((neighbour) => neighbour.output.name)],
     { ...input, files: [...new Set(selected.classes.map((owner) => owner.getSourceFile()))] },
   );

@@ -22,7 +22,7 @@ export function typeQueries(checker: ts.TypeChecker): TypeQueries {
 
 export class TypeQueries {
   private readonly types = new Map<ts.Node, ts.Type>();
-  private readonly texts = new Map<ts.SourceFile, Map<ts.Type, string>>();
+  private readonly texts = new Map<ts.Node, Map<ts.Type, string>>();
   private readonly records = new Map<ts.Type, boolean>();
 
   constructor(private readonly checker: ts.TypeChecker) {}
@@ -37,7 +37,7 @@ export class TypeQueries {
 
   /** Prints a type as text that is valid at a node. */
   print(type: ts.Type, at: ts.Node): string {
-    const texts = cached(this.texts, at.getSourceFile(), () => new Map<ts.Type, string>());
+    const texts = cached(this.texts, typeScopeOf(at), () => new Map<ts.Type, string>());
     return cached(texts, type, () => this.checker.typeToString(type, at, FORMAT));
   }
 
@@ -46,7 +46,8 @@ export class TypeQueries {
     const type = this.at(identifier);
     const written = ts.isParameter(declaration) || ts.isVariableDeclaration(declaration) ? declaration.type : undefined;
     // `this` is another class in the component that receives the value.
-    if (written === undefined || mentionsThis(written)) return this.print(type, identifier);
+    if (written === undefined || mentionsThis(written) || typeScopeOf(written) !== typeScopeOf(identifier))
+      return this.print(type, identifier);
     const declared = this.at(written);
     const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
     return isSame ? written.getText() : this.print(type, identifier);
@@ -95,6 +96,13 @@ export class TypeQueries {
     const isPresent = isObject(actual) && excluded.every((part) => part === "undefined" || part === "null");
     return isPresent ? `NonNullable<(${objectType})[${JSON.stringify(access.name.text)}]>` : this.print(actual, access);
   }
+}
+
+/** Returns the innermost block around a node that declares a type, and may so shadow another, or else the file. */
+function typeScopeOf(node: ts.Node): ts.Node {
+  const isType = (one: ts.Node): boolean =>
+    ts.isTypeAliasDeclaration(one) || ts.isInterfaceDeclaration(one) || ts.isEnumDeclaration(one);
+  return ts.findAncestor(node, (one) => ts.isBlock(one) && one.statements.some(isType)) ?? node.getSourceFile();
 }
 
 function mentionsThis(node: ts.Node): boolean {

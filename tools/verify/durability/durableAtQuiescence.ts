@@ -61,8 +61,10 @@ function findDivergentReplica(
   return undefined;
 }
 
-/** A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. */
-type Tree = { readonly text: string; readonly entries?: ReadonlyMap<string, Tree> } | undefined;
+/** A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. Only an array has a length. */
+type Tree =
+  | { readonly text: string; readonly entries?: ReadonlyMap<string, Tree>; readonly length?: number | undefined }
+  | undefined;
 
 /** @param omitted The entries to leave out. */
 function treeOf(value: unknown, omitted: ReturnType<typeof listStrayEntries> = []): Tree {
@@ -82,20 +84,19 @@ function treeOf(value: unknown, omitted: ReturnType<typeof listStrayEntries> = [
       "Set",
       [...value].map((element) => [element, true]),
     );
-  if (
-    typeof value !== "object" ||
-    value === null ||
-    isDate(value) ||
-    value instanceof Uint8Array ||
-    Array.isArray(value)
-  )
+  if (typeof value !== "object" || value === null || isDate(value) || value instanceof Uint8Array)
     return { text: printPayload(value) };
-  return branch("", Object.entries(value));
+  const tree = branch("", Object.entries(value));
+  return Array.isArray(value) ? branchOf("", tree?.entries ?? new Map(), value.length) : tree;
 }
 
-function branchOf(kind: string, entries: ReadonlyMap<string, Tree>): Tree {
+function branchOf(kind: string, entries: ReadonlyMap<string, Tree>, length?: number): Tree {
   const texts = [...entries].map(([key, entry]) => `${key}: ${entry?.text ?? ""}`).sort();
-  return { text: `${kind}{ ${texts.join(", ")} }`, entries };
+  return {
+    text: `${length === undefined ? kind : `Array(${String(length)})`}{ ${texts.join(", ")} }`,
+    entries,
+    length,
+  };
 }
 
 /** The value that one instance started with, which lacks the initial entries of other partitions, and its value now. */
@@ -128,12 +129,14 @@ function merge(all: readonly Share[]): Tree {
     );
     if (merged !== undefined) entries.set(key, merged);
   }
-  return branchOf("", entries);
+  // The partitions of an array extend it independently.
+  const lengths = shares.flatMap(({ now }) => now?.length ?? []);
+  return branchOf("", entries, lengths.length === 0 ? undefined : Math.max(...lengths));
 }
 
 /** Describes the first entry in which two values differ. */
 function findDifference(name: string, rewritten: Tree, original: Tree): string | undefined {
-  if (rewritten?.entries === undefined || original?.entries === undefined)
+  if (rewritten?.entries === undefined || original?.entries === undefined || rewritten.length !== original.length)
     return rewritten?.text === original?.text
       ? undefined
       : `${rewritten?.text ?? "nothing"} as ${name}, and ${original?.text ?? "nothing"} in the original`;

@@ -8,7 +8,7 @@ import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
-import { Heap, type HeapObject } from "./domain/heap.ts";
+import { Heap, reachable, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import { type Binding, type Data, type Value } from "./domain/values.ts";
@@ -359,7 +359,11 @@ function createWorld(
         ? value.objects[0]?.properties.get("prototype")
         : undefined;
     },
-    trustedResult: (site) => typeOf(heap, declarations, declarations.trustedResult(site), "result", site),
+    trustedResult: (site) => {
+      const type = typeOf(heap, declarations, declarations.trustedResult(site), "result", site);
+      for (const object of reachable(type.objects)) heap.flag(object, "borrowed");
+      return type;
+    },
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(

@@ -9,7 +9,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
-import { FORMAT } from "../frontend/regions/types.ts";
+import { FORMAT, isScalar } from "../frontend/regions/types.ts";
 import { isAssigned } from "../frontend/syntax/references.ts";
 import type { EmittedError } from "./checkEmitted.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
@@ -40,7 +40,7 @@ export function restoreNarrowing(
       const map = files.find((one) => one.path === `${path}.map`);
       const own = errors.filter(({ emitted }) => emitted.file === path);
       if (file === undefined || own.length === 0) return [];
-      const places = own.flatMap(({ emitted, original }) => (original ? [emitted.start] : []));
+      const places = own.map(({ emitted }) => emitted.start);
       const insertions = (
         map === undefined
           ? narrowKeyArguments(program, file, own)
@@ -100,29 +100,50 @@ function findInsertions(
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
     if (errors.includes(node.getStart())) {
-      if (ts.isShorthandPropertyAssignment(node) && expectsCopiedType(node.name, checker))
-        return [insert(file, node.end, `: ${node.name.text} as never`)];
-      if (ts.isPropertyAssignment(node) && expectsCopiedType(node.initializer, checker))
+      if (ts.isShorthandPropertyAssignment(node) && isMistyped(node.name, checker))
+        return [insert(file, node.end, `: ${node.name.text}! as never`)];
+      if (ts.isPropertyAssignment(node) && isMistyped(node.initializer, checker))
         return [insert(file, node.initializer.getStart(), "("), insert(file, node.end, ") as never")];
     }
     const inner: Insertion[] = [];
     node.forEachChild((child) => void inner.push(...visit(child)));
     const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
     if (original === undefined) return inner;
-    const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
-    // An object type may also be wider because the forward omits columns, which needs no assertion.
-    const symbol = checker.getSymbolAtLocation(original);
-    const wasNarrowed = symbol !== undefined && !checker.isTypeAssignableTo(checker.getTypeOfSymbol(symbol), before);
-    const isWide = wasNarrowed || now.isUnion() || (now.flags & ts.TypeFlags.Unknown) !== 0;
-    if (!isWide || checker.isTypeAssignableTo(now, before) || !checker.isTypeAssignableTo(before, now)) return [];
-    const isPresent = checker.isTypeAssignableTo(now.getNonNullableType(), before);
-    const type = isInScope(before, node, checker) ? checker.typeToString(before, node, FORMAT) : "any";
-    const [opening, closing] = isPresent ? ["", "!"] : ["(", ` as ${type})`];
+    const assertion = assertionFor(node, original, checker);
+    if (assertion === undefined) return [];
+    const [opening, closing] = assertion === "!" ? ["", "!"] : ["(", ` ${assertion})`];
     if (ts.isShorthandPropertyAssignment(node.parent))
       return [insert(file, node.end, `: ${opening}${node.getText()}${closing}`)];
     return [insert(file, node.getStart(), opening), insert(file, node.end, closing)];
   };
   return visit(file);
+}
+
+/** Returns the assertion that gives a reference the type of its original, unless it needs none. */
+function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker): string | undefined {
+  const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
+  const as = (type: ts.Type): string =>
+    `as ${isInScope(type, node, checker) ? checker.typeToString(type, node, FORMAT) : "any"}`;
+  if (ts.isAsExpression(node.parent) && !ts.isAsExpression(original.parent)) return undefined;
+  const symbol = checker.getSymbolAtLocation(original);
+  if (checker.isTypeAssignableTo(now, before)) {
+    // The literals of a constant without an annotation widen where it is used, but those of a parameter do not.
+    const widened = checker.getBaseTypeOfLiteralType(before);
+    const expected = ts.isExpression(original) ? checker.getContextualType(original) : undefined;
+    const declared = symbol?.valueDeclaration;
+    const isInferred = declared !== undefined && ts.isVariableDeclaration(declared) && declared.type === undefined;
+    const widens =
+      expected === undefined ? ts.isArrayLiteralExpression(node.parent) : checker.isTypeAssignableTo(widened, expected);
+    return widens && isInferred && isScalar(before) && !checker.isTypeAssignableTo(widened, now)
+      ? as(widened)
+      : undefined;
+  }
+  // An object type may also be wider because the forward omits columns, which needs no assertion.
+  const wasNarrowed = symbol !== undefined && !checker.isTypeAssignableTo(checker.getTypeOfSymbol(symbol), before);
+  if (!wasNarrowed && !now.isUnion() && (now.flags & ts.TypeFlags.Unknown) === 0) return undefined;
+  // The forward declares the type of the first use, and another use may be narrowed differently.
+  if (!checker.isTypeAssignableTo(before, now)) return wasNarrowed ? `as unknown ${as(before)}` : undefined;
+  return checker.isTypeAssignableTo(now.getNonNullableType(), before) ? "!" : as(before);
 }
 
 /** A component copies only the private types that its code names, and a guard upstream may have been the only use of one. */
@@ -165,13 +186,15 @@ function isInsideToken(node: ts.Node, at: number): boolean {
 const DIRECTIVE = /^\s*\/[/*]\s*@ts-(?:ignore|expect-error)/;
 const UNUSED_DIRECTIVE = 2578;
 
-/** Each component copies the types that the author does not export, and two copies of a nominal type, such as a brand, are unrelated. */
-function expectsCopiedType(value: ts.Expression, checker: ts.TypeChecker): boolean {
+/**
+ * Tests for a forwarded value that has the receiver's type wherever the receiver uses it. The moved statement may be the one
+ * that narrows the value, or knows that it is assigned. Two copies of an unexported nominal type, such as a brand, are also unrelated.
+ */
+function isMistyped(value: ts.Expression, checker: ts.TypeChecker): boolean {
   const [actual, expected] = [checker.getTypeAtLocation(value), checker.getContextualType(value)];
   return (
     expected !== undefined &&
-    !checker.isTypeAssignableTo(actual, expected) &&
-    checker.typeToString(actual) === checker.typeToString(expected)
+    (checker.isTypeAssignableTo(expected, actual) || checker.typeToString(actual) === checker.typeToString(expected))
   );
 }
 

@@ -279,7 +279,7 @@ export interface Operand {
   readonly form?:
     | { readonly kind: "variable"; readonly name: string }
     /** `this.field.a.b` has the path `["a", "b"]`, also under `++` or `--`. */
-    | { readonly kind: "field"; readonly path: readonly string[] }
+    | { readonly kind: "field"; readonly path: readonly string[]; readonly isPrefixUpdate?: true }
     /** `this.field.has(key)` or `this.field.includes(key)`. */
     | { readonly kind: "membership" };
   /** The property of an object literal that it initialises. */
@@ -303,6 +303,11 @@ export function regionsIn(region: Region, span: Span): readonly Region[] {
 /** Tests whether an operand may be evaluated although the original would not have evaluated it. */
 export function isHarmless({ onlyReads, throws }: Operand): boolean {
   return onlyReads === true && throws === undefined;
+}
+
+/** Tests whether an operand reads or steps a field of `this`. A getter has the same form, but its reads lie elsewhere. */
+export function isFieldAccess({ form, reads, span }: Operand): boolean {
+  return form?.kind === "field" && form.path.length === 0 && reads.every((read) => contains(span, read.span));
 }
 
 /** Returns the facts that hold for a value that may be any of these. */
@@ -388,6 +393,8 @@ export interface HandlerBody {
   };
   /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */
   readonly untracked?: readonly UntrackedWrite[];
+  /** The code behind each comparison of a sort and each template, for diagnostics. @defaultValue none */
+  readonly expressions?: readonly { readonly term: Term; readonly span: Span }[];
   readonly throws: readonly ThrowSite[];
   readonly root: Region;
   /** Members of the class that the handler uses, through helpers too. */

@@ -1,5 +1,5 @@
 /** Builds a fixture with one role, `Server`, from its members and its plan. */
-import { checkFixture, type Fixture } from "./fixtures.ts";
+import { checkFixture, describeDiagnostic, type Fixture } from "./fixtures.ts";
 import { verifyGenerated } from "./generatedClients.ts";
 
 let built = 0;
@@ -28,6 +28,12 @@ export function serverFixture(members: string, components: string, top = ""): Pi
 /** Lists the codes of the fixture's errors. */
 export function codesOf(...args: Parameters<typeof serverFixture>): readonly string[] {
   return checkFixture(serverFixture(...args)).errors.map(({ code }) => code);
+}
+
+/** Lists the fixture's errors in the form `RVN301 at "this.seq++"`. */
+export function refusalsOf(...args: Parameters<typeof serverFixture>): readonly string[] {
+  const { protocol, errors } = checkFixture(serverFixture(...args));
+  return errors.map((error) => describeDiagnostic(protocol, error));
 }
 
 /** Expects the plan to be accepted, and the verifier to find no counterexample. */

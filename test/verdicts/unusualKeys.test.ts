@@ -112,7 +112,7 @@ it.each([
     'import type { Account } from "accounts";',
   );
   const all = {
-    "protocol.ts": files["protocol.ts"],
+    "protocol.ts": files["protocol.ts"] ?? "",
     "node_modules/accounts/index.d.ts": `export interface Account { ${members} }`,
   };
   expect(checkFixture({ files: all }).errors.map(({ code }) => code)).toEqual(codes);
@@ -133,4 +133,39 @@ it("routes by a function whose parameter is a union of literals", async () => {
   const members =
     '@Durable() private table = new Map<string, number>(); @On() put(m: { k: "a" | "b" }): void { this.table.set(m.k, 1); }';
   await expectVerified(members, '{ main: { by: (m: { k: "a" | "b" }) => sum(m.k), into: 3 } }', top);
+});
+
+describe("a pending request whose key is computed in the moved statement", () => {
+  const components = '{ requests: { moves: ["answer", "pending"], into: 2 } }';
+  const members = (statements: string): string => `private n = 0; private pending = new Map<number, string>();
+    private get next(): number { return this.n + 1; }
+    @On() open(m: { v: string }, from: Ref<Client>): void { ${statements} from.got({ text: String(this.n) }); }
+    @On() answer(m: { id: number }, from: Ref<Client>): void {
+      const text = this.pending.get(m.id);
+      if (text === undefined) return;
+      this.pending.delete(m.id);
+      from.got({ text });
+    }`;
+
+  it.each(["++this.n", "this.n++"])("is handed over under `%s`", async (key) => {
+    await expectVerified(members(`this.pending.set(${key}, m.v);`), components);
+  });
+
+  it("does not take the value of a getter for that of the field that it reads", () => {
+    expect(codesOf(members("this.pending.set(this.next, m.v); this.n++;"), components)).toEqual([
+      expect.stringMatching(/^RVN2/),
+    ]);
+  });
+});
+
+it.each([
+  ["", []],
+  ["@Durable()", ["RVN220"]],
+])("decides a volatile tombstone that skips writes to `%s` votes", (decorator, codes) => {
+  const test = `if ((this.forced.has(m.k) || this.votes.reached(m.k, 2)) && !this.done.has(m.k)) { this.done.add(m.k); ${announce("m.k")} }`;
+  const members = `private receipts = 0; ${decorator} private readonly votes = new Tally<string>();
+    private forced = new Set<string>(); private done = new Set<string>();
+    ${sliced("force", "{ k: string }", `this.forced.add(m.k); ${test}`)}
+    @On() vote(m: { k: string; who: string }): void { if (this.done.has(m.k)) return; this.votes.add(m.k, m.who); ${test} }`;
+  expect(codesOf(members, '{ counter: { moves: ["votes", "forced", "done", "vote"] } }')).toEqual(codes);
 });

@@ -1,7 +1,8 @@
 /** Finds the statement that an author must change, when a refusal is about a value or an access that shows up elsewhere. */
+import { sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import type { Cell, Term } from "../../model/term.ts";
+import { sameTerm, termsWithin, type Cell, type Term } from "../../model/term.ts";
 
 /**
  * Finds the last statement that gave an offending value to a local variable on which an effect depends. Returns undefined if the
@@ -29,6 +30,17 @@ export function originOf({ root }: HandlerBody, id: number, offends: (value: Ter
     uses.some(({ name, term }) => name === use.name && term !== undefined && offends(term));
   const statement = earlier.findLast((one) => gives(one) && !findsItOffending(one));
   return statement && pathTo(statement, (one) => contains(statement.span, one.span) && gives(one)).at(-1)?.span;
+}
+
+/** Finds the template or the comparator that a term stands for. */
+export function expressionOf({ expressions = [] }: HandlerBody, term: Term): Span | undefined {
+  return expressions.find((one) => one.term === term || sameTerm(one.term, term))?.span;
+}
+
+/** Finds the comparator of the outermost sort in a collection. */
+export function comparatorOf(body: HandlerBody, collection: Term): Span | undefined {
+  const [comparison] = termsWithin(collection).flatMap((term) => sortOf(term)?.comparison ?? []);
+  return comparison && expressionOf(body, comparison);
 }
 
 /** Finds the handler's own statement that accesses a cell, directly or through helpers. */

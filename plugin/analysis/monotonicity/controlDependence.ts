@@ -1,7 +1,7 @@
 /** The guards of an effect, classified by how they depend on state. */
-import type { Handler } from "../../model/protocol.ts";
-import type { Span } from "../../model/span.ts";
-import { sameTerm, type Cell } from "../../model/term.ts";
+import { findStateField, type Handler } from "../../model/protocol.ts";
+import { contains, type Span } from "../../model/span.ts";
+import { cellsRead, sameTerm, type Cell } from "../../model/term.ts";
 import { cellsTouched, writtenGuards, type ComponentView, mayChange } from "./component.ts";
 import { countOf, increasesByOne, mayMatchInitially, outlivesMark } from "./counting.ts";
 import { termsIn } from "./terms/formula.ts";
@@ -110,10 +110,16 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
 function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
+  // The operands of `&&` share the span of their condition, and only one of them is at fault.
+  const isOperand = item.guards.some((other) => other.span === span && other.formula !== formula);
+  const cells = termsIn(formula).flatMap(cellsRead);
+  const read = item.effect.reads.find(
+    (one) => contains(span, one.span) && cells.some((cell) => isSamePlace(cell, one.cell)),
+  );
   return {
     kind: "not-monotone",
     handler: item.handler.handler.name,
-    span,
+    span: isOperand && read !== undefined ? read.span : span,
     condition: term ?? { kind: "literal", value: true },
     negated,
     other: item.effect.span,
@@ -179,6 +185,9 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
   if (!isWrite(item)) return false;
   const { role } = component;
   const written = item.effect.cell;
+  const isDurable = ({ field }: Cell): boolean => findStateField(role, field)?.durable === true;
+  // A restart would lose the tombstone, and expose the writes that happened to precede it.
+  if (isDurable(written) && !isDurable(cell)) return false;
   const here = locationOf(role, written);
   const isDeletion = item.effect.operation === "delete";
   const positionsIn = (handler: Handler): readonly number[] =>

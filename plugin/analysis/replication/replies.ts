@@ -8,7 +8,7 @@ import type { Span } from "../../model/span.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
+import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 
 export type ReplyProblem =
   /** The reply is neither a list nor a count of entries. */
@@ -50,7 +50,7 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
       ...found.seals.map((seal): readonly SealedColumn[] | Blocked => {
         const { column, sortBlocker } = withCurrentOrder(body, { ...reply, id: Infinity }, seal);
         return column.order === undefined
-          ? { reason: { kind: "reply-order", sortBlocker }, span: placeOf(seal.term) }
+          ? { reason: { kind: "reply-order", sortBlocker }, span: faultyComparator(body, seal) ?? placeOf(seal.term) }
           : [column];
       }),
     ];

@@ -6,8 +6,10 @@ import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
 import type { Access, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
+import { comparatorOf } from "../footprints/origins.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { areDifferentNames, findTotalOrder, sortOrder } from "./totalOrder.ts";
@@ -25,6 +27,11 @@ export interface Seal {
   readonly sortBlocker?: "ties" | "incomparable" | "dropped" | "changed" | "several";
   /** The cells whose values the order compares, apart from the key. @defaultValue none */
   readonly sortedBy?: readonly Cell[];
+}
+
+/** Finds the comparator of a seal, if the author must change it rather than the elements or the order of statements. */
+export function faultyComparator(body: HandlerBody, { term, sortBlocker }: Seal): Span | undefined {
+  return sortBlocker === "ties" || sortBlocker === "incomparable" ? comparatorOf(body, term) : undefined;
 }
 
 /** A column that depends on partitioned state but is not a union over the partitions. */

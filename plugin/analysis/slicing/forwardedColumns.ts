@@ -3,7 +3,7 @@
  * message. A forward can therefore be routed by it, and can wake the messages that are parked under it.
  */
 import type { Forward } from "../../model/component.ts";
-import type { ValueFacts } from "../../model/effect.ts";
+import { isFieldAccess, type Operand, type ValueFacts } from "../../model/effect.ts";
 import type { Column, Handler } from "../../model/protocol.ts";
 import { memoise, termsWithin, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
@@ -21,13 +21,7 @@ export interface ForwardedColumn {
 }
 
 export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): readonly ForwardedColumn[] {
-  const fields = hoisted.flatMap(({ name, operand: { form, reads, effects, value, type } }) => {
-    const [read, second] = reads;
-    const isField = form?.kind === "field" && form.path.length === 0 && effects === undefined;
-    if (!isField || read === undefined || second !== undefined) return [];
-    const term = termsIn(handler).find((one) => one.kind === "read" && one.cell === read.cell);
-    return [{ name, term, value, type }];
-  });
+  const fields = hoisted.map(({ name, operand }) => ({ ...operand, name, term: termOfField(handler, operand) }));
   const computed = [...live, ...fields].filter(({ term, value }) => isComputed(term, value));
   if (computed.length === 0) return [];
   // A payload with an index signature has properties that are not declared as columns.
@@ -51,6 +45,23 @@ export function withForwardedColumns(handler: Handler, carried: Carried): Handle
   if (added.length === 0) return handler;
   const payload = handler.payload ?? { name: "m", type: "unknown", span: handler.nameSpan, columns: [] };
   return { ...handler, payload: { ...payload, columns: [...payload.columns, ...added] } };
+}
+
+/** Returns the value of `this.n`, `this.n++` or `++this.n`, and undefined for any other operand. */
+function termOfField(handler: Handler, operand: Operand): Term | undefined {
+  const {
+    form,
+    effects = [],
+    reads: [read, second],
+  } = operand;
+  if (!isFieldAccess(operand) || read === undefined || second !== undefined) return undefined;
+  const old = termsIn(handler).find((one) => one.kind === "read" && one.cell === read.cell);
+  if (effects.length === 0) return old;
+  const write = handler.body?.effects.find(({ id }) => id === effects[0]);
+  const stored = effects.length === 1 && write?.kind === "write" && write.operation === "set" ? write.value : undefined;
+  // A step first converts a value of another type to a number, and its term then shows that conversion.
+  if (stored?.kind !== "pure" || stored.args[0] !== old) return undefined;
+  return form?.kind === "field" && form.isPrefixUpdate === true ? stored : old;
 }
 
 function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean {

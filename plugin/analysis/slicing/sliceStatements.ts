@@ -1,6 +1,6 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { isHarmless, joinValues, timerCell } from "../../model/effect.ts";
+import { isFieldAccess, isHarmless, joinValues, timerCell } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
@@ -156,14 +156,9 @@ function operandBlocker(
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per iteration" && !isHarmless(operand);
-  // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this` cannot,
-  // unless it is a getter, whose reads lie elsewhere.
+  // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this` cannot.
   const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);
-  const isField =
-    operand.form?.kind === "field" &&
-    operand.form.path.length === 0 &&
-    operand.reads.every(({ span }) => contains(operand.span, span));
-  const isGuarded = !isField && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
+  const isGuarded = !isFieldAccess(operand) && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
   if (evaluated === "sometimes" || isEarly || isGuarded || operand.conditional)
     return { kind: "conditional", operand, region };
   return operand.value.unserializable === undefined && operand.value.node === undefined

@@ -96,8 +96,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "tuple":
     case "set":
     case "map":
-    case "object":
-      return pointerTo(
+    case "object": {
+      const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (origin === "message" && schema.kind !== "typedArray") object.flags.add("frozen");
           if (prototype !== undefined) object.prototype = prototype;
@@ -125,9 +125,21 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           }
         }),
       );
+      const members = declaration.isUnvalidated === true && schema.kind === "object" ? otherKindsOf(schema) : [];
+      return union(own, declaredType({ kind: "union", members }, declaration));
+    }
     default:
       return primitive(bitsOfSchema(schema));
   }
+}
+
+/** Lists the values besides records that a type such as `{}`, `ArrayLike<T>` or `Record<string, any>` admits. */
+function otherKindsOf({ properties, index }: Extract<Schema, { readonly kind: "object" }>): readonly Schema[] {
+  if (properties.some(({ name }) => name !== "length")) return [];
+  if (properties.length === 0 && index === undefined) return [{ kind: "unknown" }];
+  const list = { kind: "array", element: index?.value ?? { kind: "unknown" } } as const;
+  if (index?.key.kind === "string") return index.value.kind === "unknown" ? [list] : [];
+  return properties.length === 0 ? [list] : [list, { kind: "string" }];
 }
 
 /**

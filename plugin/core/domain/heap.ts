@@ -76,6 +76,8 @@ export type Flag =
   | "untyped"
   /** It is an array of that sort, and its elements include properties with other names than indices. */
   | "named"
+  /** An unanalysed `pure` function has returned it. It may be a constant, an argument, or another part of the result. */
+  | "borrowed"
   /** It is the cell of a stored function, and some caller uses the result. */
   | "used"
   /** It is a set that the factory of a `GrowMap` creates with members. */
@@ -298,7 +300,14 @@ export class Heap {
 
   /** Returns the values that an own property may have. */
   lookup(object: HeapObject, name: Name): Type {
-    const extra = object.flags.has("open") ? this.anyData("undeclared", "message") : NOTHING;
+    // The type of a list does not describe its named properties, such as the `groups` of a match.
+    const isUndescribed =
+      object.kind === "array" &&
+      object.flags.has("borrowed") &&
+      name !== undefined &&
+      !INDEX.test(name) &&
+      !hasMember(Array.prototype, name);
+    const extra = object.flags.has("open") || isUndescribed ? this.anyData("undeclared", "message") : NOTHING;
     if (name === undefined)
       return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
     const isIndex =

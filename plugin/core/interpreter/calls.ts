@@ -2,11 +2,13 @@
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
+import { usesReceiver } from "../ir/uses.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
+import { closuresOf } from "../memory/publish.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { callLibrary } from "../operations/libraryCalls.ts";
@@ -82,6 +84,9 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
       case "library":
         return callRow(run, inline, callee.name, callee.row, self, args);
       case "trusted":
+        // A term of the arguments describes neither a promise nor a function of the receiver.
+        if (closuresOf(run, callee.inner).some(({ code }) => code().isAsync === true || usesReceiver(code())))
+          return call(run, inline, callee.inner, self, args);
         return callTrusted(
           run,
           () => call(run, inline, callee.inner, run.undefined, args),
@@ -135,12 +140,22 @@ function isCollectionMethod({ callee }: HeapObject): boolean {
   );
 }
 
+/** Only the models that visit the elements by index also describe a typed array. */
+function requiresArray({ callee }: HeapObject): boolean {
+  if (callee?.kind !== "library" || callee.row.class !== "model" || !callee.name.startsWith("Array.prototype."))
+    return false;
+  const { callback } = callee.row;
+  return callee.name !== "Array.prototype.slice" && (callback === undefined || callback.isOptional === true);
+}
+
 const models = new Map<string, Closure>();
 
 function callRow(run: Activation, inline: Inline, name: string, row: Row, receiver: Value, args: Given): Value {
   if (row.class === "memory" && row.primitive === "call") {
     if (objectsOf(run, receiver).some(isCollectionMethod) && bitsOf(argumentAt(run, args, 0)) & PRIMITIVE)
       return unanalysed(run, "a method of a collection that is applied to a primitive", allArguments(args));
+    if (objectsOf(run, receiver).some(requiresArray) && bitsOf(argumentAt(run, args, 0)) !== ARRAY)
+      return unanalysed(run, "an array method on a value that is not an array", allArguments(args));
     const rest = "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1);
     const result = call(run, inline, receiver, argumentAt(run, args, 0), rest);
     // The term of a method names only the member, so it denotes the receiver's own method.

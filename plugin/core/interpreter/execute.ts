@@ -271,12 +271,15 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       return unary(run, instruction.operator, value(instruction.operand));
     case "binary":
       return binary(run, instruction.operator, value(instruction.left), value(instruction.right));
-    case "template":
-      return template(
+    case "template": {
+      const text = template(
         run,
         instruction.texts,
         instruction.holes.map((hole) => peek(run, value(hole))),
       );
+      if (text.kind === "data" && !run.expressions.has(text.term)) run.expressions.set(text.term, run.span);
+      return text;
+    }
     case "declare":
       frame.bindings.set(instruction.slot, run.binding());
       return;

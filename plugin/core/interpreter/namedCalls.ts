@@ -6,12 +6,12 @@ import { prototypesOf } from "../domain/classes.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
-import { BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
+import { BIGINT, BOOLEAN, NOTHING, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
-import { closuresOf, share, summarise } from "../memory/publish.ts";
+import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
@@ -179,7 +179,7 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 export function callTrusted(
   run: Activation,
   callInner: () => Value,
-  { inner, injective, result: declared }: Extract<Callee, { kind: "trusted" }>,
+  { injective, result: declared }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
 ): Value {
@@ -188,7 +188,6 @@ export function callTrusted(
     allArguments(args).map((arg) =>
       "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
     );
-  if (closuresOf(run, inner).some(({ code }) => code().isAsync === true)) return callInner();
   [run.speculates, run.traces] = [true, false];
   const result = callInner();
   [run.speculates, run.traces] = [speculates, traces];
@@ -231,9 +230,13 @@ export function callTrusted(
   );
 }
 
+function isTypedArray({ kind, elements }: HeapObject): boolean {
+  return kind === "bytes" || (kind === "instance" && elements !== NOTHING);
+}
+
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */
 function withAliases(run: Activation, result: Type, args: readonly Value[]): Type {
-  const own = [...reachable(result.objects)].filter(({ origin }) => origin === "restored");
+  const own = [...reachable(result.objects)].filter(({ flags }) => flags.has("borrowed"));
   const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
   const parts = [...reachable(given.flatMap(({ objects }) => objects))];
   const aliasesOf = ({ objects }: Type): Type => ({
@@ -243,6 +246,13 @@ function withAliases(run: Activation, result: Type, args: readonly Value[]): Typ
   for (const object of own) {
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
+    run.heap.addKeys(object, aliasesOf(object.keys));
+    // A typed array may be a view of the bytes of another kind.
+    if (
+      isTypedArray(object) &&
+      parts.some((part) => isTypedArray(part) && part.kind !== object.kind && isWritten(part))
+    )
+      run.heap.markWritten(object, undefined);
   }
   share(run, aliasesOf({ bits: 0, objects: own }));
   return union(result, aliasesOf(result));

@@ -101,6 +101,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     effects,
     ...(inert.length > 0 && { inert }),
     ...(inputs.length > 0 && { inputs }),
+    ...(run.expressions.size > 0 && { expressions: [...run.expressions].map(([term, span]) => ({ term, span })) }),
     reads: [...accesses.values()],
     throws: [...traced.values()].flat().flatMap((event) => (event.kind === "throw" ? [event.site] : [])),
     opaque: constructsOf(events, "opaque"),

@@ -36,3 +36,8 @@ export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
     return !("slot" in one) || one.slot !== slot || (one.op === "get" && !used.has(one.to));
   });
 }
+
+/** Tests whether a function, or an arrow function inside it, uses its own `this`. */
+export function usesReceiver({ self, region }: Code): boolean {
+  return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));
+}

@@ -229,8 +229,8 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
   return [
     ...rows("", name, { class: "namespace" }),
     ...rows("new ", name, pure(made, takes(anything, either(absent, smallLength, list, self)))),
-    ...rows(`${name}.`, "from", pure(made, takes(anything, either(list, self), absent))),
-    ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)))),
+    ...rows(`${name}.`, "from", pure(made, takes(anything, either(list, self), absent), { constructs: true })),
+    ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)), { constructs: true })),
     ...rows(prototype, type === "bytes" ? "byteLength" : "length byteLength", getter("number")),
     ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric))),
     ...rows(prototype, "slice toReversed", pure(made, takes(is(type), numeric, numeric))),

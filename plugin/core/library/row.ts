@@ -92,6 +92,8 @@ export interface PureRow {
    * `stateful` member or a store can reach the same expression.
    */
   readonly rewinds?: true;
+  /** The static function creates an instance of its receiver. */
+  readonly constructs?: true;
   /**
    * The member also changes its receiver, which must be an instance that this code has created. An object that it returns is
    * a part of the receiver.

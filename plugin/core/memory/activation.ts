@@ -292,6 +292,8 @@ export class Activation {
   isUnguarded = false;
   /** The primitives that each column of the message may be, before a guard narrows them. */
   readonly columns = new Map<Term, number>();
+  /** See `HandlerBody.expressions`. */
+  readonly expressions = new Map<Term, Span>();
   #probes = false;
   /** The outcome of an `@Ask` handler. */
   reply: Omit<Reply, "reads"> | undefined;

@@ -386,10 +386,14 @@ function findFacts(run: Activation, value: Value): ValueFacts {
     [...locals, ...objects].some(isClassObserved) ||
     [...objects].some(({ helper }) => helper !== undefined) ||
     [...locals].some(
-      ({ kind, prototype, site }) => (kind === "record" && prototype === undefined) || site.flags.has("exotic"),
+      ({ kind, prototype, site, log }) =>
+        (kind === "record" && prototype === undefined) ||
+        site.flags.has("exotic") ||
+        log.some((entry) => entry.kind === "put" && entry.hidden === true),
     ) ||
     [...objects].some(
-      ({ kind, prototype, flags }) => (kind === "record" && prototype === undefined) || flags.has("exotic"),
+      ({ kind, prototype, flags }) =>
+        (kind === "record" && prototype === undefined) || flags.has("exotic") || flags.has("hidden"),
     );
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
   const helpers = placed.some(({ place }) => place?.path.length === 0)

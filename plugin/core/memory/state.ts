@@ -281,6 +281,8 @@ export function update(run: Activation, container: Data, { key, name, operation,
   if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp("a change to a received message");
+  if (objects.some(({ flags }) => flags.has("borrowed")))
+    run.giveUp("a change to the result of a `pure` function, which may be shared; instead, change a copy");
   noteFrozenWrite(run, container);
   for (const object of objects) {
     const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");

@@ -244,6 +244,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       inputs = [...inputs, peek(run, result)];
     });
   });
+  if (by !== undefined) run.expressions.set(by, run.siteOf(compare));
   const acts = run
     .since(mark)
     .some(

@@ -260,7 +260,7 @@ function freeze(run: Activation, value: Value): Value {
     else run.record({ kind: "progress", born: 0, objects: leaf.objects });
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
-      if (object.kind === "record" || object.kind === "array") run.heap.flag(object, "frozen");
+      if (["record", "array", "regexp"].includes(object.kind)) run.heap.flag(object, "frozen");
       else if (!["map", "set", "function"].includes(object.kind)) run.mayThrow("freezing throws for some objects");
     }
   }

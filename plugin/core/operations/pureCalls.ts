@@ -93,6 +93,11 @@ export function callPure(
   if (isZoned && (run.phase !== "handler" || run.speculates))
     return unanalysed(run, `${ZONED}; instead, write it with the suffix \`Z\`, or as a number`, operands);
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
+  if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))
+    run.mayThrowAnyway("a frozen regular expression may throw when it is used");
+  const isOwner = ({ callee }: HeapObject): boolean => callee?.kind === "library" && name.startsWith(`${callee.name}.`);
+  if (row.constructs === true && (bitsOf(receiver) !== types.FUNCTION || !objectsOf(run, receiver).every(isOwner)))
+    return unanalysed(run, `\`${short}\` on another receiver than its class`, [receiver, ...operands]);
   const comparesObjects = row.compares === true && objects.length > 1;
   if (comparesObjects)
     noteComparison(

@@ -199,7 +199,8 @@ function formOf(node: ts.Expression): Pick<Operand, "form"> {
   const isUpdate = (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) && isIncrement(node);
   const [field, ...path] = pathFromThis(isUpdate ? node.operand : ts.isCallExpression(node) ? node.expression : node);
   if (field === undefined) return {};
-  if (!ts.isCallExpression(node)) return { form: { kind: "field", path } };
+  if (!ts.isCallExpression(node))
+    return { form: { kind: "field", path, ...(ts.isPrefixUnaryExpression(node) && { isPrefixUpdate: true }) } };
   const isTest = path.length === 1 && (path[0] === "has" || path[0] === "includes");
   return isTest && !node.arguments.some(ts.isCallExpression) ? { form: { kind: "membership" } } : {};
 }

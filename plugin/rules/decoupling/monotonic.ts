@@ -76,7 +76,8 @@
  * effect without it.
  *
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
- * stable. A crash of either component discards the volatile state of both.
+ * stable. A crash of either component discards the volatile state of both. A volatile tombstone therefore hides no write to
+ * durable state, whose content after a restart would show when a forward had arrived.
  */
 import { withUndeclaredProperties } from "../../analysis/dependencies/undeclaredProperties.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";

@@ -93,3 +93,40 @@ it.each([
   const body = `const n = this.counts.size; this.counts.set(m.user, n); ${statements}`;
   expect(check(top, body, '{ other: { moves: ["go -> Log.note"] } }').errors).toEqual([]);
 });
+
+describe("a branch that V8 takes", () => {
+  it.each([
+    ["const f = pure((s: string) => /(?<id>.)/.exec(unescape(s)));", "", "f(m.user)?.groups !== undefined"],
+    ["const f = pure((s: string): ArrayLike<string> => [escape(s)]);", "", "Array.isArray(f(m.user))"],
+    ["const f = pure((s: string): {} => escape(s));", "", 'typeof f(m.user) === "string"'],
+    [
+      "const D = { seen: [] as string[] }; const f = pure((s: string) => ({ ...D, name: escape(s) }));",
+      "f(m.user).seen.push(m.user);",
+      "D.seen[0]",
+    ],
+    [
+      "const f = pure((s: string) => { const o = { s: escape(s), n: 0 }; return { a: o, b: o }; });",
+      "const r = f(m.user); const was = r.b.n === 0; r.a.n = 1;",
+      "was && !(r.b.n === 0)",
+    ],
+    [
+      "const over = pure(function (this: { max: number }, n: number) { return n > this.max; }); const L = { max: 0, over }, H = { max: 5, over };",
+      "",
+      "L.over(m.user.length) && !H.over(m.user.length)",
+    ],
+    ["", "", 'typeof Array.prototype.concat.call(m.bytes)[0] === "object"'],
+  ])("is not dead after `%s %s`: %s", (top, statements, condition) => {
+    expect(isPartitioned(top, `${statements} const key = ${condition} ? m.other : m.user;`)).toBe(false);
+  });
+});
+
+it.each([
+  ["class A { #brand = true; static is(a: object) { return #brand in a; } }", "const a = new A();", "A.is(a)"],
+  ["const SPACE = Object.freeze(/ /g);", "", 'm.user.replace(SPACE, "-")'],
+  ["const of = Uint8Array.of;", "", "of(1).length"],
+])("does not evaluate downstream what a copy or an exception would change: `%s`", (top, statements, value) => {
+  const body = `${statements} this.counts.set(m.user, 1); this.log.note({ text: String(${value}) });`;
+  const { files, errors } = check(top, body, '{ other: { moves: ["go -> Log.note"] } }');
+  expect(errors.filter(({ code }) => !code.startsWith("RVN2"))).toEqual([]);
+  expect(files.find(({ path }) => path.endsWith("other.ts"))?.text ?? "").not.toContain(value);
+});

@@ -1,10 +1,12 @@
 /** Refusals for keys that are functions of columns and do not determine the routing key. */
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { expressionOf } from "../../../analysis/footprints/origins.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { list } from "../../../analysis/quote.ts";
 import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
+import { contains } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
 import { isQuotable, quoteKey, type Refusal } from "./refusal.ts";
@@ -12,14 +14,23 @@ import { AMBIGUITIES } from "../../wording.ts";
 
 type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
 
-export function explainComposite({ access, key, route, reason }: Blocker<"composite">): Refusal {
+export function explainComposite(
+  { role }: PartitioningStep,
+  { access, key, route, reason }: Blocker<"composite">,
+): Refusal {
   const { field } = access.cell;
   const { collision, help } = AMBIGUITIES[reason];
+  const body = findHandler(role, access.handler)?.body;
+  const built = body && expressionOf(body, key);
   return {
     code: "RVN321",
     summary: `keys of \`${field}\` are ambiguous`,
     route,
-    span: access.span,
+    span: built ?? access.span,
+    ...(built &&
+      !contains(access.span, built) && {
+        related: [{ message: `\`${access.handler}\` uses the key here`, span: access.span }],
+      }),
     label: `${quoteKey(route)} cannot be recovered from ${isQuotable(key) ? `the key ${quoteKey(key)}` : "this key"}`,
     scenario: [
       `${collision}.`,

@@ -95,7 +95,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "unknown":
       return explainComputed(step, blocker);
     case "composite":
-      return explainComposite(blocker);
+      return explainComposite(step, blocker);
     case "other-function":
       return explainOtherFunction(blocker);
     case "two-forms":

@@ -1,7 +1,7 @@
 /** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
-import type { Seal } from "../../../analysis/replication/seals.ts";
+import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { printTerm } from "../../../model/term.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
@@ -383,7 +383,9 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
   const source = seen?.field === undefined ? column : `\`${seen.field}\`, which inherits it from ${column}`;
   const { effect } = send;
   const body = findHandler(step.role, send.handler)?.body;
-  const built = body && originOf(body, effect.id, (term) => printTerm(term) === printTerm(seal.term));
+  const built =
+    body &&
+    (faultyComparator(body, seal) ?? originOf(body, effect.id, (term) => printTerm(term) === printTerm(seal.term)));
   const sortBlocker = seal.sortBlocker && describeSortBlocker(seal.sortBlocker, column);
   const observer =
     seen === undefined

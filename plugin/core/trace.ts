@@ -34,6 +34,8 @@ export interface Trace {
 
 export interface TracedVariable {
   readonly term: Term;
+  /** See `LocalUse.asKey`. */
+  readonly asKey?: Term;
   readonly value: ValueFacts;
   readonly isSender: boolean;
   /** The properties that may have a getter, or undefined if any may. */

@@ -10,10 +10,11 @@ import { ts } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
 import { FORMAT, isScalar } from "../frontend/regions/types.ts";
-import { isAssigned } from "../frontend/syntax/references.ts";
+import { isAssigned, isWrapper } from "../frontend/syntax/references.ts";
 import type { EmittedError } from "./checkEmitted.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { largestNodes } from "./text/ranges.ts";
+import { parseType, rewriteType } from "./text/typeSyntax.ts";
 
 /** Text to insert. `line` and `character` count from 0. */
 interface Insertion extends ts.LineAndCharacter {
@@ -49,15 +50,31 @@ export function restoreNarrowing(
               ...findInsertions(program, file, new TraceMap(map.text), places),
             ]
       ).toSorted((a, b) => b.at - a.at);
-      if (insertions.length === 0) return [];
+      const restored = insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text);
+      // Inserted text could join a neighbouring token or statement, and the errors must then stand.
+      if (insertions.length === 0 || behaviourOf(restored) !== behaviourOf(text)) return [];
       return [
-        { path, text: insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text) },
+        { path, text: restored },
         ...(map === undefined ? [] : [{ path: map.path, text: shiftMap(map.text, insertions) }]),
       ];
     }),
   );
   if (changed.length === 0) return undefined;
   return files.map((file) => ({ ...file, ...changed.find(({ path }) => path === file.path) }));
+}
+
+/** Describes the syntax tree of a file without its assertions, parentheses and comments. */
+function behaviourOf(text: string): string {
+  const describe = (node: ts.Node): unknown => {
+    if (isWrapper(node)) return describe(node.expression);
+    if (ts.isShorthandPropertyAssignment(node))
+      return describe(ts.factory.createPropertyAssignment(node.name, node.name));
+    const { text: own, operator } = node as { readonly text?: string; readonly operator?: ts.SyntaxKind };
+    const parts: unknown[] = [node.kind, own, operator, ts.isOptionalChain(node)];
+    node.forEachChild((child) => void parts.push(describe(child)));
+    return parts;
+  };
+  return JSON.stringify(ts.createSourceFile("restored.ts", text, ts.ScriptTarget.Latest).statements.map(describe));
 }
 
 /**
@@ -111,21 +128,40 @@ function findInsertions(
     if (original === undefined) return inner;
     const assertion = assertionFor(node, original, checker);
     if (assertion === undefined) return [];
-    const [opening, closing] = assertion === "!" ? ["", "!"] : ["(", ` ${assertion})`];
+    const [opening, closing] =
+      assertion === "!" ? ["", file.text[node.end] === "=" ? "! " : "!"] : ["(", ` ${assertion})`];
     if (ts.isShorthandPropertyAssignment(node.parent))
       return [insert(file, node.end, `: ${opening}${node.getText()}${closing}`)];
-    return [insert(file, node.getStart(), opening), insert(file, node.end, closing)];
+    if (opening === "") return [insert(file, node.end, closing)];
+    // Parentheses would end an optional chain, so the object before its first `?.` gives up its type instead.
+    const root = ts.isOptionalChain(node) && ts.isOptionalChain(node.parent) ? rootOfChain(node) : undefined;
+    const start = insert(file, node.getStart(), followsOpenStatement(node) ? ";(" : opening);
+    return [start, root === undefined ? insert(file, node.end, closing) : insert(file, root.end, " as any)")];
   };
   return visit(file);
+}
+
+function rootOfChain(node: ts.Node): ts.Node {
+  return ts.isOptionalChain(node) ? rootOfChain(node.expression) : node;
+}
+
+/** Tests whether an expression begins a statement whose predecessor has no semicolon, and would take `(` for a call. */
+function followsOpenStatement(node: ts.Node): boolean {
+  const statement = ts.findAncestor(node, ts.isExpressionStatement);
+  const isListed = statement?.pos === node.pos && "statements" in statement.parent;
+  return isListed && !";{:".includes(node.getSourceFile().text.charAt(node.pos - 1));
 }
 
 /** Returns the assertion that gives a reference the type of its original, unless it needs none. */
 function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker): string | undefined {
   const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
-  const as = (type: ts.Type): string =>
-    `as ${isInScope(type, node, checker) ? checker.typeToString(type, node, FORMAT) : "any"}`;
+  const as = (type: ts.Type): string => `as ${printInScope(type, node, checker)}`;
   if (ts.isAsExpression(node.parent) && !ts.isAsExpression(original.parent)) return undefined;
-  const symbol = checker.getSymbolAtLocation(original);
+  const symbol = checker.getSymbolAtLocation(
+    ts.isElementAccessExpression(original) && ts.isLiteralExpression(original.argumentExpression)
+      ? original.argumentExpression
+      : original,
+  );
   if (checker.isTypeAssignableTo(now, before)) {
     // The literals of a constant without an annotation widen where it is used, but those of a parameter do not.
     const widened = checker.getBaseTypeOfLiteralType(before);
@@ -146,16 +182,24 @@ function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker)
   return checker.isTypeAssignableTo(now.getNonNullableType(), before) ? "!" : as(before);
 }
 
-/** A component copies only the private types that its code names, and a guard upstream may have been the only use of one. */
-function isInScope(type: ts.Type, node: ts.Node, checker: ts.TypeChecker): boolean {
-  const symbol = type.aliasSymbol ?? type.getSymbol();
-  const isPrivate = (declaration: ts.Declaration): boolean =>
-    ts.getNameOfDeclaration(declaration) !== undefined &&
-    (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Export) === 0;
-  return (
-    symbol?.declarations?.some(isPrivate) !== true ||
-    checker.resolveName(symbol.name, node, ts.SymbolFlags.Type, false) !== undefined
-  );
+/**
+ * Prints a type with the names that are in scope at a node. A component copies only the private types that its code names, and a
+ * guard upstream may have been the only use of one. An alias is then expanded, and any other such type becomes `any`.
+ */
+function printInScope(type: ts.Type, node: ts.Node, checker: ts.TypeChecker): string {
+  const isMissing = (part: ts.Node): boolean =>
+    ts.isTypeReferenceNode(part) &&
+    checker.resolveName(
+      part.getFirstToken()?.getText() ?? "",
+      node,
+      ts.SymbolFlags.Type | ts.SymbolFlags.Namespace,
+      false,
+    ) === undefined;
+  const named = checker.typeToString(type, node, FORMAT);
+  const text = isMissing(parseType(named))
+    ? checker.typeToString(type, node, FORMAT | ts.TypeFormatFlags.InTypeAlias)
+    : named;
+  return rewriteType(text, (part) => (isMissing(part) ? "any" : undefined));
 }
 
 /** Lets a directive of the author cover the parts of its line, which hoisting may have put on other lines and in two files. */

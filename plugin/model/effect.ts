@@ -247,6 +247,8 @@ export interface LocalUse {
   /** The type, as text that is valid in the scope of the handler. It is `unknown` in code that no slice can begin with. */
   readonly type: string;
   readonly term: Term | undefined;
+  /** The term by which cells name the value, if it is the property in which an entry holds its key. */
+  readonly asKey?: Term;
   readonly value: ValueFacts;
 }
 

@@ -34,7 +34,7 @@ const REFUSALS: { readonly [number: string]: readonly [code: string, at: string]
   "44": ["RVN225", "c.certificate("],
   "45": ["RVN219", "this.xid = (this.xid + 1) % 4"],
   "46": ["RVN330", "this.term = m.term"],
-  "47": ["RVN335", "const bids ="],
+  "47": ["RVN335", "(a, b) => b.amount - a.amount"],
   "48": ["RVN335", "const winner ="],
   "49": ["RVN332", "total += n"],
   "50": ["RVN206", "JSON.parse(m.json)"],

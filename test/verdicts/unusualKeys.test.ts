@@ -169,3 +169,10 @@ it.each([
     @On() vote(m: { k: string; who: string }): void { if (this.done.has(m.k)) return; this.votes.add(m.k, m.who); ${test} }`;
   expect(codesOf(members, '{ counter: { moves: ["votes", "forced", "done", "vote"] } }')).toEqual(codes);
 });
+
+it("parks a handler that tests for its entry by deleting it", async () => {
+  const members = `private n = 0; private pending = new Set<number>();
+    @On() open(_m: object, from: Ref<Client>): void { const id = this.n++; from.got({ text: String(id) }); this.pending.add(id); }
+    @On() close(m: { id: number }, from: Ref<Client>): void { if (this.pending.delete(m.id)) from.got({ text: "closed" }); }`;
+  await expectVerified(members, '{ requests: { moves: ["close", "pending"] } }');
+});

@@ -110,7 +110,7 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
 function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
-  // The operands of `&&` share the span of their condition, and only one of them is at fault.
+  // The operands of `&&` share the span of their condition, and only one of them is at fault. A comparison has no span of its own.
   const isOperand = item.guards.some((other) => other.span === span && other.formula !== formula);
   const cells = termsIn(formula).flatMap(cellsRead);
   const read = item.effect.reads.find(
@@ -119,7 +119,7 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   return {
     kind: "not-monotone",
     handler: item.handler.handler.name,
-    span: isOperand && read !== undefined ? read.span : span,
+    span: negated && isOperand && read !== undefined ? read.span : span,
     condition: term ?? { kind: "literal", value: true },
     negated,
     other: item.effect.span,

@@ -57,10 +57,15 @@ export function entryLoop(
 ): Term | undefined {
   const termsOf = (isLoop: boolean): readonly Term[] =>
     guard.filter(({ ofLoop, negated }) => (ofLoop === true && !negated) === isLoop).map(({ term }) => term);
-  return entrySource(termsOf(true), [...termsOf(false), ...operands], state);
+  return entrySource(termsOf(true), [...termsOf(false), ...operands], state, true);
 }
 
-function entrySource(sources: readonly Term[], terms: readonly Term[], state: PartitionedState): Term | undefined {
+function entrySource(
+  sources: readonly Term[],
+  terms: readonly Term[],
+  state: PartitionedState,
+  admitsOpaque = false,
+): Term | undefined {
   // A map or set merges equal elements of different partitions, so only a list has one element per iteration.
   const overEntries = sources.filter(
     (one) => isAllEntries(one, state) || (isList(one) && entryItems(one, state) !== undefined),
@@ -72,7 +77,7 @@ function entrySource(sources: readonly Term[], terms: readonly Term[], state: Pa
     .find((one) => sortOf(one) === undefined || !entryItems(one, state)?.every((item) => isSame(item.source, source)));
   if (source === undefined || second !== undefined) return undefined;
   const rest = [...sources.filter((one) => !overEntries.includes(one)), ...terms];
-  return rest.every((term) => isOfOneEntry(term, [source], state)) ? source : undefined;
+  return rest.every((term) => isOfOneEntry(term, [source], state, admitsOpaque)) ? source : undefined;
 }
 
 function isList(term: Term): boolean {
@@ -90,16 +95,24 @@ function isSame(one: Term, other: Term | undefined): boolean {
   return one === other || (other !== undefined && sameTerm(one, other));
 }
 
-/** Tests whether a value depends neither on entries other than the current one, nor on their arrangement. */
-function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedState): boolean {
+/**
+ * Tests whether a value depends neither on entries other than the current one, nor on their arrangement.
+ *
+ * @param admitsOpaque Accepts an opaque function of the entry's cells, such as the rest of a queue. The loop's variable must not be
+ *   among its inputs, because there it may also stand for a whole list of entries.
+ */
+function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedState, admitsOpaque = false): boolean {
+  const isVariable = (one: Term): boolean => sources.some((source) => isElementOf(one, source));
   const inside = (one: Term): readonly Term[] => {
     const loop = loopOf(one);
     if (loop !== undefined) return [loop.of];
-    return sources.some((source) => isElementOf(one, source)) ? [] : subterms(one);
+    return isVariable(one) ? [] : subterms(one);
   };
   return termsWithin(term, inside).every((one) => {
     if (one.kind !== "read" || !state.fields.has(one.cell.field))
-      return one.kind !== "opaque" || isWallClock(one.input);
+      return (
+        one.kind !== "opaque" || isWallClock(one.input) || (admitsOpaque && one.inputs?.some(isVariable) === false)
+      );
     const [key] = one.cell.keys;
     return key !== undefined && sources.some((source) => isOwnKey(key, source, state));
   });

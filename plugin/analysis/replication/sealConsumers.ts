@@ -14,7 +14,7 @@
  * observable: the handler is exact, so no `catch` and no asker receives the exception, and the rollback discards every iteration.
  */
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
-import { exactly, type Exact } from "../../model/exact.ts";
+import { exactly, sequentially, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Access, Condition, Effect, HandlerBody, ThrowSite } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
@@ -73,9 +73,13 @@ export function findOrderDependence(
     // An opaque handler may observe any order.
     const [opaque] = inferFootprint(role, one).opaque;
     if (opaque !== undefined) return { handler: one.name, span: opaque.span, field };
-    const exact = exactly(one);
+    const [exact, order] = [exactly(one), orderOf(role, one, source)];
+    // A request that reads only single entries shows the order of a field neither in its reply nor in an error.
+    const isRequest = source.kind === "field" && "why" in exact && !("why" in sequentially(one));
+    if (isRequest && one.body?.reads.every(({ cell }) => order.isFree({ kind: "read", cell })) === true)
+      return undefined;
     if ("why" in exact) return { handler: one.name, span: exact.span, field, why: exact.why };
-    const span = findOrderUse(protocol, exact, orderOf(role, one, source), inherit);
+    const span = findOrderUse(protocol, exact, order, inherit);
     return span === undefined ? undefined : { handler: one.name, span, field };
   };
   const first = check(handler, { kind: "column", path, isKey, isList });

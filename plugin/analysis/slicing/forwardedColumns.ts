@@ -18,23 +18,35 @@ export interface ForwardedColumn {
   readonly carrier: string;
   /** The value in the original handler. */
   readonly term: Term;
+  /** A computed key that names the same entries as the value. */
+  readonly asKey: Term | undefined;
 }
 
 export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): readonly ForwardedColumn[] {
-  const fields = hoisted.map(({ name, operand }) => ({ ...operand, name, term: termOfField(handler, operand) }));
+  const fields = hoisted.map(({ name, operand }) => ({
+    ...operand,
+    name,
+    asKey: undefined,
+    term: termOfField(handler, operand),
+  }));
   const computed = [...live, ...fields].filter(({ term, value }) => isComputed(term, value));
   if (computed.length === 0) return [];
   // A payload with an index signature has properties that are not declared as columns.
   const paths = termsIn(handler).flatMap((one) => (one.kind === "payload" ? [one] : []));
   const taken = new Set([...(handler.payload?.columns ?? []), ...paths].flatMap(({ path }) => path.slice(0, 1)));
-  return computed.flatMap(({ name: carrier, term, value, type }) => {
+  return computed.flatMap(({ name: carrier, term, asKey, value, type }) => {
     if (term === undefined) return [];
     const name = freshName(carrier, taken);
     taken.add(name);
     const gives = term.kind === "read" ? (term.gives ?? "unknown") : primitiveOfTerm(handler, withNumericReads(term));
     const typed = gives === "unknown" ? { type } : { type: gives, gives };
     return [
-      { column: { path: [name], keyable: true, optional: value.mayBeMissing === true, ...typed }, carrier, term },
+      {
+        column: { path: [name], keyable: true, optional: value.mayBeMissing === true, ...typed },
+        carrier,
+        term,
+        asKey: isComputed(asKey, value) ? asKey : undefined,
+      },
     ];
   });
 }

@@ -188,7 +188,9 @@ function forwardedView(
   // A read is identified by the object identity of its cell, so each cell must have exactly one translation.
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
-  const cell = (one: Cell): Cell => cached(cells, one, () => mapCell(one, term));
+  const carrierOf = (key: Term): Term =>
+    (columns.find((one) => one.term === key) ?? columns.find(({ asKey }) => asKey === key))?.term ?? key;
+  const cell = (one: Cell): Cell => cached(cells, one, () => mapCell(one, (key) => term(carrierOf(key))));
   const term = memoise((one): Term => {
     const carried = columns.find(({ term: value }) =>
       value.kind === "read" && one.kind === "read" ? value.cell === one.cell : value === one,

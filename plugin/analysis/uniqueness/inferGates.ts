@@ -116,12 +116,19 @@ function findGate(
       guard.some(({ term, negated, ofLoop }) => {
         return ofLoop !== true && needsEntry(formulaOf(term, negated, meaning), { field, key });
       });
-    return [{ field, key, ungated: effects.filter((effect) => !isGated(effect)) }];
+    // Deleting an absent entry changes nothing, as in `if (pending.delete(id))`.
+    const deletesIt = (effect: Effect): boolean =>
+      effect.kind === "write" && effect.operation === "delete" && isEntry(effect.cell, { field, key });
+    return [{ field, key, ungated: effects.filter((effect) => !isGated(effect) && !deletesIt(effect)) }];
   });
   const [best] = candidates.toSorted((a, b) => a.ungated.length - b.ungated.length);
   if (best === undefined) return blockerAt("no-table", accesses[0] as StateAccess);
   const { field, key, ungated } = best;
   return ungated[0] === undefined ? { field, key } : { kind: "ungated", field, span: ungated[0].span };
+}
+
+function isEntry({ field, keys: [key, deeper] }: Cell, entry: Parking): boolean {
+  return field === entry.field && key !== undefined && deeper === undefined && sameTerm(key, entry.key);
 }
 
 /** Tests whether a condition is false while an entry is absent. */
@@ -131,8 +138,6 @@ function needsEntry(formula: Formula, entry: Parking): boolean {
     return formula.kind === "and" ? formula.of.some(needs) : formula.of.every(needs);
   }
   const { test } = formula;
-  const isEntry = ({ field, keys: [key, deeper] }: Cell): boolean =>
-    field === entry.field && key !== undefined && deeper === undefined && sameTerm(key, entry.key);
-  if (test.kind === "present") return !test.negated && isEntry(test.cell);
-  return test.kind === "truth" && !test.negated && test.term.kind === "read" && isEntry(test.term.cell);
+  if (test.kind === "present") return !test.negated && isEntry(test.cell, entry);
+  return test.kind === "truth" && !test.negated && test.term.kind === "read" && isEntry(test.term.cell, entry);
 }

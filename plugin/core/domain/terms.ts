@@ -38,6 +38,14 @@ export interface Implication {
   readonly given?: readonly { readonly term: Term; readonly negated: boolean }[];
 }
 
+/**
+ * The number of terms that an activation may still search for the dependences of opaque terms, whose cost grows much faster than
+ * the code. Once it is negative, opaque terms list none, and the activation is only a summary.
+ */
+export interface DependenceBudget {
+  left: number;
+}
+
 interface Facts {
   readonly id: number;
   /** The number of nodes in the term's tree. An opaque term counts as one. */
@@ -76,6 +84,8 @@ export class Terms {
   span: Span;
   /** Returns the operands of the running instruction, unless that only directs the control flow. */
   operands: (() => readonly Term[]) | undefined;
+  /** The budget of the running activation. */
+  budget: DependenceBudget = { left: Infinity };
   readonly #interned = new Map<string, Term>();
   readonly #facts = new Map<Term, Facts>();
   readonly #pending = new Set<Term>();
@@ -84,6 +94,10 @@ export class Terms {
 
   constructor(span: Span) {
     this.span = span;
+  }
+
+  get tracksDependences(): boolean {
+    return this.budget.left >= 0;
   }
 
   literal(value: Constant): Term {
@@ -161,7 +175,9 @@ export class Terms {
    * list is easily too short, on all operands of the running instruction.
    */
   opaque(why: string, inputs: readonly Term[]): Term {
-    const leaves = this.leaves([...inputs, ...(this.operands?.() ?? [])], (term) => !this.#pending.has(term));
+    const leaves = this.tracksDependences
+      ? this.leaves([...inputs, ...(this.operands?.() ?? [])], (term) => !this.#pending.has(term))
+      : [];
     return this.#register({ kind: "opaque", id: this.#facts.size, inputs: leaves, why, span: this.span });
   }
 
@@ -199,6 +215,7 @@ export class Terms {
       if (isInner) for (const inner of subterms(term)) all.add(inner);
       else if (term.kind !== "literal") leaves.push(term);
     }
+    this.budget.left -= all.size;
     return leaves;
   }
 

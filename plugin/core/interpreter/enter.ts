@@ -40,6 +40,8 @@ interface Generic {
   throwsAt: Span | undefined;
   isRunning: boolean;
   recurs: boolean;
+  /** It may have used the result of an execution that had not finished. */
+  isProvisional: boolean;
   hasGrown: boolean;
   isQuiet: boolean;
   mayThrow: boolean;
@@ -53,6 +55,8 @@ interface Generic {
 interface Calls {
   readonly active: { readonly closure: Closure; readonly instruction: object }[];
   readonly counts: Map<object, number>;
+  /** The functions of which one call has taken more than `COSTLY_CALL` steps. */
+  readonly costly: Set<object>;
   readonly generics: Map<Closure, Generic>;
 }
 
@@ -60,6 +64,9 @@ const callsOf = new WeakMap<Activation, Calls>();
 
 /** A function is inlined this often in any case, and without limit as long as the activation is small. */
 const [MAX_INLINED, SMALL_ACTIVATION, MAX_DEPTH] = [16, 5000, 80];
+
+/** An activation that is only a summary inlines a longer function once. */
+const COSTLY_CALL = 1000;
 
 export function enter(
   run: Activation,
@@ -69,9 +76,9 @@ export function enter(
   args: Given,
   target?: Value,
 ): Value {
-  const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), generics: new Map() };
+  const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), costly: new Set(), generics: new Map() };
   callsOf.set(run, calls);
-  const { active, counts, generics } = calls;
+  const { active, counts, costly, generics } = calls;
   const code = closure.code();
   const count = (counts.get(code) ?? 0) + 1;
   counts.set(code, count);
@@ -90,18 +97,24 @@ export function enter(
   const recurs =
     generics.get(closure)?.isRunning === true ||
     active.some((one) => one.closure === closure && (isLarge || one.instruction === run.instruction));
+  const isCostly = !run.terms.tracksDependences && costly.has(code);
   const isCommon =
-    !isModel && !hasCallback && count > MAX_INLINED && run.steps > SMALL_ACTIVATION && capturesOnlyConstants(closure);
+    !isModel &&
+    !hasCallback &&
+    (isCostly || (count > MAX_INLINED && run.steps > SMALL_ACTIVATION)) &&
+    capturesOnlyConstants(closure);
   // A generic execution has a fixed number of arguments, and creates no instance.
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   if (recurs && !isFixed && !isModel)
     return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
   active.push({ closure, instruction: run.instruction });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
+  const { steps } = run;
   const result = isGeneric
     ? callGeneric(run, inline, generics, closure, [receiver, ...args])
     : inline(run, closure, receiver, args, target);
   active.pop();
+  if (run.steps - steps > COSTLY_CALL) costly.add(code);
   return result;
 }
 
@@ -135,6 +148,7 @@ function callGeneric(
         throwsAt: undefined,
         isRunning: false,
         recurs: false,
+        isProvisional: false,
         hasGrown: true,
         isQuiet: true,
         mayThrow: false,
@@ -169,6 +183,8 @@ function callGeneric(
     }
   }
   generic.recurs ||= generic.isRunning;
+  if (generic.isRunning || generic.isProvisional)
+    for (const caller of generics.values()) caller.isProvisional ||= caller.isRunning;
   if (generic.isRunning) run.mayThrow(`${closure.code().name} is recursive and may overflow the stack`);
   else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
   else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
@@ -246,7 +262,8 @@ function execute(
       if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
     }
     // A function in the same cycle of calls has used the smaller result.
-    if (generic.hasGrown) for (const [key, other] of generics) if (!other.isRunning) generics.delete(key);
+    if (generic.hasGrown)
+      for (const [key, other] of generics) if (!other.isRunning && other.isProvisional) generics.delete(key);
   }
   const events = run.since(mark);
   for (const event of events) {

@@ -21,6 +21,7 @@ import { instructionsOf, isAssignable, regionsOf, slotsOf } from "../ir/uses.ts"
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
+import { canonicalKey } from "../memory/keyProperties.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, gettersOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
@@ -190,6 +191,12 @@ function contentOfOperands(run: Activation, frame: Frame, instruction: Instructi
   };
 }
 
+/** Once the exported functions have taken the first number of steps together, each may take only the second. */
+const [MAX_EXPORT_STEPS, CHEAP_EXPORT] = [50_000, 3000];
+
+/** Interrupts the call of an exported function that exceeds those limits. */
+export class CostlyExport extends Error {}
+
 /** Ends an execution that is too long. The code that remains may change anything in the modules. */
 function stop(run: Activation): void {
   const { span, world } = run;
@@ -235,6 +242,8 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = mayChangeVisibly(frame, instruction) ? run.world.clock : 0;
   run.steps += 1;
+  if (run.coverage !== undefined && ++run.coverage.steps > MAX_EXPORT_STEPS && run.steps > CHEAP_EXPORT)
+    throw new CostlyExport();
   if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
@@ -568,6 +577,7 @@ function enterTrace(
 function snapshot(run: Activation, value: Value): Snapshot {
   const facts = factsOf(run, value);
   const term = peek(run, value);
+  const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value).term : term;
   // Code can change whatever it can reach, also through a closure or an iterator.
   const locals = new Set<Local>();
   visitLocals(
@@ -578,6 +588,7 @@ function snapshot(run: Activation, value: Value): Snapshot {
   );
   return {
     term: facts.node === undefined ? term : idOf(run, term),
+    ...(asKey !== term && { asKey }),
     value: facts,
     isSender: value.kind === "data" && value.bits === 0 && value.objects.every(isSender),
     getters: gettersOf(run, value),

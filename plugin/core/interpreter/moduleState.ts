@@ -15,7 +15,7 @@ import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
 import { construct } from "./calls.ts";
-import { inline } from "./execute.ts";
+import { CostlyExport, inline } from "./execute.ts";
 import { distrustUnreached } from "./unreachedCode.ts";
 
 /** Returns the types of the parameters, for a rest parameter that of its elements, or undefined if only the runtime calls the function. */
@@ -35,7 +35,8 @@ export function callExports(
 ): void {
   const decorated = [...world.heap.all()].filter(({ escape: cause }) => cause?.isAfterLoading === true);
   const objects = new Set([...exports.flatMap((slot) => objectsOf(world, slot)), ...decorated]);
-  const coverage: Coverage = { reached: new Set(), calls: [] };
+  const coverage: Coverage = { reached: new Set(), calls: [], steps: 0 };
+  const costly = new Set<HeapObject>();
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
     coverage.calls.length = 0;
     version = world.heap.version;
@@ -67,8 +68,17 @@ export function callExports(
       const parameters = constructs || code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
       if (parameters === undefined) continue;
       const receivers = constructs ? "new" : owners;
-      for (const one of callExport(world, coverage, object, closure, receivers, parameters, isCalledByRoles(code)))
-        objects.add(one);
+      const { length } = coverage.calls;
+      try {
+        if (!costly.has(object))
+          for (const one of callExport(world, coverage, object, closure, receivers, parameters, isCalledByRoles(code)))
+            objects.add(one);
+      } catch (error) {
+        if (!(error instanceof CostlyExport)) throw error;
+        coverage.calls.length = length;
+        costly.add(object);
+      }
+      if (costly.has(object)) distrust(world, object, owners, code.span);
     }
   }
   distrustUnreached(coverage);
@@ -77,6 +87,23 @@ export function callExports(
     if ("id" in subject) world.heap.markEscaped(subject, cause);
     else subject.escape ??= cause;
   }
+}
+
+function activationOf(world: World, { id }: HeapObject, span: Span): Activation {
+  const instance = { key: `export ${String(id)}`, root: undefined, state: new Set<string>(), moduleObjects: new Map() };
+  return new Activation(world, instance, "handler", "", span);
+}
+
+/** Treats a function as unanalysed code, which may change its receivers and whatever it mentions. */
+function distrust(world: World, object: HeapObject, owners: readonly HeapObject[], span: Span): void {
+  const run = activationOf(world, object, span);
+  const why = "an exported function that is too long to analyse; instead, keep the object in a field";
+  escape(run, [argument(run, { bits: 0, objects: [object, ...owners] })], [], {
+    why,
+    span,
+    reported: false,
+    keepsClasses: true,
+  });
 }
 
 /**
@@ -95,13 +122,7 @@ function callExport(
   isHelper: boolean,
 ): readonly HeapObject[] {
   const code = closure.code();
-  const instance = {
-    key: `export ${String(object.id)}`,
-    root: undefined,
-    state: new Set<string>(),
-    moduleObjects: new Map(),
-  };
-  const run = new Activation(world, instance, "handler", "", code.span);
+  const run = activationOf(world, object, code.span);
   [run.instruction, run.coverage] = [code, coverage];
   const cause: Escape = { why: ARGUMENT, span: code.span, reported: true, ...(isHelper && { isCaller: true }) };
   for (const one of reachable(parameters.flatMap((type) => type.objects)))

@@ -31,6 +31,7 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
 /** @param replies The activation is that of an `@Ask` handler. */
 export function resultsOf(run: Activation, replies = false): Analysed {
   const { events } = run;
+  if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
   const staleCheck = findStaleCheck(run);
   const undoneWrite = replies ? findUndoneWrite(run) : undefined;
   const conditions = new Map<Conjunct, readonly Condition[]>();

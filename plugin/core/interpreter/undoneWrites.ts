@@ -1,10 +1,10 @@
 /** Finds a write that the class would keep without Riven, but that the rollback of a rejected request undoes. */
 import type { Span } from "../../model/span.ts";
-import { beyond } from "../domain/guard.ts";
+import { assume, beyond, holds, type Conjunct, type Guard } from "../domain/guard.ts";
+import type { Terms } from "../domain/terms.ts";
 import type { Activation } from "../memory/activation.ts";
-import { CONTINUATION } from "../operations/continuations.ts";
 
-/** A write, and a `throw` statement that no execution reaches without it. */
+/** A write, and a `throw` statement that no execution reaches without it or another write. */
 export interface UndoneWrite {
   readonly field: string;
   readonly write: Span;
@@ -12,16 +12,47 @@ export interface UndoneWrite {
 }
 
 export function findUndoneWrite({ events, exits, terms }: Activation): UndoneWrite | undefined {
-  const body = events.slice(events.findIndex(({ kind }) => kind === "enter"));
+  // The callback of a timer is executed where it is created, but runs later.
+  const timers = events.flatMap(({ kind, span }) => (kind === "continues" ? [span] : []));
+  const body = events
+    .slice(events.findIndex(({ kind }) => kind === "enter"))
+    .filter(({ stack, span }) => ![...stack, span].some((site) => timers.includes(site)));
   for (const [i, event] of body.entries()) {
     // Only the synchronous start of a handler is rolled back.
-    if (event.kind === "inexact" && event.construct.why === CONTINUATION) break;
+    if (event.kind === "inexact" && event.sequential === "await") break;
     if (event.kind !== "throw" || !event.explicit || !exits.some(({ span }) => span === event.span)) continue;
-    for (const earlier of body.slice(0, i)) {
-      if (earlier.kind !== "effect" || earlier.action.kind !== "write") continue;
-      if (beyond(terms, earlier.guard, event.guard).length === 0)
-        return { field: earlier.action.cell.field, write: earlier.span, thrown: event.span };
-    }
+    const writes = body.slice(0, i).flatMap((earlier) => {
+      if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
+      const open = beyond(terms, earlier.guard, event.guard);
+      return open.some((one) => holds(terms, event.guard, one) === false)
+        ? []
+        : [{ field: earlier.action.cell.field, write: earlier.span, open }];
+    });
+    const [first] = writes.toSorted((a, b) => a.open.length - b.open.length);
+    if (
+      first !== undefined &&
+      coverAllPaths(
+        terms,
+        event.guard,
+        writes.map(({ open }) => open),
+      )
+    )
+      return { field: first.field, write: first.write, thrown: event.span };
   }
   return undefined;
+}
+
+/** Tests whether a guard implies one of several conjunctions, by distinguishing a bounded number of cases. */
+function coverAllPaths(terms: Terms, guard: Guard, all: readonly (readonly Conjunct[])[], depth = 6): boolean {
+  const possible = all.filter((path) => path.every((one) => holds(terms, guard, one) !== false));
+  const undecided = possible.map((path) => path.find((one) => holds(terms, guard, one) === undefined));
+  if (undecided.includes(undefined)) return true;
+  const [test] = undecided;
+  return (
+    test !== undefined &&
+    depth > 0 &&
+    [true, false].every((negated) =>
+      coverAllPaths(terms, assume(terms, guard, { ...test, negated }), possible, depth - 1),
+    )
+  );
 }

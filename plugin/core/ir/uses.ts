@@ -1,5 +1,5 @@
 /** Questions about a function that need no execution. */
-import type { Code, Instruction, Region, Slot } from "./ir.ts";
+import type { Code, Instruction, Region, Slot, Temp } from "./ir.ts";
 import { operandsOf } from "./verify.ts";
 
 export function regionsOf(instruction: Instruction): readonly Region[] {
@@ -23,11 +23,13 @@ export function isAssignable({ mutable, isProperty }: Slot): boolean {
   return mutable || isProperty === true;
 }
 
-/** Tests whether a function, and each that it creates, does nothing with a variable but load properties of its value. */
+/** Tests whether a function, and each that it creates, does nothing with a variable but load or list the properties of its value. */
 export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
   const all = instructionsOf(code.region);
   const used = new Set([
-    ...all.flatMap((one) => (one.op === "load" ? [one.key, one.receiver] : operandsOf(one))),
+    ...all.flatMap((one) =>
+      one.op === "load" ? [one.key, one.receiver] : listsProperties(one, all) ? [] : operandsOf(one),
+    ),
     ...[code.region, ...all.flatMap(regionsOf)].map(({ result }) => result),
   ]);
   return all.every((one) => {
@@ -35,6 +37,19 @@ export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
     if (one.op === "opaque") return !one.mentions.includes(slot);
     return !("slot" in one) || one.slot !== slot || (one.op === "get" && !used.has(one.to));
   });
+}
+
+/** Tests for a call of `Object.keys`, `Object.values` or `Object.entries` among the instructions of a function. */
+function listsProperties(call: Instruction, all: readonly Instruction[]): boolean {
+  const definitionOf = (temp: Temp): Instruction | undefined => all.find((one) => "to" in one && one.to === temp);
+  const callee = call.op === "call" ? definitionOf(call.callee) : undefined;
+  const [owner, name] = callee?.op === "load" ? [callee.object, callee.key].map(definitionOf) : [];
+  return (
+    owner?.op === "library" &&
+    owner.name === "Object" &&
+    name?.op === "const" &&
+    ["keys", "values", "entries"].includes(String(name.value))
+  );
 }
 
 /** Tests whether a function, or an arrow function inside it, uses its own `this`. */

@@ -14,7 +14,7 @@ import { choose, refine, under } from "../domain/choices.ts";
 import { ALWAYS, assume, beyond, conjunct, decide, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
 import { defaultPrototype } from "../domain/heap.ts";
-import type { Iteration, Terms } from "../domain/terms.ts";
+import type { DependenceBudget, Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
@@ -210,6 +210,7 @@ export interface Exit {
 export interface Coverage {
   readonly reached: Set<Instruction>;
   readonly calls: CoveredCall[];
+  steps: number;
   /** Some call has given the application an object of a module through a callback or an unknown receiver. */
   lendsData?: true;
 }
@@ -230,6 +231,8 @@ export interface Mark {
   readonly guard: Guard;
 }
 
+const DEPENDENCE_BUDGET = 200_000;
+
 export class Activation {
   readonly heap: Heap;
   readonly terms: Terms;
@@ -247,6 +250,7 @@ export class Activation {
   /** Numbers loop variables and iterations. */
   loops = 0;
   steps = 0;
+  readonly budget: DependenceBudget;
   /** The call sites in user code, outermost first. */
   stack: readonly Span[] = [];
   /** Identifies the call string and the instruction, for allocation sites. */
@@ -320,6 +324,8 @@ export class Activation {
     this.terms.scope = undefined;
     this.terms.operands = undefined;
     this.terms.span = span;
+    // Initialisation needs the dependences to tell which values differ between processes.
+    this.terms.budget = this.budget = { left: phase === "handler" ? DEPENDENCE_BUDGET : Infinity };
     this.context = `${instance.key} ${name}`;
     this.undefined = this.constant(undefined);
     this.never = this.data(this.undefined.term, NOTHING);

@@ -42,6 +42,8 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
       object.escape === undefined &&
       object.elements === NOTHING &&
       [...object.properties.keys()].every((part) => PART_NAME.test(part));
+    // A quoted field may have the name that a property of this helper would get.
+    if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) continue;
     if (bits !== 0 || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
     for (const object of objects) object.helper = name;
     helpers.set(name, objects);

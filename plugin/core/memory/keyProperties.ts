@@ -72,7 +72,10 @@ export function keyPropertiesAfter(
 ): readonly string[] {
   const before = keyPropertiesOf(map);
   const candidates = before === "all" ? [...(type.objects[0]?.properties.keys() ?? [])] : before;
-  return isPrimitive(key) ? candidates.filter((name) => holdsKey(run, value, name, key.term)) : [];
+  // The heap forgets the writes of the initialisation, which may have changed the property.
+  return run.phase === "handler" && isPrimitive(key)
+    ? candidates.filter((name) => holdsKey(run, value, name, key.term))
+    : [];
 }
 
 function holdsKey(run: Activation, given: Value, name: string, key: Term): boolean {

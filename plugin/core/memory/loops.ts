@@ -3,7 +3,7 @@
  * changes, the pass is taken back and repeated with that value widened, until the values stop growing.
  */
 import type { Span } from "../../model/span.ts";
-import { termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { memoise, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { assume, beyond, conjunct, termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
@@ -140,13 +140,15 @@ function finish(
   ];
   run.guard = assume(terms, start.guard, marker);
   // The body sees only widened values. The events before it have replaced those with which the loop began.
-  const inputs = closeOver(run, iteration, [
-    ...decisions,
-    ...run
-      .since(start)
-      .filter(isChange)
-      .flatMap((event) => dependencesOf(run, event, inside)),
-  ]);
+  const inputs = !terms.tracksDependences
+    ? []
+    : closeOver(run, iteration, [
+        ...decisions,
+        ...run
+          .since(start)
+          .filter(isChange)
+          .flatMap((event) => dependencesOf(run, event, inside)),
+      ]);
   const deciding = decisions.some((term) => termsWithin(term).some((one) => terms.isPending(one)))
     ? inputs
     : closeOver(run, iteration, decisions);
@@ -267,8 +269,14 @@ function dependencesOf(
 function closeOver(run: Activation, iteration: Iteration, dependences: readonly Term[]): readonly Term[] {
   const { terms } = run;
   const isInner = (term: Term): boolean => isWithin(terms.scopeOf(term), iteration);
-  const isCarried = (term: Term): boolean => termsWithin(term).some((one) => terms.isPending(one) && isInner(one));
-  const all = dependences.flatMap((term) => termsWithin(term));
+  const isCarried = memoise(
+    (term): boolean => (terms.isPending(term) && isInner(term)) || subterms(term).some(isCarried),
+  );
+  // A read or a loop variable that stays a leaf keeps its own subterms.
+  const inside = (term: Term): readonly Term[] =>
+    (term.kind === "read" || term.kind === "element") && !isCarried(term) ? [] : subterms(term);
+  // The dependences share most of their subterms, so one walk visits each once.
+  const all = termsWithin({ kind: "pure", name: "array", args: dependences, injective: false }, inside);
   const leaves = terms.leaves(
     all.filter((term) => term.kind !== "pure" && term.kind !== "record"),
     isInner,

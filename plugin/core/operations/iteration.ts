@@ -451,10 +451,11 @@ function fuse(
   )
     return undefined;
   if (sort !== undefined && (sort.kind !== "sort" || sort.conjuncts.length > 0)) return undefined;
-  // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate.
+  // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate. A record would
+  // list its integer keys first, and not in the order of the loop.
   const isDistinct =
     entry.kind === "put" &&
-    object.kind !== "array" &&
+    (object.kind === "map" || object.kind === "set") &&
     entry.key.term === loop.element &&
     loop.element.of.kind === "read" &&
     loop.element.of.cell.aspect !== "value";

@@ -217,7 +217,7 @@ function usesOf(
       : [],
   );
   return used.map(({ local: { symbol, declaration, assignments, occurrences }, identifiers }) => {
-    const { term, value = UNKNOWN, isSender = false, getters } = variables.get(slotOf(symbol)) ?? {};
+    const { term, asKey, value = UNKNOWN, isSender = false, getters } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
     const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
     const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
@@ -234,6 +234,7 @@ function usesOf(
       columnFacts: columns ?? [],
       type,
       term,
+      ...(asKey && { asKey }),
       value,
     };
   });

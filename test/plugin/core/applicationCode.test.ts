@@ -232,6 +232,14 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN173",
   ],
   [
+    "a throw after a write on some branches",
+    { body: `if (m.n > 5) { ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;` },
+    {
+      body: `if (m.n > 5) { ${COUNT} } else { setTimeout(() => {}, 1); ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;`,
+    },
+    "RVN173",
+  ],
+  [
     "a throw after a wait",
     { body: `${COUNT} await 0; throw new Error("no");` },
     { body: `${COUNT} if (m.n < 0) throw new Error("no"); return await 0;` },

@@ -59,3 +59,21 @@ it("finds a counterexample if a plan with a changing id is forced", async () => 
   const fixture = serverFixture(members("this.table.set(m.id, { id: m.alias, n: 0 });"), BY_ID);
   expect((await verifyGenerated(fixture, checkFixture(fixture, true), 60_000)).counterexample).toBeDefined();
 });
+
+it("refuses the key if the constructor has changed the property", () => {
+  const table = `${TABLE} constructor() {
+    this.table.set("a", { id: "a", n: 0 });
+    for (const [key, entry] of this.table) { if (key === "z") this.table.delete(key); entry.id = "b"; }
+  }`;
+  const reader =
+    "private seen = new Set<string>(); @On() see(m: { id: string }): void { this.seen.add(this.table.get(m.id)!.id); }";
+  expect(
+    codesOf(`${table} ${reader} @On() drop(m: { id: string }): void { this.table.delete(m.id); }`, BY_ID),
+  ).toContain("RVN307");
+});
+
+it("routes a forward by a variable that holds the key of a loop's entry", async () => {
+  const sweep = `private seen = new Set<string>();
+    @On() sweep(): void { for (const entry of this.table.values()) { const id = entry.id; this.seen.add(id); } }`;
+  await expectVerified(members("") + sweep, '{ index: { moves: ["seen"], by: "id", into: 2 } }');
+});

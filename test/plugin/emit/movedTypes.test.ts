@@ -1,5 +1,6 @@
 /** Statements whose types must keep their meaning when they move to another class. */
-import { codesOf } from "../../support/serverFixture.ts";
+import { checkFixture, type CheckedFixture } from "../../support/fixtures.ts";
+import { codesOf, serverFixture } from "../../support/serverFixture.ts";
 
 it.each([
   "const it: Item = m.item; { type Item = { z: number }; from.got({ text: JSON.stringify(it) + ({ z: 1 } as Item).z + this.n }); }",
@@ -26,4 +27,27 @@ it.each([
     this.n++; ${statements} from.got({ text: String(${value}) });
   }`;
   expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', CHECK)).toEqual([]);
+});
+
+describe("a restored narrowing", () => {
+  const top = 'type Rank = "root" | "guest"; function isRank(s: unknown): s is Rank { return s === "root"; }';
+  const compile = (statements: string): CheckedFixture => {
+    const payload =
+      '{ p: { nick?: string }; o?: { b: string | number }; u: { k: "a"; a: string } | { k: "b" }; tags: string[] }';
+    const members = `private n = 0; @On() put(m: ${payload}, from: Ref<Client>): void { if (this.n++ > 9) return; ${statements} }`;
+    return checkFixture(serverFixture(members, '{ out: { moves: ["put -> Client.got"] } }', top));
+  };
+
+  it("does not join the operator that follows it", () => {
+    const { files } = compile(
+      'if (m.p.nick === undefined) return; from.got({ text: String(m.p.nick=="root") + m.p.nick.length });',
+    );
+    expect(files.find(({ path }) => path.endsWith("out.ts"))?.text).toContain('m.p.nick! =="root"');
+  });
+
+  it.each([
+    'if (typeof m.o?.b === "number") return; from.got({ text: String(m.o?.b.length) });',
+    "if (!isRank(m.p.nick)) return; from.got({ text: String({ root: 1, guest: 2 }[m.p.nick]) });",
+    'if (m.u.k !== "a") return\n for (const t of m.tags) {\n const s = t + m.u.k\n m.u.a.split(",").forEach((x) => from.got({ text: s + x }))\n }',
+  ])("type-checks in `%s`", (statements) => expect(compile(statements).errors).toEqual([]));
 });

@@ -102,7 +102,7 @@ describe("the access log", () => {
       'read log = [{"slot":0,"done":false}]',
       "read log.size = 1",
       "write log[1] = Object",
-      "write log.size = 2",
+      "write (commutes) log.size = 2",
       "read log.size = 2", // `push` also assigns the unchanged length
     ]);
     expect(

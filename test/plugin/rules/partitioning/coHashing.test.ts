@@ -210,7 +210,7 @@ describe("co-hashing", () => {
     ],
     [
       "RVN321",
-      "this.store.set(",
+      "`${m.id}${m.user}`",
       "@On() put(m: { id: string; user: string }): void { this.store.set(`${m.id}${m.user}`, 1); }",
       '"id"',
     ],

@@ -1,0 +1,37 @@
+/** Code that is too long for an exact analysis must still be summarised, and must hide no access. */
+import { checkFixture } from "../../support/fixtures.ts";
+import { codesOf, serverFixture } from "../../support/serverFixture.ts";
+
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
+const repeat = (count: number, text: (i: number) => string): string =>
+  Array.from({ length: count }, (_, i) => text(i)).join("\n");
+
+it.each([
+  ["m.key", []],
+  ["sum > 0 ? m.key : m.other", [expect.stringMatching(/^RVN30/)]],
+])("summarises a handler with too many dependences that writes under `%s`", (key, codes) => {
+  const members = `private lists = new Map<string, number[]>();
+    @On() put(m: { key: string; other: string }): void {
+      const list = this.lists.get(m.key); let sum = 0;
+      if (list !== undefined) { ${repeat(300, () => "for (const x of list) sum += x + list.length * list[0]! * list[1]!;")} }
+      this.lists.set(${key}, [sum]);
+    }`;
+  const { protocol, errors } = checkFixture(serverFixture(members, BY_KEY));
+  expect(protocol.roles.at(-1)?.handlers[0]?.body?.inexact).toMatchObject([
+    { why: expect.stringContaining("more loops") as string },
+  ]);
+  expect(errors.map(({ code }) => code)).toEqual(codes);
+});
+
+it.each([
+  ["n += Object.values(LIMITS).length;", true],
+  ["LIMITS.most = n;", false],
+])("treats the last of many long exported functions, which runs `%s`, as unanalysed", (statement, isAccepted) => {
+  const top = `const LIMITS = { most: 3 };
+    function long(n: number): number { ${repeat(1000, () => "n += 1;")} return n; }
+    ${repeat(20, (i) => `export const f${String(i)} = (n: number) => long(n);`)}
+    export const last = (n: number) => { n = long(n); ${statement} return n; };`;
+  const members =
+    "private limits = new Map<string, number>(); @On() put(m: { key: string }): void { this.limits.set(m.key, LIMITS.most); }";
+  expect(codesOf(members, BY_KEY, top)).toEqual(isAccepted ? [] : ["RVN315"]);
+});

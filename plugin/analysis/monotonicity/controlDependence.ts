@@ -119,7 +119,7 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   return {
     kind: "not-monotone",
     handler: item.handler.handler.name,
-    span: negated && isOperand && read !== undefined ? read.span : span,
+    span: negated && isOperand && read?.cell.aspect === "has" ? read.span : span,
     condition: term ?? { kind: "literal", value: true },
     negated,
     other: item.effect.span,

@@ -15,7 +15,7 @@ export const REGRESSIONS: readonly Regression[] = [
   {
     bodies: [`${FIRST_OF_EACH} if (!this.seen.has(from.id) && this.seen.size >= 2 && !this.flag) this.flag = true;`],
     forwarded: [true],
-    expected: ["not-monotone in h0: !this.seen.has(from.id) && this.seen.size >= 2 && !this.flag / this.flag = true"],
+    expected: ["not-monotone in h0: this.seen.has(from.id) / this.flag = true"],
   },
   {
     bodies: [

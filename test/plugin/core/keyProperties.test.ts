@@ -66,9 +66,9 @@ it("refuses the key if the constructor has changed the property", () => {
     for (const [key, entry] of this.table) { if (key === "z") this.table.delete(key); entry.id = "b"; }
   }`;
   const reader =
-    "private seen = new Set<string>(); @On() see(m: { id: string }): void { this.seen.add(this.table.get(m.id)!.id); }";
+    "private seen = new Set<string>(); @On() see(m: { id: string }): void { this.tables.set(m.id, this.table); this.seen.add(this.tables.get(m.id)!.get(m.id)!.id); }";
   expect(
-    codesOf(`${table} ${reader} @On() drop(m: { id: string }): void { this.table.delete(m.id); }`, BY_ID),
+    codesOf(`${table} ${reader} private tables = new Map<string, Map<string, { id: string }>>();`, BY_ID),
   ).toContain("RVN307");
 });
 

@@ -11,9 +11,9 @@ describe("fire-once marks", () => {
     "marks for two keys": {
       body: `${S("done")} ${S("also")} @On() h(${M}) { if (!this.done.has(m.id) && !this.also.has(m.client)) { this.done.add(m.id); this.also.add(m.client); this.only.take({ id: "x" }); } }`,
       expected: [
-        "not-monotone in h: this.also.has(m.client) / this.done.add(m.id)",
+        "not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.done.add(m.id)",
         "not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.also.add(m.client)",
-        'not-monotone in h: !this.done.has(m.id) && !this.also.has(m.client) / this.only.take({ id: "x" })',
+        'not-monotone in h: this.also.has(m.client) / this.only.take({ id: "x" })',
       ],
     },
     "skipping duplicate votes": {

@@ -18,7 +18,7 @@ it.each([
   "for (const item of queue.items) total += item; queue.sum = total;",
   "let sum = 0; for (const other of all) sum += other.items.length; queue.sum = sum;",
   "queue.sum = all[0]?.sum ?? 0;",
-])("refuses a sweep that runs `%s`", (statements) => expect(codesOf(sweep(statements), BY_KEY)).toEqual(["RVN302"]));
+])("refuses a sweep that runs `%s`", (statements) => expect(codesOf(sweep(statements), BY_KEY)).toEqual(["RVN334"]));
 
 it("does not assume that a record keeps the order of a sort", () => {
   const list =
@@ -37,5 +37,5 @@ it.each([
   }`;
   const push =
     "private mirror = peer(() => Mirror); @On() push(): void { this.mirror.sync({ keys: [...this.queues.keys()] }); }";
-  expect(codesOf(QUEUES + push, BY_KEY, top).length === 0).toBe(isAccepted);
+  expect(codesOf(QUEUES + push, BY_KEY, top)).toEqual(isAccepted ? [] : ["RVN335"]);
 });

@@ -76,8 +76,10 @@ export function findOrderDependence(
     const [exact, order] = [exactly(one), orderOf(role, one, source)];
     // A request that reads only single entries shows the order of a field neither in its reply nor in an error.
     const isRequest = source.kind === "field" && "why" in exact && !("why" in sequentially(one));
-    if (isRequest && one.body?.reads.every(({ cell }) => order.isFree({ kind: "read", cell })) === true)
-      return undefined;
+    if (isRequest) {
+      const read = one.body?.reads.find(({ cell }) => !order.isFree({ kind: "read", cell }));
+      return read && { handler: one.name, span: read.span, field };
+    }
     if ("why" in exact) return { handler: one.name, span: exact.span, field, why: exact.why };
     const span = findOrderUse(protocol, exact, order, inherit);
     return span === undefined ? undefined : { handler: one.name, span, field };

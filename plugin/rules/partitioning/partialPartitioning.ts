@@ -93,13 +93,14 @@ import {
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, ReplicatedSend } from "../../model/component.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import { memoise } from "../../model/term.ts";
+import { memoise, type Term } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
 import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
+import { isAllEntries } from "../../analysis/replication/entryLists.ts";
 import { isWallClock } from "../../analysis/replication/partitionedState.ts";
 
 export const partialPartitioning: PartitioningRule = {
@@ -251,12 +252,17 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
   const isRequest = ({ trigger }: Handler): boolean => trigger.kind === "message" && trigger.replies === true;
   if (checks.some((one) => writesCollection(one.handler) && (isKeyed(one) || isRequest(one.handler)))) return false;
   const everywhere = checks.filter((one) => !isKeyed(one));
+  const isListedKey = (key: Term | undefined): boolean => key?.kind === "element" && isAllEntries(key.of, state);
   // No division allows a timer without a key, and the other rules explain that better.
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   if (replicas.size === 0 && checks.every(({ blockers }) => blockers.length === 0)) return true;
   return everywhere.some(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||
+      // A loop that updates its current entry is legal, so the blocker lies inside it.
+      handler.body?.effects.some(
+        (one) => one.kind === "write" && state.fields.has(one.cell.field) && isListedKey(one.cell.keys[0]),
+      ) === true ||
       (handler.trigger.kind === "every" &&
         blockers.some(({ reason }) => ["input", "throws", "opaque"].includes(reason.kind))) ||
       (handler.trigger.kind === "message" &&

@@ -305,7 +305,7 @@ function emit(
       checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) });
     let errors = skipsCheck ? [] : timed("checkEmitted", check);
     // Each round restores one more level of a path such as `m.user.nick`.
-    for (let round = 0; round < 4 && errors.some(({ code }) => code !== undefined); round += 1) {
+    for (let round = 0; round < 8 && errors.some(({ code }) => code !== undefined); round += 1) {
       const restored = restoreNarrowing(open, files, errors);
       if (restored === undefined) break;
       files = restored;

@@ -63,7 +63,7 @@ export function restoreNarrowing(
   return files.map((file) => ({ ...file, ...changed.find(({ path }) => path === file.path) }));
 }
 
-/** Describes the syntax tree of a file without its assertions, parentheses and comments. */
+/** Describes the syntax tree of a file without its assertions, annotations with `any`, parentheses and comments. */
 function behaviourOf(text: string): string {
   const describe = (node: ts.Node): unknown => {
     if (isWrapper(node)) return describe(node.expression);
@@ -71,7 +71,7 @@ function behaviourOf(text: string): string {
       return describe(ts.factory.createPropertyAssignment(node.name, node.name));
     const { text: own, operator } = node as { readonly text?: string; readonly operator?: ts.SyntaxKind };
     const parts: unknown[] = [node.kind, own, operator, ts.isOptionalChain(node)];
-    node.forEachChild((child) => void parts.push(describe(child)));
+    node.forEachChild((child) => void (child.kind === ts.SyntaxKind.AnyKeyword || parts.push(describe(child))));
     return parts;
   };
   return JSON.stringify(ts.createSourceFile("restored.ts", text, ts.ScriptTarget.Latest).statements.map(describe));
@@ -117,6 +117,16 @@ function findInsertions(
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
     if (errors.includes(node.getStart())) {
+      // A callback of a value that has become `any` has no types to infer.
+      if (
+        ts.isParameter(node) &&
+        node.type === undefined &&
+        checker.getTypeAtLocation(node).flags & ts.TypeFlags.Any &&
+        hasAssertedReceiver(node.parent)
+      )
+        return node.pos === node.parent.pos
+          ? [insert(file, node.getStart(), "("), insert(file, node.end, ": any)")]
+          : [insert(file, node.name.end, ": any")];
       if (ts.isShorthandPropertyAssignment(node) && isMistyped(node.name, checker))
         return [insert(file, node.end, `: ${node.name.text}! as never`)];
       if (ts.isPropertyAssignment(node) && isMistyped(node.initializer, checker))
@@ -141,6 +151,13 @@ function findInsertions(
   return visit(file);
 }
 
+/** Tests whether the call that receives a callback has been given `any`, and does not merely await an assertion. */
+function hasAssertedReceiver({ parent }: ts.Node): boolean {
+  const hasAny = (node: ts.Node): boolean =>
+    node.kind === ts.SyntaxKind.AnyKeyword || node.forEachChild(hasAny) === true;
+  return hasAny(ts.findAncestor(parent, ts.isStatement) ?? parent);
+}
+
 function rootOfChain(node: ts.Node): ts.Node {
   return ts.isOptionalChain(node) ? rootOfChain(node.expression) : node;
 }
@@ -156,7 +173,8 @@ function followsOpenStatement(node: ts.Node): boolean {
 function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker): string | undefined {
   const [now, before] = [checker.getTypeAtLocation(node), checker.getTypeAtLocation(original)];
   const as = (type: ts.Type): string => `as ${printInScope(type, node, checker)}`;
-  if (ts.isAsExpression(node.parent) && !ts.isAsExpression(original.parent)) return undefined;
+  // An earlier round has added the assertion.
+  if (isWrapper(node.parent) && node.parent.kind !== original.parent.kind) return undefined;
   const symbol = checker.getSymbolAtLocation(
     ts.isElementAccessExpression(original) && ts.isLiteralExpression(original.argumentExpression)
       ? original.argumentExpression
@@ -253,18 +271,28 @@ function isReference(node: ts.Node): boolean {
 /** Finds the expression of the author's source that an expression is a copy of. */
 function originalOf(node: ts.Node, map: TraceMap, program: ts.Program): ts.Node | undefined {
   const file = node.getSourceFile();
-  const { line, character } = file.getLineAndCharacterOfPosition(node.getStart());
+  const { line, character } = file.getLineAndCharacterOfPosition(stepsOf(node)[0].getStart());
   const found = originalPositionFor(map, { line: line + 1, column: character });
   if (found.source === null) return undefined;
   const origin = program.getSourceFile(posix.join(posix.dirname(file.fileName), found.source));
   const start = origin?.getPositionOfLineAndCharacter(found.line - 1, found.column) ?? 0;
-  const text = node.getText().replaceAll("!", "");
+  const textOf = (path: ts.Node): string =>
+    stepsOf(path)
+      .map((step) => step.getText())
+      .join(" ");
   const search = (one: ts.Node): ts.Node | undefined => {
     if (one.pos > start || one.end <= start) return undefined;
-    const isCopy = one.kind === node.kind && one.getStart() === start && one.getText().replaceAll("!", "") === text;
+    const isCopy = one.kind === node.kind && stepsOf(one)[0].getStart() === start && textOf(one) === textOf(node);
     return isCopy ? one : one.forEachChild(search);
   };
   return origin && search(origin);
+}
+
+/** Lists the root and the keys of a path, without the assertions in it. */
+function stepsOf(node: ts.Node): readonly [ts.Node, ...ts.Node[]] {
+  if (isWrapper(node)) return stepsOf(node.expression);
+  if (ts.isElementAccessExpression(node)) return [...stepsOf(node.expression), ...stepsOf(node.argumentExpression)];
+  return ts.isPropertyAccessExpression(node) ? [...stepsOf(node.expression), node.name] : [node];
 }
 
 function shiftMap(text: string, insertions: readonly Insertion[]): string {

@@ -135,8 +135,10 @@ export interface HeapObject {
 /** `reported` is set if a handler is already opaque for this reason. */
 export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
-  /** The code is Riven's own, which changes no class. */
+  /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
+  /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
+  readonly keepsRoles?: true;
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
   readonly isCaller?: true;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */

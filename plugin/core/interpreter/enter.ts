@@ -19,12 +19,13 @@ import { unanalysed } from "../operations/operators.ts";
 export type Inline = (run: Activation, closure: Closure, receiver: Value, args: Given, target?: Value) => Value;
 
 /** Tests whether some code has neither observed nor changed anything outside itself. */
-export function isQuiet(events: readonly Event[], { born }: Mark): boolean {
+export function isQuiet(events: readonly Event[], { born }: Pick<Mark, "born">): boolean {
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.born > born;
     if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
+    if (event.kind === "inexact") return event.hidesAccesses !== true;
     // A term gives the content of an argument, and not its identity.
     return !["effect", "read", "opaque", "input", "continues", "comparison", "zone"].includes(event.kind);
   });
@@ -48,6 +49,8 @@ interface Generic {
   takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
   witness: Event | undefined;
+  /** The time at which the execution began. */
+  born: number;
   /** The top-level code that has started it. Each declaration of a module must create objects of its own. */
   readonly loading: Span | undefined;
 }
@@ -138,6 +141,8 @@ function callGeneric(
       (known.witness !== undefined &&
         known.loading === run.heap.loading &&
         run.events.includes(known.witness) &&
+        // Initialisation describes its variables and objects precisely, so a result holds only until one of them changes.
+        (run.phase === "handler" || isQuiet(run.events.slice(run.events.indexOf(known.witness)), known)) &&
         [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
   const generic: Generic = isValid
     ? known
@@ -154,6 +159,7 @@ function callGeneric(
         mayThrow: false,
         takesInput: false,
         witness: undefined,
+        born: 0,
         loading: run.heap.loading,
       };
   generics.set(closure, generic);
@@ -194,6 +200,7 @@ function callGeneric(
     operands.some((operand) => operand.kind === "local" && operand.object.closure !== undefined)
   )
     run.inexact(why);
+  if (!generic.isQuiet) run.record({ kind: "inexact", construct: { why, span: run.span }, hidesAccesses: true });
   const { throwsAt: span } = generic;
   if (span !== undefined) {
     const value = generic.thrown.value(run, unknown, run.scope);
@@ -261,6 +268,10 @@ function execute(
       generic.throwsAt ??= span;
       if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
     }
+    if (generic.isQuiet && !isQuiet(run.since(mark), mark)) {
+      generic.isQuiet = false;
+      generic.hasGrown ||= generic.recurs;
+    }
     // A function in the same cycle of calls has used the smaller result.
     if (generic.hasGrown)
       for (const [key, other] of generics) if (!other.isRunning && other.isProvisional) generics.delete(key);
@@ -274,6 +285,7 @@ function execute(
   [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
   generic.isRunning = false;
   generic.isQuiet &&= isQuiet(events, mark);
+  generic.born = mark.born;
   generic.takesInput ||= events.some(({ kind }) => kind === "input" || kind === "opaque");
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
   generic.witness = run.record({ kind: "use", place: { path: [], after: 0, scope: undefined } });

@@ -242,7 +242,12 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = mayChangeVisibly(frame, instruction) ? run.world.clock : 0;
   run.steps += 1;
-  if (run.coverage !== undefined && ++run.coverage.steps > MAX_EXPORT_STEPS && run.steps > CHEAP_EXPORT)
+  if (
+    run.coverage !== undefined &&
+    ++run.coverage.steps > MAX_EXPORT_STEPS &&
+    run.steps % CHEAP_EXPORT === 0 &&
+    run.coverage.mayInterrupt?.() === true
+  )
     throw new CostlyExport();
   if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;

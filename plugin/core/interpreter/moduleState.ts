@@ -10,6 +10,7 @@ import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
 import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
+import { instructionsOf } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
 import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
@@ -40,10 +41,7 @@ export function callExports(
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
     coverage.calls.length = 0;
     version = world.heap.version;
-    for (const { prototype, properties, elements, keys } of objects) {
-      const parts = [elements, keys, ...properties.values(), ...(typeof prototype === "object" ? [prototype] : [])];
-      for (const part of parts.flatMap((type) => type.objects)) objects.add(part);
-    }
+    for (const object of objects) for (const part of partsOf(object)) objects.add(part);
     size = objects.size;
     const known = [...objects];
     for (const object of known) {
@@ -69,6 +67,7 @@ export function callExports(
       if (parameters === undefined) continue;
       const receivers = constructs ? "new" : owners;
       const { length } = coverage.calls;
+      coverage.mayInterrupt = () => !reachesClasses(world, [object, ...owners]);
       try {
         if (!costly.has(object))
           for (const one of callExport(world, coverage, object, closure, receivers, parameters, isCalledByRoles(code)))
@@ -87,6 +86,36 @@ export function callExports(
     if ("id" in subject) world.heap.markEscaped(subject, cause);
     else subject.escape ??= cause;
   }
+}
+
+/**
+ * Tests whether the functions within reach of some objects name a role or a `prototype`. Unanalysed code is assumed to leave
+ * both alone, so such a function must be executed however long it is.
+ */
+function reachesClasses(world: World, start: readonly HeapObject[]): boolean {
+  const names = (code: Code): boolean =>
+    code.mentions.some((slot) => world.roles.includes(slot)) ||
+    instructionsOf(code.region).some((one) =>
+      one.op === "closure" ? names(one.code()) : one.op === "const" && one.value === "prototype",
+    );
+  const found = new Set(start);
+  for (const object of found) {
+    const closure = object.callee?.kind === "closure" ? object.callee.closure : undefined;
+    if (closure !== undefined && names(closure.code())) return true;
+    const mentioned =
+      closure?.code().mentions.map((slot) => (closure.bindings.get(slot) ?? world.globals.get(slot))?.value) ?? [];
+    for (const part of [
+      ...partsOf(object),
+      ...mentioned.flatMap((value) => (value?.kind === "data" ? value.objects : [])),
+    ])
+      found.add(part);
+  }
+  return false;
+}
+
+function partsOf({ prototype, properties, elements, keys }: HeapObject): readonly HeapObject[] {
+  const parts = [elements, keys, ...properties.values(), ...(typeof prototype === "object" ? [prototype] : [])];
+  return parts.flatMap((type) => type.objects);
 }
 
 function activationOf(world: World, { id }: HeapObject, span: Span): Activation {

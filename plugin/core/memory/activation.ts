@@ -142,7 +142,13 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | { readonly kind: "continues"; readonly stored?: StoredFunction }
   /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
-  | { readonly kind: "opaque" | "inexact"; readonly construct: OpaqueConstruct; readonly sequential?: Sequential }
+  | {
+      readonly kind: "opaque" | "inexact";
+      readonly construct: OpaqueConstruct;
+      readonly sequential?: Sequential;
+      /** A call accesses state or takes inputs, which only an earlier execution of its function lists. */
+      readonly hidesAccesses?: true;
+    }
   | {
       readonly kind: "assign";
       readonly binding: Binding;
@@ -211,6 +217,8 @@ export interface Coverage {
   readonly reached: Set<Instruction>;
   readonly calls: CoveredCall[];
   steps: number;
+  /** The running function may count as unanalysed if it is too long. */
+  mayInterrupt?: () => boolean;
   /** Some call has given the application an object of a module through a callback or an unknown receiver. */
   lendsData?: true;
 }

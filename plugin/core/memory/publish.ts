@@ -409,7 +409,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 
   function expose({ objects }: Type): void {
     for (const object of reachable(objects, (one) => !isRole(one))) {
-      if (isRole(object) && cause.keepsClasses === true) continue;
+      if (isRole(object) && cause.keepsRoles === true) continue;
       if (object.origin !== "library") exposeObject(run, object, cause);
       if (called.has(object)) continue;
       called.add(object);

@@ -68,8 +68,9 @@ export function libraryValue(run: Activation, given: string): Data {
     ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``
     : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
   const cause: Escape = { why, span: run.span, reported: false };
-  if (/^Reflect\.get(?:Own)?Metadata$/.test(name)) storeMetadata(run, [], { ...cause, keepsClasses: true });
-  return run.foreign({ ...cause, ...(/^riven[#/]/.test(name) && { keepsClasses: true }) });
+  if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
+    storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
+  return run.foreign({ ...cause, ...(/^riven[#/]/.test(name) && { keepsClasses: true, keepsRoles: true }) });
 }
 
 const metadata = new WeakMap<

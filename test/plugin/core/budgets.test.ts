@@ -35,3 +35,40 @@ it.each([
     "private limits = new Map<string, number>(); @On() put(m: { key: string }): void { this.limits.set(m.key, LIMITS.most); }";
   expect(codesOf(members, BY_KEY, top)).toEqual(isAccepted ? [] : ["RVN315"]);
 });
+
+describe("a condition that V8 can make true", () => {
+  const long = `function long(n: number): number { ${repeat(1500, () => "n += 1;")} return n; }`;
+  const exported = `${long} ${repeat(12, (i) => `export const f${String(i)} = (n: number) => long(n);`)}`;
+
+  it.each([
+    [
+      "a static that unanalysed code sets",
+      "export function set() { Reflect.apply(() => { Server.on = true; }, null, []); }",
+      "",
+      "Server.on",
+    ],
+    [
+      "a prototype that a long function extends",
+      `${exported} class H { declare on?: boolean } export const set = () => { long(0); H.prototype.on = true; };`,
+      "",
+      "new H().on",
+    ],
+    [
+      "two draws of a function that is called often",
+      `${long} function coin() { return Math.random() > 0.5; }`,
+      `long(0); ${repeat(18, () => "coin();")} const x = coin(), y = coin();`,
+      "x ? !y : false",
+    ],
+    [
+      "a constant that such a function reads after a change",
+      `${long} const C = { on: false }; function get() { return C.on; }
+      function load() { long(0); ${repeat(18, () => "get();")} C.on = true; return get(); } const ON = load();`,
+      "",
+      "ON",
+    ],
+  ])("is not dead if it tests %s", (_, top, statements, condition) => {
+    const members = `static on = false; private seen = new Set<string>();
+      @On() put(m: { key: string; other: string }): void { ${statements} this.seen.add((${condition}) ? m.other : m.key); }`;
+    expect(codesOf(members, BY_KEY, top)).toContainEqual(expect.stringMatching(/^RVN(3|108)/));
+  });
+});

@@ -39,3 +39,14 @@ it.each([
     "private mirror = peer(() => Mirror); @On() push(): void { this.mirror.sync({ keys: [...this.queues.keys()] }); }";
   expect(codesOf(QUEUES + push, BY_KEY, top)).toEqual(isAccepted ? [] : ["RVN335"]);
 });
+
+it("lists entries whose timers the keyed handlers clear", async () => {
+  const members = `private leases = new Map<string, { timer: ReturnType<typeof setTimeout> }>();
+    @On() renew(m: { key: string }): void {
+      const lease = this.leases.get(m.key);
+      if (lease !== undefined) clearTimeout(lease.timer);
+      this.leases.set(m.key, { timer: setTimeout(() => this.leases.delete(m.key), 100) });
+    }
+    @Ask() keys() { return [...this.leases.keys()].sort((a, b) => (a < b ? -1 : 1)); }`;
+  await expectVerified(members, BY_KEY);
+});

@@ -87,8 +87,20 @@ export function flatten(terms: Terms, value: Data | Choice): Data {
   return value.identity.flat;
 }
 
+/** The results for the large choices within one value, which share their parts. A walk of them as a tree would be exponential. */
+type Refinements = Map<Value, { readonly bits: number; readonly result: Value }>;
+
 /** Removes the alternatives that a guard excludes, and those outside `bits`. */
-export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY): Value {
+export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY, done?: Refinements): Value {
+  if (value.kind !== "choice" || value.size < 16) return refineAfresh(terms, guard, value, bits, undefined);
+  const known = done?.get(value);
+  if (known?.bits === bits) return known.result;
+  const result = refineAfresh(terms, guard, value, bits, done ?? new Map());
+  done?.set(value, { bits, result });
+  return result;
+}
+
+function refineAfresh(terms: Terms, guard: Guard, value: Value, bits: number, done: Refinements | undefined): Value {
   switch (value.kind) {
     case "data":
       return narrow(value, bits & (guard.facts.get(value.term) ?? ANY));
@@ -98,14 +110,14 @@ export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY): Va
         : value;
     case "choice": {
       const taken = decide(terms, guard, value.on);
-      if (taken !== undefined) return at(value, refine(terms, guard, taken ? value.yes : value.no, bits));
+      if (taken !== undefined) return at(value, refine(terms, guard, taken ? value.yes : value.no, bits, done));
       if (value.size === 0) {
         const { flat } = value.identity;
         const known = bits & ((flat && guard.facts.get(flat.term)) ?? ANY);
         return (value.bits & ~known) === 0 ? value : narrow(flatten(terms, value), known);
       }
       const known = bits & (guard.facts.get(value.identity) ?? ANY);
-      const [yes, no] = [refine(terms, guard, value.yes, known), refine(terms, guard, value.no, known)];
+      const [yes, no] = [refine(terms, guard, value.yes, known, done), refine(terms, guard, value.no, known, done)];
       if (yes === value.yes && no === value.no) return value;
       const rest = choose(terms, value.on, yes, no);
       const isSame = rest.kind === "choice" && rest.size > 0 && rest !== yes && rest !== no;

@@ -5,14 +5,15 @@
  * it to a function that modifies its argument.
  */
 import type { Span } from "../../model/span.ts";
+import { memoise } from "../../model/term.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
 import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { instructionsOf } from "../ir/uses.ts";
+import { instructionsOf, isAssignable } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
-import { escape, summarise } from "../memory/publish.ts";
+import { escape, exposedBy, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
 import { construct } from "./calls.ts";
@@ -27,6 +28,9 @@ function objectsOf({ globals }: World, slot: Slot): readonly HeapObject[] {
   return value?.kind === "data" ? value.objects : [];
 }
 
+/** Below this number of steps, running every function is cheaper than the second analysis that an escape causes. */
+const FEW_STEPS = 10_000;
+
 /** Executes the functions and methods that the application can reach, and marks the module objects that they change. */
 export function callExports(
   world: World,
@@ -37,6 +41,7 @@ export function callExports(
   const decorated = [...world.heap.all()].filter(({ escape: cause }) => cause?.isAfterLoading === true);
   const objects = new Set([...exports.flatMap((slot) => objectsOf(world, slot)), ...decorated]);
   const coverage: Coverage = { reached: new Set(), calls: [], steps: 0 };
+  let isUnrelated: ReturnType<typeof unrelatedToRoles> | undefined;
   const costly = new Set<HeapObject>();
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
     coverage.calls.length = 0;
@@ -44,6 +49,7 @@ export function callExports(
     for (const object of objects) for (const part of partsOf(object)) objects.add(part);
     size = objects.size;
     const known = [...objects];
+    const methods = memoise(methodsOf);
     for (const object of known) {
       const { callee } = object;
       if (callee?.kind === "trusted" && callee.inner.kind === "data" && mayHoldCode(callee.result))
@@ -61,11 +67,17 @@ export function callExports(
       // No caller can run a constructor on an object that already exists.
       const isClass = code.kind === "base" || code.kind === "derived";
       const hasReceiver = (code.self ?? object.self) !== undefined && !isClass;
-      const owners = hasReceiver ? known.filter((one) => isOwner(one, object)) : [];
+      const owners = hasReceiver ? known.filter((one) => methods(one).has(object)) : [];
       const constructs = isClass && coverage.lendsData === true;
       const parameters = constructs || code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
       if (parameters === undefined) continue;
       const receivers = constructs ? "new" : owners;
+      if (
+        coverage.steps > FEW_STEPS &&
+        !costly.has(object) &&
+        (isUnrelated ??= unrelatedToRoles(world))([object, ...owners])
+      )
+        costly.add(object);
       const { length } = coverage.calls;
       coverage.mayInterrupt = () => !reachesClasses(world, [object, ...owners]);
       try {
@@ -98,19 +110,46 @@ function reachesClasses(world: World, start: readonly HeapObject[]): boolean {
     instructionsOf(code.region).some((one) =>
       one.op === "closure" ? names(one.code()) : one.op === "const" && one.value === "prototype",
     );
-  const found = new Set(start);
-  for (const object of found) {
-    const closure = object.callee?.kind === "closure" ? object.callee.closure : undefined;
-    if (closure !== undefined && names(closure.code())) return true;
-    const mentioned =
-      closure?.code().mentions.map((slot) => (closure.bindings.get(slot) ?? world.globals.get(slot))?.value) ?? [];
-    for (const part of [
-      ...partsOf(object),
-      ...mentioned.flatMap((value) => (value?.kind === "data" ? value.objects : [])),
-    ])
-      found.add(part);
+  return [...reachOf(world, start).objects].some(
+    ({ callee }) => callee?.kind === "closure" && names(callee.closure.code()),
+  );
+}
+
+/** Lists the objects and the assignable variables that some objects hold, or that their functions use, at any distance. */
+function reachOf(
+  world: World,
+  start: readonly HeapObject[],
+  usedBy = (code: Code) => code.mentions,
+): { readonly objects: ReadonlySet<HeapObject>; readonly variables: ReadonlySet<Slot> } {
+  const [objects, variables] = [new Set(start), new Set<Slot>()];
+  for (const object of objects) {
+    for (const part of partsOf(object)) objects.add(part);
+    if (object.callee?.kind !== "closure") continue;
+    const { code, bindings } = object.callee.closure;
+    for (const slot of usedBy(code())) {
+      const value = (bindings.get(slot) ?? world.globals.get(slot))?.value;
+      if (isAssignable(slot)) variables.add(slot);
+      for (const one of value?.kind === "data" ? value.objects : []) objects.add(one);
+    }
   }
-  return false;
+  return { objects, variables };
+}
+
+/** Returns a test for functions that can change nothing that a role uses, such as generated codecs. Distrusting them costs no precision. */
+function unrelatedToRoles(world: World): (start: readonly HeapObject[]) => boolean {
+  const run = activationOf(world, { id: -1 }, world.terms.span);
+  const used = reachOf(
+    world,
+    world.roles.flatMap((slot) => objectsOf(world, slot)),
+  );
+  const exposed = memoise((code: Code) => exposedBy(run, code));
+  return (start) => {
+    const { objects, variables } = reachOf(world, start, exposed);
+    return (
+      ![...objects].some((one) => one.origin !== "library" && used.objects.has(one)) &&
+      ![...variables].some((slot) => used.variables.has(slot))
+    );
+  };
 }
 
 function partsOf({ prototype, properties, elements, keys }: HeapObject): readonly HeapObject[] {
@@ -118,7 +157,7 @@ function partsOf({ prototype, properties, elements, keys }: HeapObject): readonl
   return parts.flatMap((type) => type.objects);
 }
 
-function activationOf(world: World, { id }: HeapObject, span: Span): Activation {
+function activationOf(world: World, { id }: Pick<HeapObject, "id">, span: Span): Activation {
   const instance = { key: `export ${String(id)}`, root: undefined, state: new Set<string>(), moduleObjects: new Map() };
   return new Activation(world, instance, "handler", "", span);
 }
@@ -209,17 +248,18 @@ function argumentsOf(run: Activation, { parameters, rest }: Code, typeAt: (index
   return { spread };
 }
 
-/** Tests whether an object may be the receiver of a function. A prototype only holds the methods of other objects. */
-function isOwner(owner: HeapObject, method: HeapObject): boolean {
-  if (owner.kind === "accessor" || (owner.flags.has("hidden") && owner.properties.has("constructor"))) return false;
+/** Lists the members for which an object may be the receiver. A prototype only holds the methods of other objects. */
+function methodsOf(owner: HeapObject): ReadonlySet<HeapObject> {
+  const methods = new Set<HeapObject>();
+  if (owner.kind === "accessor" || (owner.flags.has("hidden") && owner.properties.has("constructor"))) return methods;
   const holders = new Set([owner]);
   for (const { properties, prototype } of holders) {
     const members = [...properties.values()].flatMap(({ objects }) => objects);
-    if (members.includes(method)) return true;
+    for (const member of members) methods.add(member);
     for (const member of members) if (member.kind === "accessor") holders.add(member);
     if (typeof prototype === "object") for (const base of prototype.objects) holders.add(base);
   }
-  return false;
+  return methods;
 }
 
 /** Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties. */

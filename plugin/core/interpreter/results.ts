@@ -135,13 +135,18 @@ function isUnobservable(event: Event): boolean {
   return UNOBSERVABLE.has(event.kind) || (event.kind === "progress" && event.born > 0);
 }
 
-/** Lists the members of the role from which an object is reachable that the activation changes without a unique path. */
+/**
+ * Lists the members of the role from which an object is reachable that the activation changes without a unique path. Timers do not
+ * count: a replicated handler neither creates one nor takes one from another entry, so each timer belongs to one key.
+ */
 function untrackedWrites({ events, instance: { root } }: Activation): readonly UntrackedWrite[] {
   const touches = events.flatMap((event) => (event.kind === "touch" && event.writes ? [event] : []));
   if (root === undefined || touches.length === 0) return [];
   return [...root.properties].flatMap(([member, type]) => {
     const held = reachable(type.objects, (object) => object !== root);
-    const touch = touches.find(({ objects }) => objects.some((object) => held.has(object)));
+    const touch = touches.find(({ objects }) =>
+      objects.some((object) => object.kind !== "timeout" && held.has(object)),
+    );
     return touch === undefined ? [] : [{ member, span: touch.span }];
   });
 }

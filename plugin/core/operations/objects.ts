@@ -62,7 +62,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
   if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
-  const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".");
+  const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".") || name.slice(0, -1);
   const instead = ALTERNATIVES.get(own);
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``

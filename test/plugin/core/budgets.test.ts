@@ -1,4 +1,11 @@
 /** Code that is too long for an exact analysis must still be summarised, and must hide no access. */
+import { choose, refine } from "../../../plugin/core/domain/choices.ts";
+import { ALWAYS } from "../../../plugin/core/domain/guard.ts";
+import { Heap } from "../../../plugin/core/domain/heap.ts";
+import { Terms } from "../../../plugin/core/domain/terms.ts";
+import { pointerTo } from "../../../plugin/core/domain/types.ts";
+import type { Value } from "../../../plugin/core/domain/values.ts";
+import type { Term } from "../../../plugin/model/term.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 import { codesOf, serverFixture } from "../../support/serverFixture.ts";
 
@@ -71,4 +78,15 @@ describe("a condition that V8 can make true", () => {
       @On() put(m: { key: string; other: string }): void { ${statements} this.seen.add((${condition}) ? m.other : m.key); }`;
     expect(codesOf(members, BY_KEY, top)).toContainEqual(expect.stringMatching(/^RVN(3|108)/));
   });
+});
+
+it("refines a choice whose alternatives share their parts without visiting each path", () => {
+  const terms = new Terms({ file: "", start: 0, end: 0, line: 1, column: 1, endLine: 1, endColumn: 1 });
+  const type = pointerTo(new Heap().object("entry", "record", "module"));
+  const unknown = (): Term => terms.opaque("a value", []);
+  const object = (): Value => ({ kind: "data", term: unknown(), ...type });
+  let value = object();
+  for (let level = 0; level < 50; level += 1)
+    value = choose(terms, unknown(), choose(terms, unknown(), object(), value), value);
+  expect(refine(terms, ALWAYS, value) === value).toBe(true);
 });

@@ -71,7 +71,9 @@ function behaviourOf(text: string): string {
       return describe(ts.factory.createPropertyAssignment(node.name, node.name));
     const { text: own, operator } = node as { readonly text?: string; readonly operator?: ts.SyntaxKind };
     const parts: unknown[] = [node.kind, own, operator, ts.isOptionalChain(node)];
-    node.forEachChild((child) => void (child.kind === ts.SyntaxKind.AnyKeyword || parts.push(describe(child))));
+    node.forEachChild((child) => {
+      if (child.kind !== ts.SyntaxKind.AnyKeyword) parts.push(describe(child));
+    });
     return parts;
   };
   return JSON.stringify(ts.createSourceFile("restored.ts", text, ts.ScriptTarget.Latest).statements.map(describe));

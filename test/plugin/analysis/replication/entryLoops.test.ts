@@ -1,5 +1,5 @@
 /** Handlers that loop over the entries of a partitioned map, and the receivers of what they list. */
-import { codesOf, expectVerified } from "../support/serverFixture.ts";
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
 const BY_KEY = '{ main: { by: "key", into: 3 } }';
 const QUEUES = `private queues = new Map<string, { items: number[]; sum: number }>();

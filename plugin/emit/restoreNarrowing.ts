@@ -145,10 +145,12 @@ function findInsertions(
     if (ts.isShorthandPropertyAssignment(node.parent))
       return [insert(file, node.end, `: ${opening}${node.getText()}${closing}`)];
     if (opening === "") return [insert(file, node.end, closing)];
-    // Parentheses would end an optional chain, so the object before its first `?.` gives up its type instead.
-    const root = ts.isOptionalChain(node) && ts.isOptionalChain(node.parent) ? rootOfChain(node) : undefined;
     const start = insert(file, node.getStart(), followsOpenStatement(node) ? ";(" : opening);
-    return [start, root === undefined ? insert(file, node.end, closing) : insert(file, root.end, " as any)")];
+    if (!ts.isOptionalChain(node) || !ts.isOptionalChain(node.parent)) return [start, insert(file, node.end, closing)];
+    return [
+      start,
+      assertRoot(node, printInScope(checker.getTypeAtLocation(original).getNonNullableType(), node, checker)),
+    ];
   };
   return visit(file);
 }
@@ -160,8 +162,10 @@ function hasAssertedReceiver({ parent }: ts.Node): boolean {
   return hasAny(ts.findAncestor(parent, ts.isStatement) ?? parent);
 }
 
-function rootOfChain(node: ts.Node): ts.Node {
-  return ts.isOptionalChain(node) ? rootOfChain(node.expression) : node;
+/** Parentheses would end an optional chain, so the object before its first `?.` gets a type that leads to `type`. */
+function assertRoot(node: ts.Node, type: string): Insertion {
+  if (!ts.isOptionalChain(node)) return insert(node.getSourceFile(), node.end, ` as unknown as ${type})`);
+  return assertRoot(node.expression, ts.isPropertyAccessExpression(node) ? `{ ${node.name.text}: ${type} }` : "any");
 }
 
 /** Tests whether an expression begins a statement whose predecessor has no semicolon, and would take `(` for a call. */

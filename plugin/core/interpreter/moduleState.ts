@@ -124,6 +124,8 @@ function reachOf(
   const [objects, variables] = [new Set(start), new Set<Slot>()];
   for (const object of objects) {
     for (const part of partsOf(object)) objects.add(part);
+    const inner = object.callee?.kind === "trusted" ? object.callee.inner : undefined;
+    for (const one of inner?.kind === "data" ? inner.objects : []) objects.add(one);
     if (object.callee?.kind !== "closure") continue;
     const { code, bindings } = object.callee.closure;
     for (const slot of usedBy(code())) {

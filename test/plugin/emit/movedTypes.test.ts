@@ -48,7 +48,7 @@ describe("a restored narrowing", () => {
   it.each([
     'if (typeof m.o?.b === "number") return; from.got({ text: String(m.o?.b.length) });',
     'if (!m.o || typeof m.o.b !== "string") return; from.got({ text: m.o.b.length + JSON.stringify(m.tags) });',
-    'if (typeof m.o?.b !== "string") return; from.got({ text: String(m.o?.b.split("").map((c) => c + 1)) });',
+    'if (typeof m.o?.b !== "string") return; from.got({ text: String(m.o?.b.split("").map<number>(({ length }) => length)) });',
     "if (!isRank(m.p.nick)) return; from.got({ text: String({ root: 1, guest: 2 }[m.p.nick]) });",
     'if (m.u.k !== "a") return\n for (const t of m.tags) {\n const s = t + m.u.k\n m.u.a.split(",").forEach((x) => from.got({ text: s + x }))\n }',
   ])("type-checks in `%s`", (statements) => expect(compile(statements).errors).toEqual([]));

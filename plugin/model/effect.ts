@@ -188,6 +188,8 @@ export interface Region {
   readonly exits: boolean;
   /** True if the region has exits, and each of them returns from the enclosing function without a value. */
   readonly endsFunction?: boolean;
+  /** The members of `this` that this statement names in inner statements which never run. @defaultValue none */
+  readonly unreached?: readonly string[];
   /** Local variables bound outside that this region assigns. */
   readonly assigns: readonly string[];
   /**

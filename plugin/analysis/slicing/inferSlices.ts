@@ -42,7 +42,18 @@ export function inferSlices(
     taken: visibleNames(protocol, role, handler),
     quote: ({ file, start, end }) => protocol.modules.find((one) => one.file === file)?.text.slice(start, end) ?? "",
   };
-  return descend(context, body.root, undefined);
+  const longest = descend(context, body.root, undefined);
+  if (!longest.slices.some(({ region }) => hasDeadUse(context, region))) return longest;
+  // The receiver sees only the types of forwarded values, so its analysis may not find such a statement dead.
+  const narrower = descend({ ...context, avoidsDeadCode: true }, body.root, undefined);
+  return narrower.refused.length === 0 ? narrower : longest;
+}
+
+/** Tests whether a statement that never runs names a method, or state that the downstream component does not own. */
+function hasDeadUse(context: SliceContext, { unreached = [], children }: Region): boolean {
+  const isAvailable = (member: string): boolean =>
+    context.owned.has(member) || context.role.fields.some(({ name, is }) => name === member && is.kind !== "state");
+  return !unreached.every(isAvailable) || children.some((child) => hasDeadUse(context, child));
 }
 
 /** Finds the smallest statement around each effect, without hoisting. */
@@ -141,6 +152,7 @@ function longestRun(
   for (let end = sequence.length; end > first; end -= 1) {
     const run = runOf(sequence, first, end, isBody);
     if (run?.regions.some((region) => hasMovingEffect(context, region)) !== true) return undefined;
+    if (context.avoidsDeadCode === true && run.regions.some((region) => hasDeadUse(context, region))) continue;
     const result = sliceStatements(context, run);
     if ("slice" in result && isTight(context, run, result.slice))
       return { slice: result.slice, length: run.regions.length };

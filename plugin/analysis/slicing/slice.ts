@@ -73,6 +73,8 @@ export interface Slices {
 
 /** The inputs of a search for slices. */
 export interface SliceContext {
+  /** No slice may include a dead statement that names upstream state. */
+  readonly avoidsDeadCode?: true;
   readonly role: Role;
   readonly handler: Handler;
   readonly body: HandlerBody;

@@ -16,6 +16,7 @@ import {
   present,
   primitive,
   STRING,
+  TRUTHY,
   union,
   type Type,
 } from "../domain/types.ts";
@@ -496,7 +497,7 @@ export function spread(run: Activation, target: Value, source: Value, except: re
     .filter((name) => name !== undefined);
   const isDirect = target.kind === "local" && names.length === except.length;
   dispatch(run, source, (one) => {
-    if (isPrimitive(one) && (bitsOf(one) & STRING) === 0) return run.undefined;
+    if (isPrimitive(one) && (bitsOf(one) & STRING & TRUTHY) === 0) return run.undefined;
     if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
       return run.undefined;
     forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {

@@ -76,8 +76,11 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
   }
 }
 
-export function isImport({ flags }: ts.Symbol): boolean {
-  return (flags & ts.SymbolFlags.Alias) !== 0;
+export function isImport({ flags, declarations = [] }: ts.Symbol): boolean {
+  // `import Timeout = NodeJS.Timeout` loads no module, and is copied like any other declaration.
+  const isLocal = (node: ts.Node): boolean =>
+    ts.isImportEqualsDeclaration(node) && ts.isEntityName(node.moduleReference);
+  return (flags & ts.SymbolFlags.Alias) !== 0 && !declarations.some(isLocal);
 }
 
 /** Lists the items that must be copied because others are. */

@@ -136,6 +136,7 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const operands = expressionsOf(node).flatMap((expression) => operandsOf(expression, search));
   const isNested = !isOperand && !ts.isFunctionLike(node.parent.parent);
   const exits = exitsOf(node);
+  const unreached = around.mayHoist ? unreachedMembers(node, children, seen) : [];
   const endsFunction = (exit: ts.Statement): boolean =>
     ts.isReturnStatement(exit) ? exit.expression === undefined || isVoid(exit.expression) : ts.isThrowStatement(exit);
   const region: Region = {
@@ -143,6 +144,7 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
     position: { follows: false, isNested, isTail: isTail(node), isPinned, seesPayload: seesPayload(node, seen) },
     declares: declaredBy(node),
     provides: providedBy(node, seen),
+    ...(unreached.length > 0 && { unreached }),
     uses: usesOf(node, variables, around.hasEffects, seen),
     // The body of a `do` loop may leave before the condition is evaluated.
     operands: ts.isDoStatement(node) ? operands.map(onlyIfHarmless) : operands,
@@ -192,6 +194,19 @@ function seesPayload(node: ts.Node, { context: { payload, checker } }: Observati
   const local = scopeOf(node, checker).locals.find(({ symbol }) => symbol === payload);
   if (local === undefined || local.assignments.length > 0) return false;
   return checker.resolveName(local.symbol.name, node, ts.SymbolFlags.Value, false) === payload;
+}
+
+function unreachedMembers(statement: ts.Node, children: readonly Region[], seen: Observations): readonly string[] {
+  const names: string[] = [];
+  const visit = (node: ts.Node, isUnreached: boolean): void => {
+    const isInner = ts.isStatement(node) && !ts.isBlock(node);
+    if (isInner && children.some(({ span }) => contains(span, seen.span(node)))) return;
+    if (isUnreached && ts.isPropertyAccessExpression(node) && node.expression.kind === ts.SyntaxKind.ThisKeyword)
+      names.push(node.name.text);
+    node.forEachChild((child) => visit(child, isUnreached || isInner));
+  };
+  statement.forEachChild((child) => visit(child, false));
+  return names;
 }
 
 function providedBy(node: ts.Node, seen: Observations): Region["provides"] {

@@ -130,3 +130,8 @@ it.each([
   expect(errors.filter(({ code }) => !code.startsWith("RVN2"))).toEqual([]);
   expect(files.find(({ path }) => path.endsWith("other.ts"))?.text ?? "").not.toContain(value);
 });
+
+it("copies no character from a string that is known to be empty", () => {
+  const statements = "const entry = { user: m.user, ...(m.other && { other: m.other }) }; const key = entry.user;";
+  expect(isPartitioned("", statements)).toBe(true);
+});

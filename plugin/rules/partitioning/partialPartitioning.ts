@@ -259,10 +259,11 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
   return everywhere.some(
     ({ handler, sealed, blockers }) =>
       sealed.length > 0 ||
-      // A loop that updates its current entry is legal, so the blocker lies inside it.
-      handler.body?.effects.some(
-        (one) => one.kind === "write" && state.fields.has(one.cell.field) && isListedKey(one.cell.keys[0]),
-      ) === true ||
+      // A loop that updates its current entry is legal, so a single blocker lies inside it.
+      (blockers.length === 1 &&
+        handler.body?.effects.some(
+          (one) => one.kind === "write" && state.fields.has(one.cell.field) && isListedKey(one.cell.keys[0]),
+        ) === true) ||
       (handler.trigger.kind === "every" &&
         blockers.some(({ reason }) => ["input", "throws", "opaque"].includes(reason.kind))) ||
       (handler.trigger.kind === "message" &&

@@ -44,6 +44,7 @@ export {
   type CompileResult,
   OUTPUT_FOLDER,
   PASSES,
+  type CompileOptions,
   type Pass,
   compile,
   compileProject,

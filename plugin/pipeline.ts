@@ -68,6 +68,8 @@ export interface CompileOptions {
   readonly trace?: Trace;
   /** Runs before each pass. An editor throws from it to cancel a compilation that an edit has made obsolete. */
   readonly beforePass?: (pass: Pass) => void;
+  /** Runs before each compilation that tests a candidate fix. */
+  readonly beforeFix?: () => void;
   /**
    * Generates the components in memory.
    *
@@ -169,7 +171,10 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
     return { ...emptyResult(open.folder, [cause]), root: open.root, isUnreadable: true };
   }
   if (options.fixes !== true || result.diagnostics.length === 0) return result;
-  const again = (edited: OpenProject): readonly Diagnostic[] => compileProject(edited).diagnostics;
+  const again = (edited: OpenProject): readonly Diagnostic[] => {
+    options.beforeFix?.();
+    return compileProject(edited).diagnostics;
+  };
   return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again) };
 }
 

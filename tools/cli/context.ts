@@ -7,6 +7,7 @@ import {
   renderDiagnostics,
   sourceFiles,
 } from "../../plugin/diagnostics/index.ts";
+import type { CompileOptions, Pass } from "../../plugin/internal.ts";
 import type { Io } from "./io.ts";
 import { exitCodeOf, type Outcome } from "./outcome.ts";
 
@@ -34,6 +35,26 @@ export function withSharedOptions(command: Command): Command {
     .option("--json", "print one JSON object instead of text (docs/reference/cli.md lists its keys)")
     .option("--no-color", "disable colors (implied by NO_COLOR, or if the output is not a terminal)")
     .option("--verbose", "log progress to standard error, and show why every rule refused a step");
+}
+
+const ACTIVITIES: Readonly<Record<Pass, string>> = {
+  openProject: "loading the project",
+  readProtocol: "analyzing the roles",
+  validateLanguage: "checking the language rules",
+  readPlans: "reading the plan",
+  inferRewrites: "searching for rewrites",
+  applyPlans: "checking the plan",
+  emitComponents: "generating the components",
+  checkEmitted: "checking the generated components",
+};
+
+/** Returns the options with which a compilation reports its progress. */
+export function compilerProgress(progress: Context["progress"]): CompileOptions {
+  let fixes = 0;
+  return {
+    beforePass: (pass) => progress(`${ACTIVITIES[pass]} ...`),
+    beforeFix: () => progress(`testing fix ${String((fixes += 1))} ...`),
+  };
 }
 
 /** Performs a command and prints its outcome. Returns the exit code. */

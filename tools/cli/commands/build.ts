@@ -18,7 +18,7 @@ import {
   type WriteReport,
 } from "../../../plugin/internal.ts";
 import { count } from "../../../plugin/diagnostics/index.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -64,7 +64,7 @@ function build(folder: string, options: BuildOptions, context: Context): Outcome
   if (options.watch === true) return watchAndBuild(path, write, context);
   const opened = openProject(path);
   if (opened.diagnostics !== undefined) return write(compile(path));
-  const compiled = compileProject(opened.project);
+  const compiled = compileProject(opened.project, compilerProgress(context.progress));
   const outcome = write(compiled);
   if (options.check === true || outcome.diagnostics.some(({ severity }) => severity === "error")) return outcome;
   const classes = storeHotPath(opened.project, compiled);

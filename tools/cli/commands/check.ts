@@ -11,7 +11,7 @@ import {
   openProject,
   replaceFiles,
 } from "../../../plugin/internal.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -35,9 +35,9 @@ export function declareCheck(program: Command, run: Run): void {
     );
 }
 
-function check(folder: string, { io }: Context): Outcome {
+function check(folder: string, { io, progress }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  const result = compile(path, { fixes: true });
+  const result = compile(path, { fixes: true, ...compilerProgress(progress) });
   return outcomeOf(result, displayPath(path, io.cwd), {}, []);
 }
 

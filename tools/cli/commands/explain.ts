@@ -21,7 +21,7 @@ import {
   type Pass,
   PASSES,
 } from "../../../plugin/internal.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
 import { printable } from "../explain/printable.ts";
 import { renderPlan } from "../explain/renderPlan.ts";
 import { renderRewrites } from "../explain/renderRewrites.ts";
@@ -119,9 +119,13 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
   return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, output } };
 }
 
-function explainFolder(folder: string, effects: boolean, { io, colours }: Context): Outcome {
+function explainFolder(folder: string, effects: boolean, { io, colours, progress }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  const { root, protocol, exploration, rewrite, diagnostics } = compile(path, { emit: false, explore: true });
+  const { root, protocol, exploration, rewrite, diagnostics } = compile(path, {
+    emit: false,
+    explore: true,
+    ...compilerProgress(progress),
+  });
   if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const { name } = sourceFiles(root, io.cwd);
   const roles = describeRoles(protocol, name);

@@ -52,6 +52,24 @@ function listsProperties(call: Instruction, all: readonly Instruction[]): boolea
   );
 }
 
+/**
+ * Lists the variables whose classes a function, or one that it creates, instantiates with `new`. Undefined stands for a
+ * computed class. The classes of the library are omitted.
+ */
+export function constructedBy(code: Code): readonly (Slot | undefined)[] {
+  const all = instructionsOf(code.region);
+  const sourceOf = (temp: Temp): readonly (Slot | undefined)[] => {
+    const source = all.find((one) => "to" in one && one.to === temp);
+    if (source?.op === "load") return sourceOf(source.object).map(() => undefined);
+    return source?.op === "library" ? [] : [source?.op === "get" ? source.slot : undefined];
+  };
+  return all.flatMap((one) => {
+    if (one.op === "closure") return constructedBy(one.code());
+    if (one.op === "opaque") return one.mentions.filter(({ global }) => global !== undefined);
+    return one.op === "construct" && one.target === undefined ? sourceOf(one.callee) : [];
+  });
+}
+
 /** Tests whether a function, or an arrow function inside it, uses its own `this`. */
 export function usesReceiver({ self, region }: Code): boolean {
   return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));

@@ -17,7 +17,7 @@ import {
   type Value,
 } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
+import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
@@ -417,11 +417,22 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       if (typeof object.prototype === "object") expose(object.prototype);
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
-      if (object.callee?.kind !== "closure" || isRole(object)) continue;
-      const { code, bindings: captured } = object.callee.closure;
-      for (const slot of exposedBy(run, code()))
-        exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), isAssignable(slot));
+      if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
     }
+  }
+
+  function exposeCode({ code, bindings: captured }: Closure): void {
+    for (const slot of exposedBy(run, code()))
+      exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), isAssignable(slot));
+  }
+
+  /** Tests whether a function has a `new` whose class may be a role. */
+  function mayCreateRole({ callee }: HeapObject): boolean {
+    if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
+    return constructedBy(callee.closure.code()).some((slot) => {
+      const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
+      return value === undefined || closuresOf(run, value).some((one) => roles.has(one));
+    });
   }
 
   function exposeBinding(binding: Binding | undefined, mutable: boolean): void {
@@ -438,6 +449,13 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     for (const object of classes) heap.markEscaped(object, cause);
   }
   for (const binding of bindings) exposeBinding(binding, false);
+  // An instance of a role leads to all that its constructor and its methods mention.
+  if (![...called].some(isRole) || ![...called].some(mayCreateRole)) return;
+  for (const { callee, properties } of called) {
+    if (callee?.kind !== "closure" || !roles.has(callee.closure)) continue;
+    exposeCode(callee.closure);
+    expose(properties.get("prototype") ?? NOTHING);
+  }
 }
 
 /**

@@ -57,6 +57,19 @@ describe("a condition that V8 can make true", () => {
       "Server.on",
     ],
     [
+      "a constant that unanalysed code changes through an instance of the role",
+      "export function set() { Reflect.apply(() => { new Server().settings.on = true; }, null, []); }",
+      "",
+      "SETTINGS.on",
+    ],
+    [
+      "such a constant, if a factory creates the instance",
+      `const make = <T>(type: new () => T) => new type();
+      export function set() { Reflect.apply(() => { make(Server).settings.on = true; }, null, []); }`,
+      "",
+      "SETTINGS.on",
+    ],
+    [
       "a prototype that a long function extends",
       `${exported} class H { declare on?: boolean } export const set = () => { long(0); H.prototype.on = true; };`,
       "",
@@ -76,9 +89,11 @@ describe("a condition that V8 can make true", () => {
       "ON",
     ],
   ])("is not dead if it tests %s", (_, top, statements, condition) => {
-    const members = `static on = false; private seen = new Set<string>();
+    const members = `static on = false; readonly settings = SETTINGS; private seen = new Set<string>();
       @On() put(m: { key: string; other: string }): void { shared(); ${statements} this.seen.add((${condition}) ? m.other : m.key); }`;
-    expect(codesOf(members, BY_KEY, SHARED + top)).toContainEqual(expect.stringMatching(/^RVN(3|108)/));
+    expect(codesOf(members, BY_KEY, `${SHARED} const SETTINGS = { on: false }; ${top}`)).toContainEqual(
+      expect.stringMatching(/^RVN(3|108)/),
+    );
   });
 });
 

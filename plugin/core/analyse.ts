@@ -113,6 +113,8 @@ export interface Message {
   readonly senders: readonly string[];
   /** A server may send the message, and may add properties to it. */
   readonly open: boolean;
+  /** The protocol's only internal role. Unless that role refers to its own nodes, no server sends the message after all. */
+  readonly onlyServer?: string;
 }
 
 export interface AnalysedRole {
@@ -408,6 +410,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
         kind === "touch" ? [{ why: "an alias in a constructor that reads the clock or draws", span }] : [],
       )
     : [];
+  instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   for (const name of role.state ?? []) instance.state.add(name);
@@ -552,7 +555,7 @@ function withInherited({ terms }: World, initial: Term, inherits: boolean): Term
 function receive(
   run: Activation,
   key: string,
-  { input, senders, open }: Message,
+  { input, senders, open: mayBeOpen, onlyServer }: Message,
   definitions: Definitions,
 ): readonly Value[] {
   const { heap, terms } = run;
@@ -563,6 +566,7 @@ function receive(
     "library",
     (object) => (object.handle = { kind: "sender", roles: senders }),
   );
+  const open = mayBeOpen && (onlyServer === undefined || run.instance.peers?.has(onlyServer) !== false);
   const payload =
     input === undefined
       ? run.undefined

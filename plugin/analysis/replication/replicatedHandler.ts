@@ -10,13 +10,7 @@ import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/eff
 import { type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, subterms, writtenKey, type Cell, type Input, type Term, termsWithin } from "../../model/term.ts";
-import {
-  inferEffectFootprint,
-  inferFootprint,
-  termsOf,
-  type StateAccess,
-  stateFields,
-} from "../footprints/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isAllEntries, isOwnKey } from "./entryLists.ts";
 import { checkReply, type ReplyProblem } from "./replies.ts";
@@ -107,10 +101,15 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
 
 /**
  * Finds code that may change a field of a replicated handler without naming it. Through such an alias, a keyed handler could
- * change one partition's replica, or an object that the replicated handler has stored under several keys.
+ * change one partition's replica, or an object that the replicated handler has stored under several keys. Reading or
+ * removing partitioned entries allows neither, and a handler that reads what such code changes is inexact itself.
  */
-function findHiddenWrite(replicated: Handler, { role }: PartitionedState): Inexact | undefined {
-  const members = new Set(stateFields(inferFootprint(role, replicated)).map(memberOfField));
+function findHiddenWrite(replicated: Handler, { role, fields }: PartitionedState): Inexact | undefined {
+  const isHarmless = ({ cell, write }: StateAccess): boolean =>
+    fields.has(cell.field) &&
+    (write === undefined || (write === "delete" && cell.keys.length === 1) || (write === "clear" && isWhole(cell)));
+  const { accesses } = inferFootprint(role, replicated);
+  const members = new Set(accesses.filter((one) => !isHarmless(one)).map(({ cell }) => memberOfField(cell.field)));
   return role.handlers.flatMap(({ name, body }): readonly Inexact[] => [
     ...(body?.opaque ?? []).map((construct) => ({ ...construct, handler: name })),
     ...(body?.untracked ?? [])

@@ -29,7 +29,8 @@ import { shareVariable, useSharedVariable, visitLocals } from "../memory/sharing
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
-import { append, forEach, knownElements, spread } from "../operations/iteration.ts";
+import { spread } from "../operations/copies.ts";
+import { append, forEach, knownElements } from "../operations/iteration.ts";
 import { allocate, idOf, libraryValue } from "../operations/objects.ts";
 import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";

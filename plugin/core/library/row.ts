@@ -181,6 +181,8 @@ export type Primitive =
   | "allKeys"
   /** `$define(object, key, value)` is the `define` instruction. */
   | "define"
+  /** `$assign(target, source, key, value)` is `target[key] = value`, where `value` is the own property `source[key]`. */
+  | "assign"
   /** `subarray`, whose result shares the memory of its receiver. */
   | "view"
   /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */

@@ -37,7 +37,7 @@ const MEMORY: Entries = [
   ...primitives("Function.prototype.", "call"),
   ...primitives("Object.", "create", "freeze", "hasOwn"),
   ...primitives("Array.", "isArray"),
-  ...primitives("$", "elements", "slots", "backwards", "position", "align", "holes", "sort", "define"),
+  ...primitives("$", "elements", "slots", "backwards", "position", "align", "holes", "sort", "define", "assign"),
   ...primitives("$", "ownKeys", "ownValues", "ownEntries", "allKeys", "isIterable", "isMapOrSet"),
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),

@@ -77,6 +77,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** The roles to which the constructor has created references. */
+  peers?: ReadonlySet<string>;
   readonly key: string;
   /** `this`, once the constructor has returned. */
   root: HeapObject | undefined;

@@ -5,7 +5,7 @@
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { assume, beyond, conjunct, type Conjunct } from "../domain/guard.ts";
+import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
@@ -16,12 +16,10 @@ import {
   present,
   primitive,
   STRING,
-  TRUTHY,
   union,
   type Type,
 } from "../domain/types.ts";
 import {
-  bitsOf,
   isPrimitive,
   loopsOf,
   valuesOf,
@@ -35,13 +33,13 @@ import type { Activation } from "../memory/activation.ts";
 import { withGuard } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick, renaming } from "../memory/instantiate.ts";
-import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
+import { copied, layoutOf, liveEntries, mayHaveHoles, resolve } from "../memory/locals.ts";
 import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
-import { define, isError, kindOf, load, variantsOf } from "./properties.ts";
+import { isError, kindOf, load, variantsOf } from "./properties.ts";
 
 /** What a loop needs to know about a collection. */
 export interface Source {
@@ -488,67 +486,4 @@ function fuse(
       );
     },
   };
-}
-
-/** Copies the own enumerable properties of a value into a new record. */
-export function spread(run: Activation, target: Value, source: Value, except: readonly Value[]): void {
-  const names = except
-    .map((key) => (key.kind === "data" ? nameOf(key) : undefined))
-    .filter((name) => name !== undefined);
-  const isDirect = target.kind === "local" && names.length === except.length;
-  dispatch(run, source, (one) => {
-    if (isPrimitive(one) && (bitsOf(one) & STRING & TRUTHY) === 0) return run.undefined;
-    if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
-      return run.undefined;
-    forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {
-      const [key, value] = [load(run, entry, run.constant(0)), load(run, entry, run.constant(1))];
-      if (except.length > 0)
-        run.assume(
-          run.terms.opaque(
-            "an omitted property",
-            [key, ...except].map((part) => peek(run, part)),
-          ),
-          true,
-        );
-      define(run, target, key, value);
-    });
-    return run.undefined;
-  });
-}
-
-function copyDirectly(run: Activation, target: Local, source: Case, except: readonly string[]): boolean {
-  if (source.kind === "data") {
-    const objects = variantsOf(run, source);
-    const isPlain = objects.every(
-      (object) =>
-        object !== run.instance.root &&
-        !object.flags.has("hidden") &&
-        run.heap.lookup(object, undefined).objects.every(({ kind }) => kind !== "accessor"),
-    );
-    if (!isPlain) return false;
-    const aspect = objects.every(({ elements }) => elements === NOTHING) ? "value" : "order";
-    const copy = query(
-      run,
-      { ...source, objects },
-      { aspect, type: { bits: 0, objects }, pure: (term) => term, span: run.siteOf(source) },
-    );
-    run.mutate(target, { kind: "spread", source: copy, except });
-    return true;
-  }
-  const entries = liveEntries(run, source.object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
-  const isSimple = (entry: Entry): boolean =>
-    entry.kind === "spread" ||
-    (entry.kind === "put" &&
-      (except.length === 0 || nameOf(entry.key) !== undefined) &&
-      (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
-  if (!entries.every(isSimple)) return false;
-  const own = beyond(run.terms, run.guard, target.guard);
-  for (const entry of entries) {
-    if (entry.kind === "put" && except.includes(nameOf(entry.key) ?? "")) continue;
-    run.mutate(target, entry.kind === "spread" ? { ...entry, except: [...entry.except, ...except] } : entry, [
-      ...own,
-      ...entry.conjuncts,
-    ]);
-  }
-  return true;
 }

@@ -14,6 +14,7 @@ import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator } from "./iteration.ts";
+import { assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
 import {
   binary,
@@ -173,6 +174,8 @@ function callPrimitive(
     case "define":
       define(run, arg(0), arg(1), arg(2));
       return run.undefined;
+    case "assign":
+      return assignProperty(run, arg(0), arg(1), operand(run, arg(2)), arg(3));
     case "create":
       return bitsOf(arg(0)) === NULL
         ? allocate(run, "record", "", null)

@@ -101,6 +101,7 @@ export function analyseClasses(
   const { describe, definitions } = createTypeDescriber(checker, own);
   const roles = roleDeclarations(open.sources);
   const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
+  const sole = roles.length === externals.size + 1 ? roles.find(({ external }) => !external) : undefined;
   const memberType = (owner: ts.ClassDeclaration, name: string): ts.Type | undefined => {
     const symbol = checker.getTypeAtLocation(owner).getProperty(name);
     return symbol && checker.getTypeOfSymbol(symbol);
@@ -142,6 +143,10 @@ export function analyseClasses(
       input,
       senders,
       open,
+      // A forward is no member of the role.
+      ...(senders.length === 0 &&
+        sole !== undefined &&
+        memberType(sole.node.compilerNode, name) && { onlyServer: sole.name }),
       ...("replies" in trigger && { replies: true }),
     };
   }

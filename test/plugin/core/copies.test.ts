@@ -1,5 +1,6 @@
 /** Code that tells a value from another with the same content: by its class, its aliases or the kind of its elements. */
 import { checkFixture } from "../../support/fixtures.ts";
+import { codesOf } from "../../support/serverFixture.ts";
 
 const TWICE = `function twice(list: { n: number }[]): boolean {
   const copy = structuredClone(list);
@@ -134,4 +135,14 @@ it.each([
 it("copies no character from a string that is known to be empty", () => {
   const statements = "const entry = { user: m.user, ...(m.other && { other: m.other }) }; const key = entry.user;";
   expect(isPartitioned("", statements)).toBe(true);
+});
+
+it.each([
+  ["only clients send to it", "", "", true],
+  ["it refers to its own nodes", "private readonly others = peers(() => Server);", "", false],
+  ["the protocol has another server", "", "@Role() export class Other {}", false],
+])("decides whether a payload may have undeclared properties if %s", (_, field, top, isClosed) => {
+  const members = `${field} private seen = new Set<string>();
+    @On() put(m: { key: string; rest: { n: number } }): void { this.seen.add({ key: m.key, ...m.rest }.key); }`;
+  expect(codesOf(members, '{ main: { by: "key", into: 3 } }', top).length === 0).toBe(isClosed);
 });

@@ -47,6 +47,8 @@ export const PRIMITIVES: Readonly<Record<string, unknown>> = {
   },
   $holes: (length: number) => new Array<unknown>(length),
   $sort: (array: unknown[], compare: (a: unknown, b: unknown) => number) => array.sort(compare),
+  $assign: (target: Record<string, unknown>, _source: unknown, key: string, value: unknown) =>
+    void (target[key] = value),
   $define: (object: object, key: PropertyKey, value: unknown) => defineOwn(object, key, value),
   $ownKeys: (object: object) => Object.keys(object).values(),
   *$ownValues(object: Record<string, unknown>) {

@@ -43,7 +43,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     span: access.span,
     label: `this would make \`${access.handler}\` run on every partition`,
     related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
-    scenario: [`running a handler on every partition requires an exact analysis, which ${unclear.why} prevents.`],
+    scenario: [`running a handler on every partition requires an exact analysis, but that code has ${unclear.why}.`],
     help: `use \`${field}\` only under the key of the message, or rewrite the marked part of \`${handler.name}\`.`,
   });
 }

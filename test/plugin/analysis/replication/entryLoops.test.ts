@@ -50,3 +50,42 @@ it("lists entries whose timers the keyed handlers clear", async () => {
     @Ask() keys() { return [...this.leases.keys()].sort((a, b) => (a < b ? -1 : 1)); }`;
   await expectVerified(members, BY_KEY);
 });
+
+describe("entries that hold one object twice", () => {
+  const members = `private games = new Map<string, { players: { score: number }[]; last: { score: number } }>();
+    @On() start(m: { key: string }): void { const last = { score: 0 }; this.games.set(m.key, { players: [last], last }); }
+    @On() win(m: { key: string }): void { const game = this.games.get(m.key); if (game) game.last.score += 1; }
+    @Ask() score(m: { key: string }) { return this.games.get(m.key)?.players[0]?.score; }`;
+
+  it.each(["@On() reset(): void { this.games.clear(); }", "@Ask() count() { return this.games.size; }"])(
+    "allow `%s`",
+    (handler) => expectVerified(members + handler, BY_KEY),
+  );
+
+  it("do not allow a sweep that stores one object in all of them", () => {
+    const reset =
+      "@On() reset(): void { const last = { score: 0 }; for (const game of this.games.values()) game.last = last; }";
+    expect(codesOf(members + reset, BY_KEY)).toEqual(["RVN302"]);
+  });
+});
+
+describe("entries that `Object.assign` patches", () => {
+  const members = (
+    patch: string,
+  ): string => `private users = new Map<string, { id: string; name: string; age: number; tags: string[] }>();
+    @On() add(m: { key: string }): void { this.users.set(m.key, { id: m.key, name: "", age: 0, tags: [] }); }
+    @On() edit(m: { key: string; patch: { name?: string; age?: number } }): void {
+      const user = this.users.get(m.key); if (user) Object.assign(user, ${patch});
+    }
+    @On() tag(m: { key: string }): void { this.users.get(m.key)?.tags.push("new"); }
+    @Ask() list() { return [...this.users.values()].filter(({ tags }) => tags.includes("new")).sort((a, b) => (a.id < b.id ? -1 : 1)); }`;
+
+  it.each(["m.patch", "{ ...m.patch, age: 1 }, { tags: [] }"])(
+    "keep the types of their properties after `%s`",
+    (patch) => expectVerified(members(patch), BY_KEY),
+  );
+
+  it.each(['m.patch, { id: "x" }', '{ [m.key]: "x" }'])("lose their key after `%s`", (patch) =>
+    expect(codesOf(members(patch), BY_KEY)).toEqual([expect.stringMatching(/^RVN3/)]),
+  );
+});

@@ -74,6 +74,8 @@ const HELPERS = {
   },
   $holes: (length: number) => Object.assign([], { length }),
   $sort: (array: number[], compare: (a: number, b: number) => number) => array.sort(compare),
+  $assign: (target: Record<string, unknown>, _source: unknown, key: string, value: unknown) =>
+    void (target[key] = value),
   $define: (object: object, key: string, value: unknown) =>
     Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true }),
   $ownKeys: Object.keys,

@@ -1,0 +1,116 @@
+/** Copies the properties of one object to another, for a spread and for `Object.assign`. */
+import { leavesOf } from "../domain/choices.ts";
+import { beyond } from "../domain/guard.ts";
+import { NOTHING, STRING, TRUTHY } from "../domain/types.ts";
+import { bitsOf, isPrimitive, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { branch } from "../memory/branches.ts";
+import { dispatch, type Case } from "../memory/dispatch.ts";
+import { liveEntries, nameOf, resolve } from "../memory/locals.ts";
+import { peek } from "../memory/observe.ts";
+import { query } from "../memory/state.ts";
+import { forEach, iterator } from "./iteration.ts";
+import { define, isError, kindOf, load, store, variantsOf } from "./properties.ts";
+
+/** Each name costs a branch. */
+const MAX_NAMES = 32;
+
+/** Stores an own property of `source` in `target`. A case for each possible name keeps the types of the properties apart. */
+export function assignProperty(run: Activation, target: Value, source: Value, key: Data, value: Value): Value {
+  const names = [...new Set(namesOf(run, source))];
+  const put = (name: Value, content: Value): Value => {
+    store(run, target, name, content);
+    return run.undefined;
+  };
+  if (names.includes(undefined) || names.length > MAX_NAMES) return put(key, value);
+  for (const name of names.map((one) => run.constant(one))) {
+    const copy = (): Value => {
+      const own = load(run, source, name);
+      // The property is present, although a load must allow for its absence.
+      return put(name, own.kind === "data" ? { ...own, bits: own.bits & bitsOf(value) } : own);
+    };
+    if (run.reachable) branch(run, run.terms.pure("===", [key.term, name.term]), copy, () => run.undefined);
+  }
+  return run.undefined;
+}
+
+/** Lists the names that the own properties of a value may have. Undefined stands for any name. */
+function namesOf(run: Activation, value: Value): readonly (string | undefined)[] {
+  return leavesOf(run.terms, resolve(run, value)).flatMap((leaf) => {
+    if (leaf.kind === "local") {
+      if (leaf.object.kind !== "record" || leaf.object.site.escape !== undefined) return undefined;
+      return liveEntries(run, leaf.object).flatMap((entry) =>
+        entry.kind === "put" ? nameOf(entry.key) : entry.kind === "spread" ? namesOf(run, entry.source) : undefined,
+      );
+    }
+    if (leaf.bits & STRING) return undefined;
+    return leaf.objects.flatMap(({ kind, elements, flags, escape, properties }) =>
+      kind === "record" && elements === NOTHING && escape === undefined && !flags.has("open")
+        ? [...properties.keys()]
+        : undefined,
+    );
+  });
+}
+
+/** Copies the own enumerable properties of a value into a new record. */
+export function spread(run: Activation, target: Value, source: Value, except: readonly Value[]): void {
+  const names = except
+    .map((key) => (key.kind === "data" ? nameOf(key) : undefined))
+    .filter((name) => name !== undefined);
+  const isDirect = target.kind === "local" && names.length === except.length;
+  dispatch(run, source, (one) => {
+    if (isPrimitive(one) && (bitsOf(one) & STRING & TRUTHY) === 0) return run.undefined;
+    if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
+      return run.undefined;
+    forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {
+      const [key, value] = [load(run, entry, run.constant(0)), load(run, entry, run.constant(1))];
+      if (except.length > 0)
+        run.assume(
+          run.terms.opaque(
+            "an omitted property",
+            [key, ...except].map((part) => peek(run, part)),
+          ),
+          true,
+        );
+      define(run, target, key, value);
+    });
+    return run.undefined;
+  });
+}
+
+function copyDirectly(run: Activation, target: Local, source: Case, except: readonly string[]): boolean {
+  if (source.kind === "data") {
+    const objects = variantsOf(run, source);
+    const isPlain = objects.every(
+      (object) =>
+        object !== run.instance.root &&
+        !object.flags.has("hidden") &&
+        run.heap.lookup(object, undefined).objects.every(({ kind }) => kind !== "accessor"),
+    );
+    if (!isPlain) return false;
+    const aspect = objects.every(({ elements }) => elements === NOTHING) ? "value" : "order";
+    const copy = query(
+      run,
+      { ...source, objects },
+      { aspect, type: { bits: 0, objects }, pure: (term) => term, span: run.siteOf(source) },
+    );
+    run.mutate(target, { kind: "spread", source: copy, except });
+    return true;
+  }
+  const entries = liveEntries(run, source.object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
+  const isSimple = (entry: Entry): boolean =>
+    entry.kind === "spread" ||
+    (entry.kind === "put" &&
+      (except.length === 0 || nameOf(entry.key) !== undefined) &&
+      (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
+  if (!entries.every(isSimple)) return false;
+  const own = beyond(run.terms, run.guard, target.guard);
+  for (const entry of entries) {
+    if (entry.kind === "put" && except.includes(nameOf(entry.key) ?? "")) continue;
+    run.mutate(target, entry.kind === "spread" ? { ...entry, except: [...entry.except, ...except] } : entry, [
+      ...own,
+      ...entry.conjuncts,
+    ]);
+  }
+  return true;
+}

@@ -2,9 +2,8 @@
  * What the interpreter observed in each statement and call of a handler. `frontend/regions` combines a trace with the
  * syntax and the types of its code, and obtains the regions that slicing reads.
  */
-import type { Access, ThrowSite, ValueFacts } from "../model/effect.ts";
+import type { Access, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
 import type { Span } from "../model/span.ts";
-import type { Term } from "../model/term.ts";
 import type { Slot } from "./ir/ir.ts";
 
 /** One execution of a statement or function. A loop's body appears once, and an unreachable statement not at all. */
@@ -25,6 +24,8 @@ export interface Trace {
   readonly events: readonly TraceEvent[];
   /** The values at entry of a statement's `uses`, or of a called closure's local `mentions`. */
   readonly variables: ReadonlyMap<Slot, TracedVariable>;
+  /** For a statement that may end its function, the values at its entry of the variables that the next statements use. */
+  readonly later?: ReadonlyMap<Slot, VariableFacts>;
   /**
    * The results of the expressions that this statement or call evaluates directly, by the span of their instruction. A
    * primitive may be omitted.
@@ -32,14 +33,7 @@ export interface Trace {
   readonly values: ReadonlyMap<Span, ValueFacts>;
 }
 
-export interface TracedVariable {
-  readonly term: Term;
-  /** See `LocalUse.asKey`. */
-  readonly asKey?: Term;
-  readonly value: ValueFacts;
-  readonly isSender: boolean;
-  /** The properties that may have a getter, or undefined if any may. */
-  readonly getters: readonly string[] | undefined;
+export interface TracedVariable extends VariableFacts {
   /** An object that is reachable from the variable is mutated inside. */
   readonly changed: boolean;
 }

@@ -188,6 +188,8 @@ export interface Region {
   readonly exits: boolean;
   /** True if the region has exits, and each of them returns from the enclosing function without a value. */
   readonly endsFunction?: boolean;
+  /** The variables of the next statements, before the exits of this one have narrowed them. @defaultValue none */
+  readonly beforeExit?: readonly (VariableFacts & { readonly name: string })[];
   /** The members of `this` that this statement names in inner statements which never run. @defaultValue none */
   readonly unreached?: readonly string[];
   /** Local variables bound outside that this region assigns. */
@@ -232,6 +234,21 @@ export interface ValueFacts {
   readonly unserializable?: string;
   /** The state fields that own an object in it. A send or a loop over the value reads them. @defaultValue none */
   readonly state?: readonly string[];
+}
+
+/** The facts about a value that the trace does not describe. */
+export const UNKNOWN: ValueFacts = {
+  primitive: false,
+  received: false,
+  flat: false,
+  unserializable: "a value that the analysis cannot follow",
+};
+
+/** A variable at the entry of a statement. */
+export interface VariableFacts extends Pick<LocalUse, "term" | "asKey" | "value"> {
+  readonly isSender: boolean;
+  /** The properties that a forward must not read in advance, or undefined if that may be any. */
+  readonly unsafeColumns: readonly string[] | undefined;
 }
 
 /** A local name as one region uses it. */

@@ -1,6 +1,6 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { isFieldAccess, isHarmless, joinValues, timerCell } from "../../model/effect.ts";
+import { isFieldAccess, isHarmless, joinValues, timerCell, UNKNOWN } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
@@ -40,7 +40,7 @@ export function joinRegions(regions: Run["regions"]): Region {
     declares: [],
     provides: regions.flatMap(({ provides }) => provides).filter(({ extent }) => !contains(span, extent)),
     names: [],
-    uses: mergeUses(regions.flatMap(({ uses }) => uses).filter(({ name }) => !declared.has(name))),
+    uses: mergeUses(usesAtEntry(regions).filter(({ name }) => !declared.has(name))),
     operands: [],
     exits: exiting.length > 0,
     endsFunction: exiting.length > 0 && exiting.every(({ endsFunction }) => endsFunction === true),
@@ -49,6 +49,29 @@ export function joinRegions(regions: Run["regions"]): Region {
     mutations: regions.flatMap(({ mutations }) => mutations),
     comparisons: regions.flatMap(({ comparisons }) => comparisons),
   };
+}
+
+/** A forward reads its variables before the first statement, so it cannot rely on what an exit among the statements excludes. */
+function usesAtEntry(regions: Run["regions"]): readonly LocalUse[] {
+  const exit = regions.findIndex(({ exits }) => exits);
+  const widen = ({ asKey: _, ...use }: LocalUse): LocalUse => {
+    const {
+      term,
+      asKey,
+      value = UNKNOWN,
+      isSender,
+      unsafeColumns,
+    } = regions[exit]?.beforeExit?.find(({ name }) => name === use.name) ?? {};
+    const keepsColumns =
+      value.mayBeMissing !== true && use.columns?.every((name) => unsafeColumns?.includes(name) === false) === true;
+    return {
+      ...use,
+      ...{ term, value, ...(asKey && { asKey }) },
+      ...(use.binding === "sender" && isSender !== true && { binding: "variable" }),
+      ...(!keepsColumns && { columns: undefined, columnFacts: [] }),
+    };
+  };
+  return regions.flatMap(({ uses }, i) => (exit < 0 || i <= exit ? uses : uses.map(widen)));
 }
 
 /** Merges the uses of each name. The first use determines the types. */

@@ -3,10 +3,10 @@ import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
-import { beyond, holds, knowsMore } from "../domain/guard.ts";
-import { isSender, isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
+import { knowsMore } from "../domain/guard.ts";
+import { isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Binding, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
 import {
   LIBRARY_FILE,
   type Arguments,
@@ -17,23 +17,23 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { instructionsOf, isAssignable, regionsOf, slotsOf } from "../ir/uses.ts";
+import { instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
-import type { Activation, Snapshot } from "../memory/activation.ts";
+import type { Activation } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
-import { canonicalKey } from "../memory/keyProperties.ts";
 import { repeat } from "../memory/loops.ts";
-import { factsOf, gettersOf, peek } from "../memory/observe.ts";
+import { factsOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
-import { shareVariable, useSharedVariable, visitLocals } from "../memory/sharing.ts";
+import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { append, forEach, knownElements } from "../operations/iteration.ts";
-import { allocate, idOf, libraryValue } from "../operations/objects.ts";
+import { allocate, libraryValue } from "../operations/objects.ts";
 import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";
+import { mayBeUninitialised, snapshots } from "../operations/snapshots.ts";
 import { callAsync } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
@@ -439,7 +439,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "statement": {
       const mark = run.mark();
       run.entry = run.guard;
-      enterTrace(run, instruction.span, { kind: "statement" }, instruction.uses, frame);
+      enterTrace(
+        run,
+        instruction.span,
+        { kind: "statement" },
+        instruction.uses,
+        frame,
+        usesAfterExits(frame.code).get(instruction),
+      );
       for (const inner of instruction.body) if (isReachable(run)) step(run, frame, inner);
       if (run.traces && instruction.yields !== true) noteIfInert(run, mark, instruction.span);
       if (run.traces) run.record({ kind: "leave" });
@@ -523,12 +530,8 @@ function read(run: Activation, frame: Frame, slot: Slot): Value {
   return run.refine(binding.value);
 }
 
-/** A `switch` or an early exit may have skipped the initialisation of a variable. */
-function checkInitialised(run: Activation, { declared, guard }: Binding): void {
-  const last = guard.conjuncts.length - 1;
-  if (declared === undefined || guard.conjuncts[last] === run.guard.conjuncts[last]) return;
-  if (beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.guard, one) !== true))
-    run.mayThrowAnyway("the variable may not be initialised, and then this throws");
+function checkInitialised(run: Activation, binding: Binding): void {
+  if (mayBeUninitialised(run, binding)) run.mayThrowAnyway("the variable may not be initialised, and then this throws");
 }
 
 function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
@@ -569,37 +572,12 @@ function enterTrace(
   trace: Extract<Activation["events"][number], { kind: "enter" }>["trace"],
   slots: readonly Slot[],
   frame: Frame,
+  later?: readonly Slot[],
 ): void {
   if (!run.traces) return;
-  const variables = run.probe(() =>
-    slots.flatMap((slot) => {
-      const value = slot.global === undefined ? frame.bindings.get(slot)?.value : undefined;
-      return value === undefined || slot.name === "this" ? [] : [[slot, snapshot(run, run.refine(value))] as const];
-    }),
-  );
-  run.record({ kind: "enter", trace, variables: new Map(variables) }, span);
-}
-
-function snapshot(run: Activation, value: Value): Snapshot {
-  const facts = factsOf(run, value);
-  const term = peek(run, value);
-  const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value).term : term;
-  // Code can change whatever it can reach, also through a closure or an iterator.
-  const locals = new Set<Local>();
-  visitLocals(
-    run,
-    [value],
-    (object) => Boolean(locals.add(object)),
-    () => undefined,
-  );
-  return {
-    term: facts.node === undefined ? term : idOf(run, term),
-    ...(asKey !== term && { asKey }),
-    value: facts,
-    isSender: value.kind === "data" && value.bits === 0 && value.objects.every(isSender),
-    getters: gettersOf(run, value),
-    locals,
-  };
+  const variables = snapshots(run, slots, frame.bindings);
+  const entry = later === undefined ? trace : { ...trace, later: snapshots(run, later, frame.bindings) };
+  run.record({ kind: "enter", trace: entry, variables }, span);
 }
 
 function isUnused({ code, discards }: Frame, temp: Temp): boolean {

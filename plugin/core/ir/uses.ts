@@ -1,4 +1,5 @@
 /** Questions about a function that need no execution. */
+import { memoise } from "../../model/term.ts";
 import type { Code, Instruction, Region, Slot, Temp } from "./ir.ts";
 import { operandsOf } from "./verify.ts";
 
@@ -17,6 +18,23 @@ export function slotsOf(instruction: Instruction): readonly Slot[] {
   if (instruction.op === "closure") return instruction.code().mentions;
   return instruction.op === "opaque" ? instruction.mentions : "slot" in instruction ? [instruction.slot] : [];
 }
+
+/** Lists, for each statement that may end a function, the variables that the statements after it in its block use. */
+export const usesAfterExits = memoise((code: Code): ReadonlyMap<Instruction, readonly Slot[]> => {
+  const found = new Map<Instruction, readonly Slot[]>();
+  const exits = ({ body }: Region): boolean => {
+    const later = new Set<Slot>();
+    return body.reduceRight((any, one) => {
+      const isExit = one.op === "throw" || (one.op === "br" && one.label === code.label);
+      const mayExit = regionsOf(one).map(exits).includes(true) || isExit;
+      if (mayExit && later.size > 0) found.set(one, [...later]);
+      if (one.op === "statement") for (const slot of one.uses) later.add(slot);
+      return any || mayExit;
+    }, false);
+  };
+  exits(code.region);
+  return found;
+});
 
 /** Tests whether unanalysed code that mentions a variable may give it another value. */
 export function isAssignable({ mutable, isProperty }: Slot): boolean {

@@ -331,26 +331,34 @@ export function codeWithin({ locals, objects }: Contents): string | undefined {
   return found && (DESCRIPTIONS[found.kind] ?? "an instance of a class");
 }
 
-/** Lists the properties of a value that may have a getter. Returns undefined if any may. */
-export function gettersOf(run: Activation, value: Value): readonly string[] | undefined {
+/**
+ * Lists the properties of a value that a forward must not read in advance: those that may have a getter and, unless the whole value
+ * is data, those that may hold an object. Returns undefined if that may be any property.
+ */
+export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean): readonly string[] | undefined {
   const objectsOf = (one: Value): readonly (Local | HeapObject)[] =>
     leavesOf(run.terms, one).flatMap((leaf): readonly (Local | HeapObject)[] =>
       leaf.kind === "local" ? [leaf.object] : leaf.objects,
     );
-  const isAccessor = ({ kind }: Local | HeapObject): boolean => kind === "accessor";
+  const isUnsafe = ({ kind }: Local | HeapObject): boolean => !isData || kind === "accessor";
   const own = (object: Local | HeapObject): readonly Name[] =>
     "log" in object
       ? object.log.flatMap((entry) =>
-          valuesOf(entry).flatMap(objectsOf).some(isAccessor)
-            ? [entry.kind === "put" ? nameOf(entry.key) : undefined]
-            : [],
+          entry.kind === "spread"
+            ? entry.source.objects.flatMap(own)
+            : valuesOf(entry).flatMap(objectsOf).some(isUnsafe)
+              ? [entry.kind === "put" ? nameOf(entry.key) : undefined]
+              : [],
         )
       : [...object.properties, [undefined, object.elements] as const].flatMap(([name, { objects }]) =>
-          objects.some(isAccessor) ? [name] : [],
+          objects.some(isUnsafe) ? [name] : [],
         );
   const names = objectsOf(resolve(run, value)).flatMap((object) => {
     const prototypes = typeof object.prototype === "object" ? prototypesOf(object, () => true) : [];
-    return prototypes === undefined ? [undefined] : [object, ...prototypes].flatMap(own);
+    // The elements of a collection are no columns.
+    const isCollection = ["array", "map", "set"].includes(object.kind);
+    const parts = own(object).filter((name) => name !== undefined || !isCollection);
+    return prototypes === undefined ? [undefined] : [...parts, ...prototypes.flatMap(own)];
   });
   return names.includes(undefined) ? undefined : names.filter((name) => name !== undefined);
 }

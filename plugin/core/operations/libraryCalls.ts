@@ -1,7 +1,7 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import type { ObjectKind } from "../domain/heap.ts";
-import { NULL, OBJECT, STRING } from "../domain/types.ts";
+import { NULL, OBJECT, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -177,9 +177,9 @@ function callPrimitive(
     case "assign":
       return assignProperty(run, arg(0), arg(1), operand(run, arg(2)), arg(3));
     case "create":
-      return bitsOf(arg(0)) === NULL
+      return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)
-        : unanalysed(run, "`Object.create` with a prototype", [arg(0)]);
+        : unanalysed(run, "`Object.create` with a prototype or descriptors", allArguments(args));
     case "keepPrototype": {
       const object = arg(0);
       const own = prototypesOf(run, object).flatMap((one) => (typeof one === "object" ? one : undefined));

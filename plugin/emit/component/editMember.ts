@@ -6,8 +6,8 @@ import { localTypesOf } from "../source/fileScope.ts";
 import { isLocalType } from "../source/localValues.ts";
 import { usesIn } from "../source/moduleSlice.ts";
 import type { Sources } from "../source/sources.ts";
-import { withComments } from "../text/layout.ts";
-import { removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { needsSemicolon, withComments } from "../text/layout.ts";
+import { insertAt, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
 import { parameterEdits } from "./parameterEdits.ts";
 import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
@@ -85,7 +85,16 @@ function unusedTypes(code: readonly Range[], sources: Sources): readonly Edit[] 
   const declared = findNodes(code, isLocalType);
   const rest = code.flatMap((range) => subtract(range, declared.map(rangeOf)));
   const needed = localTypesOf(usesIn(rest, sources), sources);
-  return declared.filter((one) => !needed.includes(one)).map((one) => removeWithSpace(withComments(rangeOf(one), one)));
+  return declared
+    .filter((one) => !needed.includes(one))
+    .flatMap((one) => {
+      const range = withComments(rangeOf(one), one);
+      const previous = one.parent.forEachChild((child) =>
+        child.end === one.pos && ts.isStatement(child) ? child : undefined,
+      );
+      const separator = previous !== undefined && needsSemicolon(previous) ? [insertAt(range, one.pos, ";")] : [];
+      return [...separator, removeWithSpace(range)];
+    });
 }
 
 function editParameters(

@@ -15,14 +15,23 @@ import { typesOfOuterValues } from "../source/localValues.ts";
 import { usesIn, type Use } from "../source/moduleSlice.ts";
 import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
 import { printImports, type ImportedName } from "../text/imports.ts";
-import { beginsLine, hasBlankLine, indentationAt, indentEdits, withAllComments, withComments } from "../text/layout.ts";
+import {
+  beginsLine,
+  hasBlankLine,
+  indentationAt,
+  indentEdits,
+  needsSemicolon,
+  terminate,
+  withAllComments,
+  withComments,
+} from "../text/layout.ts";
 import { camelCase, freshName } from "../text/names.ts";
 import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
 import { rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
 import { editHead, type ClassHead } from "./classHead.ts";
 import { editMember, type EditedMember, type MemberContext } from "./editMember.ts";
-import { callEdits, hoistEdits, needsSemicolon, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
+import { callEdits, hoistEdits, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
 import { classOf, isField, selvesIn } from "./selectCode.ts";
 import { incomingRanges, slicesIn, type MovedText } from "./slices.ts";
 
@@ -272,7 +281,7 @@ function writeClass(head: ClassHead, name: string, base: string | undefined, emi
     const whole = withAllComments(member.node);
     writer.generated(isSeparate || (senders.length > 0 && i === fields + 1) ? "\n\n" : "\n");
     writer.generated(beginsLine(text, whole.start) ? indentationAt(text, whole.start) : indentation);
-    copy(whole, member.edits);
+    copy(whole, [...member.edits, ...terminate(member.node)]);
     if (i === fields) writer.generated(senders.join(""));
   }
   for (const [i, method] of methods.entries()) {
@@ -313,5 +322,5 @@ function writeMethod(method: Method, { input, writer, scope, copy }: Emission, i
   writer.generated(printMethodHead({ slice, sender, forwarder, typeParameters, typeText }, indentation));
   writer.generated(`\n${inside}${printMethodPrologue(slice.shape, inside)}`);
   copy(slice, [...hoistEdits(slice), ...scope.detach(slice), ...indentEdits(slice, inside)]);
-  writer.generated(`${needsSemicolon(slice) ? ";" : ""}\n${indentation}}`);
+  writer.generated(`${needsSemicolon(slice.last) ? ";" : ""}\n${indentation}}`);
 }

@@ -125,9 +125,3 @@ export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
     return isShorthand ? [{ ...rangeOf(parent), end: range.start, text: "" }, value] : [value];
   });
 }
-
-/** Tests whether the moved text ends with an expression, or with a statement that omits its semicolon. */
-export function needsSemicolon({ last }: MovedText): boolean {
-  const closing = [ts.SyntaxKind.SemicolonToken, ts.SyntaxKind.CloseBraceToken];
-  return !closing.includes(last.getLastToken()?.kind ?? last.kind);
-}

@@ -61,8 +61,11 @@ function dropUnused(name: ts.BindingName, use: ParameterUse, taken: ReadonlySet<
   // Removing a property would add it to the rest.
   const isUnused = (element: ts.BindingElement): boolean => !boundNames(element.name).some(use.isUsed);
   const hasRest = elements.some((one) => one.dotDotDotToken !== undefined && !isUnused(one));
+  // Only a payload is known to have no getters.
   const removed =
-    ts.isObjectBindingPattern(name) && !hasRest ? elements.filter((one) => isSimple(one) && isUnused(one)) : [];
+    ts.isObjectBindingPattern(name) && !hasRest && !use.isCalled
+      ? elements.filter((one) => isSimple(one) && isUnused(one))
+      : [];
   const isExempt = (element: ts.BindingElement): boolean =>
     hasRest && ts.isObjectBindingPattern(name) && isSimple(element);
   return [

@@ -4,7 +4,7 @@ import { ts } from "ts-morph";
 import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { ImportedName } from "../text/imports.ts";
-import { withComments } from "../text/layout.ts";
+import { terminate, withComments } from "../text/layout.ts";
 import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { isRelative, rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
@@ -144,7 +144,10 @@ export class FileScope {
         const all = ts.isVariableStatement(statement) ? statement.declarationList.declarations : [];
         const removed = removeFromList(all.map(rangeOf), (i) => !copied.has(all[i] ?? statement));
         const exported = this.isUnused(statement) ? [insertAt(range, range.start, "export ")] : [];
-        return { ...withComments(range, statement), edits: [...exported, ...removed, ...this.detach(range)] };
+        return {
+          ...withComments(range, statement),
+          edits: [...exported, ...removed, ...this.detach(range), ...terminate(statement)],
+        };
       });
   }
 

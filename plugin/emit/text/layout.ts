@@ -1,7 +1,20 @@
 /** Helpers for lines, indentation and the comments attached to code. */
 import { ts } from "ts-morph";
-import type { Edit } from "./pieceWriter.ts";
+import { insertAt, type Edit } from "./pieceWriter.ts";
 import { findNodes, rangeOf, type Range } from "./ranges.ts";
+
+/** Tests whether a statement or a member ends without its semicolon, so that other text after it could continue it. */
+export function needsSemicolon(node: ts.Node): boolean {
+  if (ts.isExpression(node) || ts.isTypeNode(node)) return true;
+  const last = node.getChildren().at(-1);
+  if (last !== undefined) return needsSemicolon(last);
+  return node.kind !== ts.SyntaxKind.SemicolonToken && node.kind !== ts.SyntaxKind.CloseBraceToken;
+}
+
+/** Returns the edit that ends a statement or a member, if it needs one. */
+export function terminate(node: ts.Node): readonly Edit[] {
+  return needsSemicolon(node) ? [insertAt(rangeOf(node), node.end, ";")] : [];
+}
 
 export function lineStart(text: string, offset: number): number {
   return text.lastIndexOf("\n", offset - 1) + 1;

@@ -4,12 +4,12 @@
  */
 import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
-import type { ColumnFacts, LocalUse, Region } from "../../model/effect.ts";
+import { UNKNOWN, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { helperOf, isNodeMember } from "./helpers.ts";
 import { assignedIn, encloses, scopeOf, variablesIn } from "./locals.ts";
-import { effectsIn, Observations, readsIn, throwsIn, UNKNOWN, type RegionContext } from "./observations.ts";
+import { effectsIn, Observations, readsIn, throwsIn, type RegionContext } from "./observations.ts";
 import { onlyIfHarmless, operandsOf } from "./operands.ts";
 import { declaredBy, exitsOf, expressionsOf, follows, isTail, kindOf, thisBinder } from "./statements.ts";
 
@@ -142,14 +142,26 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const region: Region = {
     ...describe(kindOf(node), node, trace, children, seen),
     position: { follows: false, isNested, isTail: isTail(node), isPinned, seesPayload: seesPayload(node, seen) },
-    declares: declaredBy(node),
+    declares: declaredBy(node).filter((name) => !assignedIn(node, checker).includes(name)),
     provides: providedBy(node, seen),
     ...(unreached.length > 0 && { unreached }),
     uses: usesOf(node, variables, around.hasEffects, seen),
     // The body of a `do` loop may leave before the condition is evaluated.
     operands: ts.isDoStatement(node) ? operands.map(onlyIfHarmless) : operands,
     exits: exits.length > 0,
-    ...(exits.length > 0 && around.mayHoist && exits.every(endsFunction) && { endsFunction: true }),
+    ...(exits.length > 0 &&
+      around.mayHoist &&
+      exits.every(endsFunction) && {
+        endsFunction: true,
+        beforeExit: [...(trace.later ?? [])].map(([{ name }, { term, asKey, value, isSender, unsafeColumns }]) => ({
+          name,
+          term,
+          ...(asKey && { asKey }),
+          value,
+          isSender,
+          unsafeColumns,
+        })),
+      }),
     changes: [...variables].flatMap(([{ name }, { changed }]) => (changed ? [name] : [])),
   };
   return [{ node, region }];
@@ -232,14 +244,14 @@ function usesOf(
       : [],
   );
   return used.map(({ local: { symbol, declaration, assignments, occurrences }, identifiers }) => {
-    const { term, asKey, value = UNKNOWN, isSender = false, getters } = variables.get(slotOf(symbol)) ?? {};
+    const { term, asKey, value = UNKNOWN, isSender = false, unsafeColumns } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
     const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
     const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
     // A forward carries the id of a node, from which the receiver recovers the node.
     const isWhole =
       !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;
-    const columns = isWhole ? undefined : columnsOf(identifiers, getters, type, seen);
+    const columns = isWhole ? undefined : columnsOf(identifiers, unsafeColumns, type, seen);
     return {
       name: symbol.name,
       binding: isSender ? "sender" : symbol === payload && !isReassigned ? "payload" : "variable",
@@ -258,7 +270,7 @@ function usesOf(
 /** Describes the properties that are read from a variable, or returns undefined if it is also used in another way. */
 function columnsOf(
   identifiers: readonly ts.Identifier[],
-  getters: readonly string[] | undefined,
+  unsafeColumns: readonly string[] | undefined,
   type: string,
   seen: Observations,
 ): readonly ColumnFacts[] | undefined {
@@ -268,7 +280,7 @@ function columnsOf(
     if (access === undefined || isAssigned(access)) return undefined;
     const name = access.name.text;
     // A forward reads each column once, whether or not the statement would. Types do not show whether that runs code.
-    if (getters?.includes(name) !== false) return undefined;
+    if (unsafeColumns?.includes(name) !== false) return undefined;
     if (!columns.has(name))
       columns.set(name, { name, value: seen.valueOf(access), type: seen.types.narrowedColumn(access, type) });
   }

@@ -50,9 +50,25 @@ function readScope(root: ts.Node, checker: ts.TypeChecker): Scope {
     if (declaration === undefined || declaration === root) return [];
     if (declaration.getSourceFile() !== root.getSourceFile() || !encloses(root, declaration)) return [];
     const isValue = symbol.valueDeclaration !== undefined;
-    return [{ symbol, declaration, isValue, occurrences: all, assignments: all.filter(isAssigned) }];
+    const declared = all.filter(declaresVar);
+    const isRepeated = declared.some(({ parent }) => parent !== declaration || loopAround(parent) !== undefined);
+    const assignments = all.filter((one) => isAssigned(one) || (isRepeated && declared.includes(one)));
+    return [{ symbol, declaration, isValue, occurrences: all, assignments }];
   });
   return { locals, names: [...names] };
+}
+
+function declaresVar(identifier: ts.Identifier): boolean {
+  const { parent } = identifier;
+  if (!(ts.isVariableDeclaration(parent) || ts.isBindingElement(parent)) || parent.name !== identifier) return false;
+  const { parent: list } = ts.isBindingElement(parent) ? ts.walkUpBindingElementsAndPatterns(parent) : parent;
+  return ts.isVariableDeclarationList(list) && (list.flags & ts.NodeFlags.BlockScoped) === 0;
+}
+
+/** Finds the outermost loop around a node in its own function. */
+function loopAround({ parent }: ts.Node): ts.Node | undefined {
+  if (ts.isFunctionLike(parent) || ts.isSourceFile(parent)) return undefined;
+  return loopAround(parent) ?? (ts.isIterationStatement(parent, false) ? parent : undefined);
 }
 
 /** Tests whether `inner` lies within `outer`. Both must be in the same file. */
@@ -78,7 +94,9 @@ export function variablesIn(
 export function assignedIn(node: ts.Node, checker: ts.TypeChecker): readonly string[] {
   return scopeOf(node, checker)
     .locals.filter(({ declaration, assignments }) => {
-      return !encloses(node, declaration) && assignments.some((target) => encloses(node, target));
+      if (!assignments.some((target) => encloses(node, target))) return false;
+      // A `var` keeps its value from one iteration to the next.
+      return !encloses(node, (assignments.some(declaresVar) ? loopAround(declaration) : undefined) ?? declaration);
     })
     .map(({ symbol }) => symbol.name);
 }

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
 import type { Trace, TraceEvent } from "../../core/trace.ts";
-import { joinValues, type Access, type ThrowSite, type ValueFacts } from "../../model/effect.ts";
+import { joinValues, UNKNOWN, type Access, type ThrowSite, type ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
@@ -20,14 +20,6 @@ export interface RegionContext {
   /** The handler's payload parameter, unless it is a pattern. */
   readonly payload: ts.Symbol | undefined;
 }
-
-/** The facts about a value that the trace does not describe. */
-export const UNKNOWN: ValueFacts = {
-  primitive: false,
-  received: false,
-  flat: false,
-  unserializable: "a value that the analysis cannot follow",
-};
 
 /** The observations of one handler. */
 export class Observations {

@@ -4,11 +4,11 @@
  */
 import { ts } from "ts-morph";
 import type { TraceEvent } from "../../core/trace.ts";
-import { isHarmless, type Operand } from "../../model/effect.ts";
+import { UNKNOWN, isHarmless, type Operand } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { boundNames, isAssignmentOperator, isIncrement, isWrapper, unwrapped } from "../syntax/references.ts";
 import { variablesIn } from "./locals.ts";
-import { effectsIn, isShortCircuit, readsIn, throwsIn, UNKNOWN, type Observations } from "./observations.ts";
+import { effectsIn, isShortCircuit, readsIn, throwsIn, type Observations } from "./observations.ts";
 import { isScalar } from "./types.ts";
 
 export interface OperandSearch {

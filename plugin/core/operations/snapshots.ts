@@ -1,0 +1,59 @@
+/** Describes variables at the entry of a statement, where a forward would read them. */
+import { beyond, holds } from "../domain/guard.ts";
+import { isSender } from "../domain/heap.ts";
+import type { Binding, Local, Value } from "../domain/values.ts";
+import type { Slot } from "../ir/ir.ts";
+import type { Activation, Snapshot } from "../memory/activation.ts";
+import { canonicalKey } from "../memory/keyProperties.ts";
+import { factsOf, peek, unsafeColumnsOf } from "../memory/observe.ts";
+import { visitLocals } from "../memory/sharing.ts";
+import { idOf } from "./objects.ts";
+
+const UNINITIALISED = {
+  value: { primitive: false, received: false, flat: false, unserializable: "an uninitialised variable" },
+  isSender: false,
+  unsafeColumns: undefined,
+};
+
+/** A `switch` or an early exit may have skipped the initialisation of a variable. */
+export function mayBeUninitialised(run: Activation, { declared, guard }: Binding): boolean {
+  const last = guard.conjuncts.length - 1;
+  if (declared === undefined || guard.conjuncts[last] === run.guard.conjuncts[last]) return false;
+  return beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.guard, one) !== true);
+}
+
+export function snapshots(
+  run: Activation,
+  slots: readonly Slot[],
+  bindings: ReadonlyMap<Slot, Binding>,
+): ReadonlyMap<Slot, Snapshot> {
+  const describe = (slot: Slot): readonly (readonly [Slot, Snapshot])[] => {
+    const binding = slot.global === undefined && slot.name !== "this" ? bindings.get(slot) : undefined;
+    if (binding?.value === undefined) return [];
+    const found = snapshot(run, run.refine(binding.value));
+    return [[slot, mayBeUninitialised(run, binding) ? { ...found, ...UNINITIALISED } : found]];
+  };
+  return new Map(run.probe(() => slots.flatMap(describe)));
+}
+
+function snapshot(run: Activation, value: Value): Snapshot {
+  const facts = factsOf(run, value);
+  const term = peek(run, value);
+  const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value).term : term;
+  // Code can change whatever it can reach, also through a closure or an iterator.
+  const locals = new Set<Local>();
+  visitLocals(
+    run,
+    [value],
+    (object) => Boolean(locals.add(object)),
+    () => undefined,
+  );
+  return {
+    term: facts.node === undefined ? term : idOf(run, term),
+    ...(asKey !== term && { asKey }),
+    value: facts,
+    isSender: value.kind === "data" && value.bits === 0 && value.objects.every(isSender),
+    unsafeColumns: unsafeColumnsOf(run, value, facts.unserializable === undefined),
+    locals,
+  };
+}

@@ -1,0 +1,46 @@
+/** Code whose meaning depends on the statements around it, which a rewrite removes or leaves behind. */
+import { expectVerified, codesOf } from "../../support/serverFixture.ts";
+
+const MOVE = '{ out: { moves: ["put -> Client.got"] } }';
+const MOVE_BOTH = '{ out: { moves: ["put -> Client.got", "put -> Client.got#2"] } }';
+const handler = (statements: string): string =>
+  `private n = 0; @On() put(m: { bad: boolean; tags: string[] }, from: Ref<Client>): void { ${statements} }`;
+
+it("does not forward a variable that is data only after an early return", () =>
+  expectVerified(
+    handler(`const result = m.bad ? new Error("bad") : this.n; this.n++;
+      from.got({ text: "" }); if (m.bad) return; from.got({ text: JSON.stringify(result) });`),
+    MOVE_BOTH,
+  ));
+
+it.each([
+  'const result = m.bad ? { value: /a/ } : { value: this.n }; this.n++; from.got({ text: m.bad ? "" : String(result.value) });',
+  "switch (m.tags.length) { case 0: const x = this.n++; default: from.got({ text: String(m.tags.length === 0 ? x! : 0) }); }",
+])("refuses the forward in `%s`", (statements) => expect(codesOf(handler(statements), MOVE)).toEqual(["RVN207"]));
+
+it.each([
+  'var text = "a"; if (m.bad) { var text = "b"; from.got({ text }); } from.got({ text: text + this.n++ });',
+  'var text = "a"; for (var text of m.tags) from.got({ text }); from.got({ text: text + this.n++ });',
+  "for (const tag of m.tags) { this.n++; { var last: string | undefined; from.got({ text: String(last) }); last = tag; } }",
+])("keeps the assignments of `%s`", (statements) => expectVerified(handler(statements), MOVE));
+
+it("separates copied statements that have no semicolons", () =>
+  expectVerified(
+    handler("from.got({ text: `${TABLE.get('a')} ${this.n++}` })"),
+    MOVE,
+    'const TABLE = new Map<string, number>()\nexport const LIMIT = 1\n;["a"].forEach((key) => TABLE.set(key, 1))\n',
+  ));
+
+it("keeps a destructured parameter that may run a getter", () =>
+  expectVerified(
+    `get id(): number { return this.n++; }
+    private answer({ id }: { id: number }, to: Ref<Client>): void { this.n++; to.got({ text: String(this.n) }); }
+    ${handler("this.answer(this, from);")}`,
+    MOVE,
+  ));
+
+it("does not ignore the descriptors of `Object.create`", () => {
+  const members = `private seen = new Set<string>(); @On() put(m: { key: string; other: string }): void {
+    this.seen.add(Object.create(null, { shared: { value: true } }).shared ? m.other : m.key); }`;
+  expect(codesOf(members, '{ main: { by: "key", into: 3 } }')).toEqual(["RVN315"]);
+});

@@ -94,3 +94,6 @@ export function sortOf(term: Term): { readonly list: Term; readonly comparison: 
 function argumentsOf(term: Term, name: string): readonly Term[] | undefined {
   return term.kind === "pure" && term.name === name ? term.args : undefined;
 }
+
+/** The name of the function that adds a list of sizes. They are integers, so their order does not matter. */
+export const TOTAL_SIZE = "sum of sizes";

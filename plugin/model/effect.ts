@@ -404,7 +404,7 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
-  /** Present if the handler replies or is `async`. See `sequentially`. */
+  /** Present if the handler replies, clears a timer or is `async`. See `sequentially`. */
   readonly sequence?: {
     /** The constructs of `inexact` other than the reply and `async` code that waits for no promise. */
     readonly inexact: readonly OpaqueConstruct[];

@@ -2,14 +2,12 @@
  * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
  * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
  */
-import { lookUp } from "../../model/lookUp.ts";
-import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
 import { type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { memoise, subterms, writtenKey, type Cell, type Input, type Term, termsWithin } from "../../model/term.ts";
+import type { Cell, Input, Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isAllEntries, isOwnKey } from "./entryLists.ts";
@@ -153,7 +151,6 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
     ...throws
       .filter((site) => causesOfThrow(site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
       .map((site) => found(site.span, { kind: "throws", site })),
-    ...frozenChanges(body, state).map((site) => found(site.span, { kind: "throws", site })),
   );
   const sends = sent
     .filter(({ as }) => as.kind !== "once")
@@ -296,45 +293,3 @@ function sentTwoWays(
     }),
   );
 }
-
-/**
- * Finds in-place changes to entries that may alias a received payload. Payloads are frozen, so such a change throws,
- * but only on partitions that have such an entry.
- */
-function frozenChanges({ effects }: Exact<HandlerBody>, { role, fields }: PartitionedState): readonly ThrowSite[] {
-  const writes = role.handlers.flatMap((handler) =>
-    (handler.body?.effects ?? []).filter((effect) => effect.kind === "write").map((write) => ({ write, handler })),
-  );
-  return effects.flatMap((effect): readonly ThrowSite[] => {
-    if (effect.kind !== "write" || !fields.has(effect.cell.field)) return [];
-    const { field, keys } = effect.cell;
-    const isFrozen = writes.some(({ write: { cell, value }, handler }) => {
-      const onTheWay = keys.slice(cell.keys.length, -1);
-      const isAbove = cell.field === field && cell.keys.length > 0 && cell.keys.length < keys.length;
-      if (!isAbove || value === undefined) return false;
-      const isSummary = "why" in sequentially(handler);
-      // The dependences of a summary's opaque terms are unreliable.
-      return (
-        mayAliasPayload(value, onTheWay) || (isSummary && termsWithin(value).some(({ kind }) => kind === "opaque"))
-      );
-    });
-    return isFrozen ? [{ why: "the entry may be a received payload, which is frozen", span: effect.span }] : [];
-  });
-}
-
-/** Tests whether the object at a key path within `value` may have arrived in a message. */
-function mayAliasPayload(value: Term, [key, ...deeper]: readonly Term[]): boolean {
-  if (key === undefined) return mayBeReceived(value);
-  if (value.kind !== "record") return mayBeReceived(value) || subterms(value).some(mayBeReceived);
-  const name = writtenKey(key);
-  const named = name === undefined ? undefined : lookUp(value.fields, name);
-  return named === undefined
-    ? subterms(value).some((subterm) => mayAliasPayload(subterm, deeper))
-    : mayAliasPayload(named, deeper);
-}
-
-const mayBeReceived = memoise((value): boolean => {
-  if (value.kind === "payload" || (value.kind === "opaque" && value.inputs === undefined)) return true;
-  const isFresh = value.kind === "record" || (comprehensionOf(value) ?? sortOf(value)) !== undefined;
-  return !isFresh && subterms(value).some(mayBeReceived);
-});

@@ -1,6 +1,6 @@
 /** Decides how the partitions that run an `@Ask` handler answer it together. The argument is in `rules/partitioning/sealing.ts`. */
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
-import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
+import { comprehensionOf, sortOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -107,7 +107,7 @@ function isCount(term: Term, state: PartitionedState): boolean {
   if (name === "+" || name === "-") return args.length === 2 && args.every((one) => isCount(one, state));
   // A set or a map would merge equal elements of different partitions.
   return (
-    name === ".length" &&
+    (name === ".length" || name === TOTAL_SIZE) &&
     args.every((list) => (comprehensionOf(list)?.kind ?? "array") === "array" && entryItems(list, state) !== undefined)
   );
 }

@@ -12,7 +12,7 @@ import { receiversOf } from "../../model/variants.ts";
 import { comparatorOf } from "../footprints/origins.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { areDifferentNames, findTotalOrder, sortOrder } from "./totalOrder.ts";
+import { areDifferentNames, asValue, dateOf, findTotalOrder, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
@@ -129,15 +129,19 @@ function orderOf(
   const order = sortOrder(state.role, sort, isKey);
   if (order === undefined) return sort.comparison && findTotalOrder(sort.comparison, isKey) ? "incomparable" : "ties";
   const columns = order.flatMap((column) => {
-    const name = nameTerm(column.term, []);
-    const isSame = (one: Term): boolean => nameTerm(one, []) === name;
+    const date = dateOf(column.term);
+    const name = nameTerm(date ?? column.term, []);
+    const isSame = (one: Term): boolean => nameTerm(date === undefined ? one : asValue(one), []) === name;
     const places = isKey(column.term) ? keysIn(item, state) : placesIn(item.element, isSame, state);
     const place = places.find((one) => isSame(one.term)) ?? places[0];
-    return place === undefined ? [] : [{ ...column, path: place.path }];
+    return place === undefined
+      ? []
+      : [{ ...column, path: place.path, type: date === undefined ? column.type : "Date" }];
   });
   if (columns.length < order.length) return "dropped";
   const tests = columns.map(({ path, type, isSubtracted, isDescending }, i) => {
-    const access = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`)).join("");
+    const steps = path.map((name) => (isIdentifier(name) ? `.${name}` : `[${propertyText(name)}]`));
+    const access = steps.join("") + (type === "Date" ? ".getTime()" : "");
     const [low, high] = isDescending ? [`b${access}`, `a${access}`] : [`a${access}`, `b${access}`];
     const isLast = i === columns.length - 1;
     // The keys of a record reach the merge as strings, which only a subtraction compares as numbers.

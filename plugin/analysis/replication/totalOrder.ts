@@ -4,11 +4,12 @@
  * it is evaluated for every combination of less, equal and greater.
  */
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { mapSubterms, termsWithin, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
-import { isEmpty } from "./partitionedState.ts";
+import { isEmpty, isWallClock } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
@@ -169,7 +170,8 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
  * than NaN. The column is the key of the entry, or a value in it.
  */
 function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
-  const read = column.kind === "element" ? column.of : column;
+  const read = column.kind === "element" ? column.of : (dateOf(column) ?? column);
+  const isDate = dateOf(column) !== undefined;
   if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;
   const { field, keys } = read.cell;
   const writes = role.handlers.flatMap((handler) =>
@@ -203,9 +205,11 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
     );
   }
   if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
-  if (read.gives !== "number") return read.gives === "string" ? "string" : undefined;
+  if (!isDate && read.gives !== "number") return read.gives === "string" ? "string" : undefined;
   // By induction over the writes, a value that is read from the same column is not NaN either, unless it is missing.
   const assumed = (term: Term): Term => {
+    // The clock is finite, which is all that matters here.
+    if (isClock(term)) return { kind: "literal", value: 0 };
     if (term.kind === "configuration") return literalOf(role, term) ?? term;
     const [first, fallback] = term.kind === "pure" && term.name === "??" ? term.args : [];
     const isOwn = first?.kind === "read" && sameLocation(locationOf(role, first.cell), locationOf(role, read.cell));
@@ -214,16 +218,45 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
       : mapSubterms(term, assumed);
   };
   const isElsewhere = ({ keys: written }: Cell): boolean => written.some((key, i) => areDifferentNames(key, keys[i]));
-  const isSafe = writes.every(({ handler, operation, cell, value }) =>
-    operation === "increment"
-      ? cell.keys.length > 1 && value?.kind === "literal" && Number.isFinite(value.value)
-      : value === undefined ||
-        (isNeverNaN(assumed(value)) &&
-          (isElsewhere(cell) ||
-            (cell.keys.length === 0 && isEmpty(value)) ||
-            holdsNumber(handler, assumed(value), keys.slice(cell.keys.length)))),
-  );
+  const isSafe = writes.every(({ handler, operation, cell, value }) => {
+    if (value === undefined || isElsewhere(cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
+    if (operation === "increment")
+      return !isDate && cell.keys.length > 1 && value.kind === "literal" && Number.isFinite(value.value);
+    const [part, path] = partAt(value, keys.slice(cell.keys.length));
+    if (!isDate) return isNeverNaN(assumed(part)) && holdsNumber(handler, assumed(part), path);
+    return (
+      path.length === 0 &&
+      part.kind === "pure" &&
+      part.name === "new Date" &&
+      part.args.length === 1 &&
+      part.args.every(isClock)
+    );
+  });
   return isSafe ? "number" : undefined;
+}
+
+/** Returns the stored date of `date.getTime()`. */
+export function dateOf(term: Term): Term | undefined {
+  const [date] = term.kind === "pure" && term.name === ".getTime()" ? term.args : [];
+  return date?.kind === "read" ? asValue(date) : undefined;
+}
+
+/** A read of a whole date has the aspect of a collection, although it has no entries. */
+export function asValue(term: Term): Term {
+  return term.kind === "read" && term.cell.aspect === "order"
+    ? { ...term, cell: { ...term.cell, aspect: "value" } }
+    : term;
+}
+
+function isClock(term: Term): boolean {
+  return term.kind === "opaque" && isWallClock(term.input);
+}
+
+/** Follows a path through the properties that a record spells out. Returns the part that it reaches, and the rest of the path. */
+function partAt(value: Term, path: readonly Term[]): readonly [Term, readonly Term[]] {
+  const name = path[0] && writtenKey(path[0]);
+  const part = value.kind === "record" && name !== undefined ? lookUp(value.fields, name) : undefined;
+  return part === undefined ? [value, path] : partAt(part, path.slice(1));
 }
 
 /** Returns the value of a setting that is a whole field, if the source fixes it. */

@@ -80,7 +80,13 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "lattice":
       return NOTHING;
     case "date":
-      return pointerTo(heap.object(key, "instance", origin, (object) => (object.prototype = "Date")));
+      return pointerTo(
+        heap.object(key, "instance", origin, (object) => {
+          object.prototype = "Date";
+          // The codec rejects an invalid date, and the type of a volatile field adds no values to those that the program stores.
+          if (origin === "message" || declaration.isVolatile === true) object.flags.add("valid");
+        }),
+      );
     case "opaque":
       if (isTimerSchema(schema)) return pointerTo(heap.object(key, "timeout", origin));
       return pointerTo(

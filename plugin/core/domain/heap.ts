@@ -62,6 +62,8 @@ export type Flag =
   | "frozen"
   /** It may have properties that its declared type does not list. */
   | "open"
+  /** The object is a date that began with a time other than NaN. */
+  | "valid"
   /** It is a prototype or a class, whose properties are not enumerable. */
   | "hidden"
   /** The codec would not reproduce it, although its kind is one of plain data. */

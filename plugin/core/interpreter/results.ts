@@ -113,7 +113,8 @@ export function resultsOf(run: Activation, replies = false): Analysed {
 
 function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, Access>): HandlerBody["sequence"] {
   const isAsync = events.some((event) => event.kind === "inexact" && event.sequential === "async");
-  if (!isAsync && reply === undefined) return undefined;
+  const changesTimer = events.some((event) => event.kind === "inexact" && event.sequential === "timer");
+  if (!isAsync && !changesTimer && reply === undefined) return undefined;
   return {
     inexact: constructsOf(
       events.filter((event) => !("sequential" in event)),

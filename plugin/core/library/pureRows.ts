@@ -337,7 +337,7 @@ const DATES: Entries = [
   ...rows(
     "Date.prototype.",
     "toISOString",
-    pure("string", ({ isNow }) => isNow === true),
+    pure("string", ({ isValid }) => isValid === true),
   ),
 ];
 

@@ -52,8 +52,8 @@ export interface Operand {
   readonly isRecord?: true;
   /** Set for a hash that this activation has created and has not finished. */
   readonly isOpen?: true;
-  /** Set for a `Date` that holds a reading of the clock, and is therefore valid. */
-  readonly isNow?: true;
+  /** Set for a `Date` whose time is not NaN. */
+  readonly isValid?: true;
   /** Present if the value is a regular expression literal. */
   readonly flags?: string;
   /** Present if the value is a regular expression literal. */

@@ -2,6 +2,7 @@
  * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it also
  * changes, the pass is taken back and repeated with that value widened, until the values stop growing.
  */
+import { TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -206,7 +207,7 @@ function finish(
 
 /**
  * Describes each variable that starts at 0, and that a loop without exits changes only by one `count++`. Its value is the length of the list
- * that a `push` in place of that statement would build.
+ * that a `push` in place of that statement would build. One that adds the size of a collection in the state is the sum of such a list.
  */
 function countsOf(
   run: Activation,
@@ -217,6 +218,7 @@ function countsOf(
   const { terms } = run;
   const assignments = run.since(start).filter((event) => event.kind === "assign");
   const [zero, one] = [terms.literal(0), terms.literal(1)];
+  const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
   return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
     if (
       run.phase !== "handler" ||
@@ -234,16 +236,17 @@ function countsOf(
     )
       return [];
     const conjuncts = beyond(terms, step.guard, start.guard);
-    const isPlain = conjuncts.every(
-      (test) =>
-        (test.iteration ?? iteration) === iteration &&
-        !termsWithin(test.term).some((part) => pending.includes(part as Pending)),
-    );
-    if (!isPlain || step.value.term !== terms.pure("+", [widening.value.term, one])) return [];
+    const isPlain = conjuncts.every((test) => (test.iteration ?? iteration) === iteration && !isCarried(test.term));
+    const sum = step.value.term;
+    const [before, amount] = sum.kind === "pure" && sum.name === "+" ? sum.args : [];
+    if (!isPlain || before !== widening.value.term || amount === undefined || isCarried(amount)) return [];
+    if (amount !== one && (amount.kind !== "read" || amount.cell.aspect !== "size")) return [];
     const list = terms.pure("array", [
-      terms.pure("when", [one, ...conjuncts.map((test) => termOfConjunct(terms, test))]),
+      terms.pure("when", [amount, ...conjuncts.map((test) => termOfConjunct(terms, test))]),
     ]);
-    return [[binding, run.data(terms.pure(".length", [list]), primitive(NUMBER))] as const];
+    return [
+      [binding, run.data(terms.pure(amount === one ? ".length" : TOTAL_SIZE, [list]), primitive(NUMBER))] as const,
+    ];
   });
 }
 

@@ -126,7 +126,7 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
     case "record":
       if (walk.isOperand === true && !isPlainRecord(object, entries)) return inexpressible();
       return (
-        describeRecord(walk, object, entries, termOf) ??
+        describeRecord(walk, object, entries, termOf, (optional) => list("record", optional)) ??
         (entries.every(({ kind }) => kind === "put") ? list("record", entries) : inexpressible())
       );
     default:
@@ -166,22 +166,27 @@ function mayChange({ objects }: Type): boolean {
   );
 }
 
-/** Describes a record whose property names are constant, and are present on every path. */
+/** Describes a record whose property names are constant. Those that some paths omit form a last spread. */
 function describeRecord(
-  { run }: Walk,
+  { run, isOperand }: Walk,
   object: Local,
   entries: readonly Entry[],
   termOf: (value: Value) => Term,
+  spreadOf: (optional: readonly Entry[]) => Term,
 ): Term | undefined {
+  const optional: Entry[] = [];
   const keys = new Map<string, Data>();
   const spreads: Data[] = [];
   for (const entry of entries) {
     const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
     const isCertain = entry.conjuncts.length === 0;
-    if (entry.kind === "spread" && isCertain && entry.except.length === 0) spreads.push(entry.source);
+    if (entry.kind === "spread" && isCertain && entry.except.length + optional.length === 0) spreads.push(entry.source);
     else if (entry.kind === "put" && name !== undefined && (isCertain || keys.has(name))) keys.set(name, entry.key);
+    // An operand's term must give the order of its properties.
+    else if (name !== undefined && isOperand !== true) optional.push(entry);
     else return undefined;
   }
+  if (optional.length > 0 && keys.size === 0) return undefined;
   // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
   const current = spreads.map((source) => {
     const changing = nested(run, source).filter(mayChange);
@@ -190,7 +195,7 @@ function describeRecord(
       : run.terms.opaque("a shallow copy", [source.term, ...changing.map(termOf)]);
   });
   return run.terms.record(
-    current,
+    optional.length === 0 ? current : [...current, spreadOf(optional)],
     [...keys].map(([name, key]) => [name, termOf(lookup(run, object, key, () => run.undefined).value)]),
   );
 }

@@ -164,9 +164,14 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
 }
 
-/** Every reference to `this` or to a helper has the same path, so sharing one of them hides no access. */
+/**
+ * Every reference to `this` or to a helper has the same path, so sharing one of them hides no access. Nor does sharing a timer,
+ * which no constructor creates, and whose state no code can read.
+ */
 function isAliased({ instance }: Activation, object: HeapObject): boolean {
-  return object.flags.has("shared") && object !== instance.root && object.helper === undefined;
+  return (
+    object.flags.has("shared") && object !== instance.root && object.helper === undefined && object.kind !== "timeout"
+  );
 }
 
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */

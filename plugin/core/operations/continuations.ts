@@ -77,7 +77,7 @@ export function settle(run: Activation, target: HeapObject, value: Value, reject
   else run.heap.add(target, undefined, type);
 }
 
-/** Changes a promise or a timer, which is a mutable cell at the place of `through`. */
+/** Changes a promise, which is a mutable cell at the place of `through`. */
 export function changeCell(run: Activation, through: Data, objects: readonly HeapObject[]): void {
   run.inexact(CONTINUATION);
   // In a constructor, an unknown term would mean that the processes differ.
@@ -97,8 +97,10 @@ export function callContinuation(run: Activation, method: ContinuationPrimitive,
       return run.data(run.terms.opaque("a timer", []), pointerTo(run.site("timeout")));
     case "changeTimeout":
       return dispatch(run, receiver, (one) => {
-        if (one.kind === "data" && kindOf(one) === "timeout") changeCell(run, one, one.objects);
-        else if (!isPrimitive(one)) return unanalysed(run, "a value that is used as a timer", [one]);
+        if (one.kind === "data" && kindOf(one) === "timeout") {
+          run.inexact(CONTINUATION, run.span, "timer");
+          update(run, one, { operation: "set", term: run.terms.opaque(CONTINUATION, []) });
+        } else if (!isPrimitive(one)) return unanalysed(run, "a value that is used as a timer", [one]);
         return one;
       });
   }

@@ -86,7 +86,8 @@ export function operand(run: Activation, given: Value): Data {
   const term =
     code === undefined ? operandTerm(run, value, true) : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.
-  if ([...contents.locals, ...contents.objects].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
+  const others = [...contents.objects].filter(({ prototype, flags }) => prototype !== "Date" || flags.has("exotic"));
+  if ([...contents.locals, ...others].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
     run.mayThrow("converting an object to a primitive may throw");
   }
   if (converts) return run.data(run.terms.opaque("a conversion", [term]), primitive(PRIMITIVE));

@@ -203,6 +203,12 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
 /** Returns a value of one of the given kinds. */
 export function resultOf(run: Activation, results: readonly Result[], term: Term): Value {
   const [only, other] = results;
+  if (holdsNow(term)) {
+    const date = run.site("instance", "now", (object) =>
+      Object.assign(object, { prototype: "Date" }).flags.add("valid"),
+    );
+    return run.data(term, pointerTo(date));
+  }
   if (only === "matches") return iterator(run, run.data(term, typeOf(run, only)), "values", "iterable");
   if (only !== "strings" || other !== undefined)
     return run.data(term, results.map((result) => typeOf(run, result)).reduce(union, NOTHING));
@@ -212,6 +218,11 @@ export function resultOf(run: Activation, results: readonly Result[], term: Term
     if (array.kind === "local") array.object.whole = { term, length: array.object.log.length };
     return array;
   });
+}
+
+function holdsNow(date: Term): boolean {
+  const [time, other] = date.kind === "pure" && date.name === "new Date" ? date.args : [];
+  return time?.kind === "opaque" && time.input?.source === "clock" && other === undefined;
 }
 
 function typeOf(run: Activation, result: Result): Type {
@@ -307,13 +318,13 @@ function describe(run: Activation, given: Value): Operand {
     value.kind === "local" &&
     value.object.kind === "instance" &&
     liveEntries(run, value.object).every(({ kind }) => kind === "put");
-  const isNow = value.kind === "data" && only?.prototype === "Date" && !isWritten(only) && holdsNow(value.term);
+  const isValid = own.size === 1 && objects.every((one) => "flags" in one && one.flags.has("valid") && !isWritten(one));
   return {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,
     ...only?.regexp,
     ...(objects.every(({ kind }) => kind === "record") && { isRecord: true }),
-    ...(isNow && { isNow }),
+    ...(isValid && { isValid }),
     ...(isOpen && { isOpen }),
   };
 }
@@ -321,11 +332,6 @@ function describe(run: Activation, given: Value): Operand {
 /** An instance of the program's own class may be an error too. */
 function isError({ prototype }: Local | HeapObject): boolean {
   return typeof prototype === "object" || prototype?.endsWith("Error") === true;
-}
-
-function holdsNow(date: Term): boolean {
-  const [time] = date.kind === "pure" && date.name === "new Date" ? date.args : [];
-  return time?.kind === "opaque" && time.input?.source === "clock";
 }
 
 /** Only plain data and the instances of plain classes count as `object`, which the rows accept. */

@@ -431,7 +431,7 @@ function describeSortBlocker(
     case "incomparable":
       return {
         label: `${column} is sorted by a value that may be NaN, missing or of another type`,
-        help: "sort only by values that every listed entry holds: strings, and numbers that are stored as they arrive or change by a constant. A sum of two arbitrary numbers can be NaN.",
+        help: "sort only by values that every listed entry holds: strings, readings of the clock, and numbers that are stored as they arrive or change by a constant. A sum of two arbitrary numbers can be NaN.",
       };
     case "changed":
       return {

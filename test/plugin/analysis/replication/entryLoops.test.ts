@@ -89,3 +89,39 @@ describe("entries that `Object.assign` patches", () => {
     expect(codesOf(members(patch), BY_KEY)).toEqual([expect.stringMatching(/^RVN3/)]),
   );
 });
+
+describe("a service with dates, sets and timers", () => {
+  const ROOMS = `private rooms = new Map<string, { id: string; at: number; since: Date; users: Set<string>; topic?: string }>();
+    private timers = new Map<string, ReturnType<typeof setTimeout>>();
+    @On() open(m: { key: string; user: string; topic?: string }): void {
+      this.rooms.set(m.key, { id: m.key, at: Date.now() + 5, since: new Date(), users: new Set([m.user]), ...(m.topic && { topic: m.topic }) });
+    }
+    @On() expire(m: { key: string }): void { this.timers.set(m.key, setTimeout(() => this.rooms.delete(m.key), 20)); }
+    @Ask() has(m: { key: string }) { return this.rooms.has(m.key); }`;
+  const list = (order: string, rest = ""): string =>
+    `@Ask() list() { return [...this.rooms.values()].sort((a, b) => ${order} (a.id < b.id ? -1 : 1))${rest}; }`;
+  const BY_TIME = list("b.at - a.at ||");
+  const BY_DATE = list("b.since.getTime() - a.since.getTime() ||");
+  const AS_TEXT = list("", ".map(({ id, since }) => ({ id, since: since.toISOString() }))");
+  const change = (assignment: string): string =>
+    `@On() move(m: { key: string; n: number }): void { const room = this.rooms.get(m.key); if (room) ${assignment}; }`;
+
+  it.each([
+    BY_TIME,
+    BY_DATE,
+    AS_TEXT,
+    "@On() prune(): void { for (const [id, room] of this.rooms) if (room.since < new Date()) this.rooms.delete(id); }",
+    "@On() leave(m: { user: string }): void { for (const room of this.rooms.values()) room.users.delete(m.user); }",
+    "@Ask() users() { return [...this.rooms.values()].reduce((sum, room) => sum + room.users.size, 0); }",
+    "@On() keep(): void { for (const timer of this.timers.values()) clearTimeout(timer); this.timers.clear(); }",
+  ])("replicates `%s`", (handler) => expectVerified(ROOMS + handler, BY_KEY));
+
+  it.each([
+    [BY_TIME + change("room.at = m.n / m.n"), "RVN335"],
+    [BY_DATE + change("room.since = new Date(m.n)"), "RVN335"],
+    [AS_TEXT + change("room.since = new Date(m.n)"), "RVN337"],
+    ["@Ask() age() { return [...this.rooms.values()].reduce((sum, room) => sum + room.at / 3, 0); }", "RVN332"],
+    ["@Ask() pairs() { let n = 0; for (const _ of this.rooms) n += this.rooms.size; return n; }", "RVN332"],
+    ["@On() keep(): void { for (const timer of this.timers.values()) { clearTimeout(timer); break; } }", "RVN334"],
+  ])("refuses `%s`", (handlers, code) => expect(codesOf(ROOMS + handlers, BY_KEY)).toEqual([code]));
+});

@@ -114,7 +114,7 @@ export function operandOf(value: unknown): Operand {
     types: new Set([typeOf(value)]),
     contents,
     ...(Object(value) !== value && { constant: { value: value as string } }),
-    ...(types.isDate(value) && !Number.isNaN(value.getTime()) && { isNow: true }),
+    ...(types.isDate(value) && !Number.isNaN(value.getTime()) && { isValid: true }),
     ...(types.isRegExp(value) && { flags: value.flags, pattern: value.source }),
   };
 }

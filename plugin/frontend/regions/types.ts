@@ -38,7 +38,27 @@ export class TypeQueries {
   /** Prints a type as text that is valid at a node. */
   print(type: ts.Type, at: ts.Node): string {
     const texts = cached(this.texts, typeScopeOf(at), () => new Map<ts.Type, string>());
-    return cached(texts, type, () => this.checker.typeToString(type, at, FORMAT));
+    return cached(texts, type, () => (this.isShadowed(type, at) ? "any" : this.checker.typeToString(type, at, FORMAT)));
+  }
+
+  /** Tests whether a local type hides a name in the text of a type. TypeScript qualifies such a name only if it is exported. */
+  private isShadowed(type: ts.Type, at: ts.Node): boolean {
+    if (ts.isSourceFile(typeScopeOf(at))) return false;
+    const hasHiddenName = (node: ts.Node): boolean => {
+      const { text, symbol } = (ts.isTypeReferenceNode(node) ? node.typeName : {}) as {
+        text?: string;
+        symbol?: ts.Symbol;
+      };
+      const found = text === undefined ? undefined : this.checker.resolveName(text, at, ts.SymbolFlags.Type, false);
+      const isLocal = found?.declarations?.some(({ parent }) => ts.isBlock(parent)) === true;
+      return (isLocal && symbol !== undefined && symbol !== found) || node.forEachChild(hasHiddenName) === true;
+    };
+    const node = this.checker.typeToTypeNode(
+      type,
+      at,
+      ts.NodeBuilderFlags.NoTruncation | ts.NodeBuilderFlags.UseFullyQualifiedType,
+    );
+    return node !== undefined && hasHiddenName(node);
   }
 
   /** Prints the type of a variable as its author wrote it, unless control flow has narrowed it at this occurrence. */

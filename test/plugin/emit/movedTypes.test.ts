@@ -7,9 +7,8 @@ it.each([
   "type Item = { z: number }; const it = m.item; const q: Item = { z: this.n++ }; from.got({ text: JSON.stringify([it, q]) + it.id + q.z });",
 ])("emits `%s`, which shadows a type", (statements) => {
   const members = `private n = 0; @On() put(m: { item: Item }, from: Ref<Client>): void { this.n++; ${statements} }`;
-  expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', "export interface Item { id: string }")).toEqual(
-    [],
-  );
+  for (const top of ["export interface Item { id: string }", "interface Item { id: string }"])
+    expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', top)).toEqual([]);
 });
 
 const CHECK = `function check(n: number): { ok: true; value: number } | { ok: false; value: string } {

@@ -24,17 +24,25 @@ export function expandLocalValues(text: string, at: ts.Node, sources: Sources, o
     return `{ ${members.join("; ")} }`;
   };
   return rewriteType(text, (node) => {
-    const type = isNamedType(node) ? localTypeAt(node, at, sources) : undefined;
+    const isOriginal = ts.isTypeQueryNode(at) && ts.isTypeQueryNode(node) && node.getText() === at.getText();
+    const type = isOriginal
+      ? checker.getTypeAtLocation(at)
+      : isNamedType(node)
+        ? localTypeAt(node, at, sources)
+        : undefined;
     if (type === undefined || open.includes(type)) return undefined;
     return `(${expandLocalValues(structureOf(type), at, sources, [...open, type])})`;
   });
 }
 
 /** Lists the types in a local type or in moved statements that name a value which their function declares elsewhere. */
-export function typesOfOuterValues(code: Range, { checker }: Sources): readonly NamedType[] {
+export function typesOfOuterValues(code: Range, sources: Sources): readonly NamedType[] {
+  const { checker } = sources;
   return findNodes([code], isNamedType).filter((node) => {
-    // A forward carries the variables that its statements name, so `typeof` stays valid there.
-    if (ts.isTypeQueryNode(node) && ts.findAncestor(node, isLocalType) === undefined) return false;
+    // A forward carries the variables that its statements name, so `typeof` stays valid there unless a test has narrowed a path.
+    const isNarrowed = (): boolean =>
+      ts.isQualifiedName(nameIn(node)) && localTypeAt(node, node, sources) !== checker.getTypeAtLocation(node);
+    if (ts.isTypeQueryNode(node) && ts.findAncestor(node, isLocalType) === undefined && !isNarrowed()) return false;
     let name = nameIn(node);
     while (ts.isQualifiedName(name)) name = name.left;
     const declaration = localValueOf(checker.getSymbolAtLocation(name));

@@ -20,6 +20,8 @@ it.each([
   ["const x = m.note; const has = x !== undefined; const both = has && this.n > 0;", "both ? x.length : 0"],
   ["const start = this.n > 1 ? 1 : 0;", "m.rows.reduce((sum, row) => sum + row.n, start)"],
   ['const name = this.n > 1 ? "a" : "b";', '[name].includes(m.note ?? "")'],
+  ["if (!m.note) return; this.n++; type Note = typeof m.note;", "(String(this.n) as Note).length"],
+  ["const r = { c: check(this.n) }; if (r.c.ok) return; this.n++;", '("" as typeof r.c.value).length'],
   ["let x: number; if (m.note) x = this.n;", "m.note ? x! : 0"],
 ])("emits a forward after `%s`", (statements, value) => {
   const members = `private n = 0; @On() put(m: { note?: string; rows: { n: number }[] }, from: Ref<Client>): void {

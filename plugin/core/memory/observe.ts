@@ -5,7 +5,7 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { defaultPrototype, isNode, isValueLike, reachable, type HeapObject, type Name } from "../domain/heap.ts";
-import { ABSENT, NOTHING, NULLISH, NUMBER, union, type Type } from "../domain/types.ts";
+import { ABSENT, NOTHING, NULLISH, NUMBER, PRIMITIVE, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
@@ -355,18 +355,22 @@ export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean):
               ? [entry.kind === "put" ? nameOf(entry.key) : undefined]
               : [],
         )
-      : [...object.properties, [undefined, object.elements] as const].flatMap(([name, { objects }]) =>
-          objects.some(isUnsafe) ? [name] : [],
+      : [...object.properties, [undefined, object.elements] as const].flatMap(([name, type]) =>
+          type.objects.some(isUnsafe) ? [name] : [],
         );
-  const names = objectsOf(resolve(run, value)).flatMap((object) => {
+  // A primitive or a collection inherits methods from the library, which may have the name of a record's column.
+  const objects = objectsOf(resolve(run, value));
+  if ((bitsOf(value) & PRIMITIVE & ~NULLISH) !== 0 || objects.some(({ kind }) => kind !== "record")) return undefined;
+  const names = objects.flatMap((object) => {
     const prototypes = typeof object.prototype === "object" ? prototypesOf(object, () => true) : [];
-    // The elements of a collection are no columns.
-    const isCollection = ["array", "map", "set"].includes(object.kind);
-    const parts = own(object).filter((name) => name !== undefined || !isCollection);
-    return prototypes === undefined ? [undefined] : [...parts, ...prototypes.flatMap(own)];
+    return prototypes === undefined
+      ? [undefined]
+      : [...[object, ...prototypes].flatMap(own), ...prototypes.flatMap(({ properties }) => [...properties.keys()])];
   });
-  return names.includes(undefined) ? undefined : names.filter((name) => name !== undefined);
+  return names.includes(undefined) ? undefined : [...INHERITED, ...names.filter((name) => name !== undefined)];
 }
+
+const INHERITED = Object.getOwnPropertyNames(Object.prototype);
 
 /** Returns the facts that slicing needs about a value. */
 export function factsOf(run: Activation, value: Value): ValueFacts {

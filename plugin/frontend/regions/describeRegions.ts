@@ -6,7 +6,7 @@ import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
 import { UNKNOWN, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
-import { isAssigned } from "../syntax/references.ts";
+import { boundNames, isAssigned } from "../syntax/references.ts";
 import { helperOf, isNodeMember } from "./helpers.ts";
 import { assignedIn, encloses, scopeOf, variablesIn } from "./locals.ts";
 import { effectsIn, Observations, readsIn, throwsIn, type RegionContext } from "./observations.ts";
@@ -251,7 +251,12 @@ function usesOf(
     // A forward carries the id of a node, from which the receiver recovers the node.
     const isWhole =
       !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;
-    const columns = isWhole ? undefined : columnsOf(identifiers, unsafeColumns, type, seen);
+    const isNarrowed = (one: ts.Node): boolean =>
+      seen.types.at(one) !== checker.getTypeOfSymbol(symbol).getNonNullableType();
+    const columns =
+      isWhole || (identifiers.some(isNarrowed) && occurrences.some((one) => isStoredTest(one, seen)))
+        ? undefined
+        : columnsOf(identifiers, unsafeColumns, type, seen);
     return {
       name: symbol.name,
       binding: isSender ? "sender" : symbol === payload && !isReassigned ? "payload" : "variable",
@@ -265,6 +270,16 @@ function usesOf(
       value,
     };
   });
+}
+
+/** Tests for a part of a stored condition or discriminant. That may narrow a variable later than a forward would read its columns. */
+function isStoredTest(node: ts.Node, { types }: Observations): boolean {
+  const declaration = ts.findAncestor(node, (one) => (ts.isStatement(one) ? "quit" : ts.isVariableDeclaration(one)));
+  if (declaration === undefined || !ts.isVariableDeclaration(declaration) || node.pos < declaration.name.end)
+    return false;
+  return boundNames(declaration.name)
+    .map((name) => types.at(name))
+    .some((type) => type.isUnion() && type.types.some(({ flags }) => flags & ts.TypeFlags.Unit));
 }
 
 /** Describes the properties that are read from a variable, or returns undefined if it is also used in another way. */

@@ -24,6 +24,13 @@ it.each([
   "for (const tag of m.tags) { this.n++; { var last: string | undefined; from.got({ text: String(last) }); last = tag; } }",
 ])("keeps the assignments of `%s`", (statements) => expectVerified(handler(statements), MOVE));
 
+it("does not read a column of a value that may be a string", () =>
+  expectVerified(
+    handler(`const query = this.n > 0 ? "all" : { search: "x" }; const isText = typeof query === "string"; this.n += isText ? 1 : 2;
+      from.got({ text: isText ? "" : query.search });`),
+    MOVE,
+  ));
+
 it("separates copied statements that have no semicolons", () =>
   expectVerified(
     handler("from.got({ text: `${TABLE.get('a')} ${this.n++}` })"),

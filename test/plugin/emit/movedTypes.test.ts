@@ -21,7 +21,11 @@ it.each([
   ["const start = this.n > 1 ? 1 : 0;", "m.rows.reduce((sum, row) => sum + row.n, start)"],
   ['const name = this.n > 1 ? "a" : "b";', '[name].includes(m.note ?? "")'],
   ["if (!m.note) return; this.n++; type Note = typeof m.note;", "(String(this.n) as Note).length"],
-  ["const r = { c: check(this.n) }; if (r.c.ok) return; this.n++;", '("" as typeof r.c.value).length'],
+  ["const r = { c: check(this.n) }; if (r.c.ok) return; this.n++;", "(r.c.value as typeof r.c.value).length"],
+  [
+    'const x: { ok: true; v: number } | { ok: false; e: string } = this.n > 1 ? { ok: true, v: 1 } : { ok: false, e: "" }; const { ok } = x; if (ok) this.n++;',
+    "ok ? x.v : x.e",
+  ],
   ["let x: number; if (m.note) x = this.n;", "m.note ? x! : 0"],
 ])("emits a forward after `%s`", (statements, value) => {
   const members = `private n = 0; @On() put(m: { note?: string; rows: { n: number }[] }, from: Ref<Client>): void {

@@ -25,7 +25,7 @@ import { areAlike, resultsOf, shareWrite, type Analysed } from "./interpreter/re
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Program, Slot } from "./ir/ir.ts";
 import { Activation, type FrozenWrite, type Instance, type World } from "./memory/activation.ts";
-import { observe } from "./memory/observe.ts";
+import { contentsOf, observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { conforms } from "./operations/conformance.ts";
 import { knownElements } from "./operations/iteration.ts";
@@ -648,8 +648,12 @@ function analyseKey(world: World, code: Code, message: Message, definitions: Def
     );
     run.inFunction = true;
     const value = call(run, inline, runCode(run, code), run.undefined, receive(run, key, message, definitions));
-    const parts = ((value.kind === "local" ? knownElements(run, value) : undefined) ?? [value]).map((part) =>
-      observe(run, part),
+    const values = (value.kind === "local" ? knownElements(run, value) : undefined) ?? [value];
+    const parts = values.map((part) => observe(run, part));
+    // A column that is no key has a diagnostic of its own.
+    const computed = values.filter((_, i) => parts[i]?.kind === "pure").map((part) => contentsOf(run, part));
+    const isKey = computed.every(({ locals, objects }) =>
+      [...locals, ...objects].every(({ kind }) => kind === "array"),
     );
     if (world.heap.version !== version) continue;
     const { opaque, inexact, effects, throws, inputs = [] } = resultsOf(run);
@@ -659,6 +663,14 @@ function analyseKey(world: World, code: Code, message: Message, definitions: Def
       ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
       ...throws.map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
+      ...(isKey
+        ? []
+        : [
+            {
+              why: "the result may be an object, but a key is a string, a number, a bigint or a boolean",
+              span: code.span,
+            },
+          ]),
     ];
     return { parts, problems };
   }

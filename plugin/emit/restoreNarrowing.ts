@@ -81,7 +81,7 @@ function behaviourOf(text: string): string {
 
 /**
  * The routing table declares keys by their primitive types, and a key function may accept fewer values, such as a union of
- * literals. The rules have analysed that function on the values that it really receives.
+ * literals, or those that a test in the handler admits. The runtime tolerates an exception for the others.
  */
 function narrowKeyArguments(
   program: ts.Program,
@@ -91,20 +91,25 @@ function narrowKeyArguments(
   const checker = program.getTypeChecker();
   const isTooWide = (argument: ts.Expression): boolean => {
     const [actual, expected] = [checker.getTypeAtLocation(argument), checker.getContextualType(argument)];
-    return (
-      expected !== undefined &&
-      !checker.isTypeAssignableTo(actual, expected) &&
-      checker.isTypeAssignableTo(expected.getNonNullableType(), actual)
-    );
+    return expected !== undefined && !checker.isTypeAssignableTo(actual, expected);
   };
+  const assert = (node: ts.Node): readonly Insertion[] =>
+    isReference(node)
+      ? [insert(file, node.end, " as never")]
+      : [insert(file, node.getStart(), "("), insert(file, node.end, ") as never")];
   return errors
     .flatMap(({ emitted }) => largestNodes({ ...emitted, file }))
-    .flatMap(({ parent }) => (ts.isCallExpression(parent) ? parent.arguments.filter(isTooWide) : []))
-    .flatMap((argument) =>
-      isReference(argument)
-        ? [insert(file, argument.end, " as never")]
-        : [insert(file, argument.getStart(), "("), insert(file, argument.end, ") as never")],
-    );
+    .flatMap((node) => {
+      const { parent } = node;
+      if (ts.isCallExpression(parent)) return parent.arguments.filter(isTooWide).flatMap(assert);
+      if (ts.isArrayLiteralExpression(parent)) return ts.isExpression(node) && isTooWide(node) ? assert(node) : [];
+      // The result of a function may be missing, or of another type, where the handler would not use it.
+      const result = ts.isPropertyAccessExpression(parent) ? parent.expression : node;
+      const isOperand = result !== node || !ts.isArrowFunction(parent);
+      return ts.isCallExpression(result) && isOperand
+        ? [insert(file, result.getStart(), "("), insert(file, result.end, " as any)")]
+        : [];
+    });
 }
 
 /** Finds the narrowed references in the members that contain the errors. */

@@ -159,3 +159,11 @@ const FUNCTIONS: ReadonlySet<string> = new Set([
   "parseFloat",
   "parseInt",
 ]);
+
+/** The global names that a printed term may use. */
+export const GLOBALS: readonly string[] = [
+  "Math",
+  "Infinity",
+  "NaN",
+  ...[...FUNCTIONS].map((name) => name.replace(/\..*/, "")),
+];

@@ -4,7 +4,7 @@ import { beginRequest, replyTo, type Outcome, type Request } from "../continuati
 import type { Continuations } from "../continuations/continuations.ts";
 import type { HostedPromise } from "../continuations/hostedPromise.ts";
 import type { Participant } from "../coordination/participant.ts";
-import { partitionOf } from "../routing/partitionOf.ts";
+import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { discriminantOf } from "../routing/variants.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
@@ -192,7 +192,7 @@ export class HostOutbox implements Outbox {
       partitions === undefined || partitions.length === 1
         ? 0
         : handler.key !== undefined
-          ? partitionOf(handler.key(payload as never, from), partitions.length)
+          ? partitionOfMessage(handler.key, payload, from, partitions.length)
           : handler.rotates && sending?.fragment === undefined // The fragments of a message must meet.
             ? this.#rotate(partitions)
             : 0;

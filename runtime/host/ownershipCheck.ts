@@ -135,7 +135,7 @@ export class OwnershipCheck implements StateGuard {
     try {
       if (scope.key !== undefined && from !== undefined) this.#routingKey = scope.key(payload as never, from);
     } catch {
-      // With one partition, senders compute no key, so the function may never have been applied to this message.
+      // The message has no key; see `partitionOfMessage`.
     }
   }
 

@@ -1,6 +1,6 @@
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import { partitionOf } from "../routing/partitionOf.ts";
+import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import type { Incoming } from "../wire/message.ts";
 import { discriminantOf } from "../routing/variants.ts";
@@ -31,13 +31,9 @@ export function findArrivalProblem(
   if (variant !== undefined && discriminantOf(read.payload, variant) !== variant.value)
     return "it is of another variant";
   const partitions = role?.instances.get(instance.id)?.[handler.component] ?? [];
-  try {
-    if (handler.rotates && partitions.includes(instance)) return undefined;
-    const { key } = handler;
-    const isKeyed = partitions.length > 1 && key !== undefined;
-    const partition = isKeyed ? partitionOf(key(read.payload as never, from), partitions.length) : 0;
-    return partitions[partition] === instance ? undefined : "the routing table sends it to another instance";
-  } catch {
-    return "its routing key cannot be computed";
-  }
+  if (handler.rotates && partitions.includes(instance)) return undefined;
+  const { key } = handler;
+  const isKeyed = partitions.length > 1 && key !== undefined;
+  const partition = isKeyed ? partitionOfMessage(key, read.payload, from, partitions.length) : 0;
+  return partitions[partition] === instance ? undefined : "the routing table sends it to another instance";
 }

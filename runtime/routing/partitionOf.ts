@@ -26,6 +26,23 @@ export function partitionOf(key: KeyValue, partitions: number): number {
 }
 
 /**
+ * Returns the partition that receives a message, which is 0 if its key cannot be computed. A test in the handler may protect the key's
+ * expression, but not the sender. The handler cannot compute that key either, so it uses no entry, and any partition can run it.
+ */
+export function partitionOfMessage<From>(
+  key: (payload: never, from: From) => KeyValue,
+  payload: unknown,
+  from: From,
+  partitions: number,
+): number {
+  try {
+    return partitionOf(key(payload as never, from), partitions);
+  } catch {
+    return 0;
+  }
+}
+
+/**
  * Returns the 32-bit hash of a key: FNV-1a over its canonical bytes, finished with MurmurHash3's `fmix32`.
  *
  * @throws TypeError when the value is not a valid key, such as an object.

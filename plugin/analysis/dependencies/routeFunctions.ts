@@ -1,10 +1,11 @@
 /**
  * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
- * would compute, and it must not fail: an exception would roll back the sender's activation, which the original
- * protocol never does. These functions are therefore total and printable (printableKey.ts), and take only strings,
+ * would compute, and it should not fail, because a message without a key owns no entry.
+ * These functions are therefore total and printable (printableKey.ts), and take only strings,
  * numbers, bigints and booleans, which serialization preserves. The term of a module function says whether it
  * may fail for any values of its arguments, because the guards and the `try` of a handler do not protect a sender.
- * Wrapping a function in `pure` or `injective` declares that it does not.
+ * Wrapping a function in `pure` or `injective` declares that it does not. These checks miss some failures that a guard
+ * hides, so the runtime also tolerates an exception (`partitionOfMessage`).
  */
 import { tupleOf } from "../../model/comprehension.ts";
 import { pureForm } from "../../model/pureForm.ts";

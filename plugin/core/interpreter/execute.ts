@@ -19,7 +19,7 @@ import {
 } from "../ir/ir.ts";
 import { instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
-import type { Activation } from "../memory/activation.ts";
+import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
@@ -29,7 +29,7 @@ import { noteModified, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
-import { append, forEach, knownElements } from "../operations/iteration.ts";
+import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
 import { allocate, libraryValue } from "../operations/objects.ts";
 import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";
@@ -402,15 +402,23 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         options,
       );
     }
-    case "loop":
+    case "loop": {
       // Senders may evaluate a module's function to route a message, and must not hang.
       if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
       if (!instruction.terminates) run.record({ kind: "progress", born: 0, objects: [] });
-      return repeat(
-        run,
-        { target: targetOf(frame, instruction.label), span: run.span },
-        () => void region(run, frame, instruction.region),
-      );
+      const { span } = run;
+      return repeat(run, { target: targetOf(frame, instruction.label), span }, () => {
+        const mark = run.mark();
+        region(run, frame, instruction.region);
+        if (
+          instruction.terminates &&
+          run.inFunction &&
+          !run.frame.isModel &&
+          growsMeasuredList(run, frame, instruction.region, mark)
+        )
+          withGuard(run, mark.guard, () => run.mayThrowAnyway("this loop may never end", span));
+      });
+    }
     case "each":
       return each(run, frame, instruction, value(instruction.iterable));
     case "br":
@@ -452,6 +460,17 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (run.traces) run.record({ kind: "leave" });
     }
   }
+}
+
+/** Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name. */
+function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Mark): boolean {
+  const all = instructionsOf(loop);
+  const header = all.slice(
+    0,
+    all.findIndex((one) => one.op === "if" && one.ofLoop === true),
+  );
+  const lists = header.flatMap((one) => (one.op === "load" ? (frame.temps[one.object] ?? []) : []));
+  return mayGrow(run, lists, run.since(mark));
 }
 
 function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {

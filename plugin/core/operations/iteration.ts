@@ -38,7 +38,7 @@ import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
-import { unanalysed } from "./operators.ts";
+import { objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load, variantsOf } from "./properties.ts";
 
 /** What a loop needs to know about a collection. */
@@ -120,9 +120,31 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
       if (run.reachable) body(item);
     });
     const isChanged = checkUnchanged(run, changing, run.since(mark), over.term);
+    if (
+      run.inFunction &&
+      isChanged &&
+      cursor?.mode !== "dense" &&
+      cursor?.mode !== "own" &&
+      mayGrow(run, changing, run.since(mark))
+    )
+      run.mayThrowAnyway("this loop may never end", span);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
     if (site !== undefined && isChanged) run.heap.flag(site, "outruns");
   });
+}
+
+/** Tests whether some events change a collection outside the state. Senders evaluate functions to route messages, and must not hang. */
+export function mayGrow(
+  run: Activation,
+  collections: readonly Value[],
+  events: ReturnType<Activation["since"]>,
+): boolean {
+  const sites = collections.flatMap((one) => objectsOf(run, one)).filter(({ kind }) => kind !== "bytes");
+  return events.some((event) =>
+    event.kind === "mutate"
+      ? sites.includes(event.object.site)
+      : event.kind === "touch" && event.writes && event.objects.some((one) => sites.includes(one)),
+  );
 }
 
 /** Lists the collections behind a value, which may be an iterator or a choice of iterators. */

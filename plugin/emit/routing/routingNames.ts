@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { pascalCase } from "../text/names.ts";
 import { findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { GLOBALS } from "../../model/pureForm.ts";
 import type { ImportedName } from "../text/imports.ts";
 import type { NameResolver } from "./keyFunctions.ts";
 import { originalRole } from "../outputClasses.ts";
@@ -24,6 +25,7 @@ const RESERVED = [
   "keys",
   "id",
   "_",
+  ...GLOBALS,
 ];
 
 export class RoutingNames implements NameResolver {

@@ -2,8 +2,19 @@
 import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
 import { moduleName } from "../../model/pureForm.ts";
+import { memoise } from "../../model/term.ts";
+import { isAssigned, referencedSymbol } from "../syntax/references.ts";
+import { visitTree } from "../syntax/walk.ts";
 import { projectFile, variableSymbol } from "./modules.ts";
 import { hasModifier, isErased, isStatic, isVar, isVarScope, literalKey, thisContainer, unwrap } from "./nodes.ts";
+
+const assignedNames = memoise((file: ts.SourceFile): readonly ts.Identifier[] => {
+  const found: ts.Identifier[] = [];
+  visitTree(file, (node) => {
+    if (ts.isIdentifier(node) && isAssigned(node)) found.push(node);
+  });
+  return found;
+});
 
 export type Binding =
   | { readonly kind: "slot"; readonly slot: Slot; readonly declaration: ts.Node }
@@ -191,19 +202,27 @@ export class Bindings {
     const name = isNamed ? identifier.text : "default";
     const root = ts.isBindingElement(declaration) ? ts.walkUpBindingElementsAndPatterns(declaration) : declaration;
     const isConstant = (root.parent.flags & ts.NodeFlags.Constant) !== 0;
-    const mutable = ts.isParameter(root) || (ts.isVariableDeclaration(root) && !isConstant);
+    const mutable =
+      ts.isParameter(root) || (ts.isVariableDeclaration(root) ? !isConstant : isNamed && this.isReplaced(identifier));
     const scope = scopeOf(root);
     const isGlobal = ts.isSourceFile(scope) || ts.isModuleBlock(scope);
     const isProperty =
       ts.isModuleBlock(scope) &&
-      ts.isVariableDeclaration(root) &&
-      hasModifier(root.parent.parent, ts.SyntaxKind.ExportKeyword);
+      hasModifier(ts.isVariableDeclaration(root) ? root.parent.parent : root, ts.SyntaxKind.ExportKeyword);
     const slot = isGlobal
       ? { name, mutable, global: this.globalName(declaration, name, symbol), ...(isProperty && { isProperty }) }
       : { name, mutable };
     if (!isGlobal) this.scopes.set(slot, scope);
     this.slots.set(declaration, slot);
     return slot;
+  }
+
+  /** Tests whether code assigns the name of a function, a class or an enumeration, which only TypeScript forbids. */
+  private isReplaced(name: ts.Identifier): boolean {
+    if (ts.isExpression(name.parent)) return false;
+    const declares = (use: ts.Identifier): boolean =>
+      referencedSymbol(use, this.checker)?.declarations?.some((one) => one === name.parent) === true;
+    return assignedNames(name.getSourceFile()).some((use) => use.text === name.text && declares(use));
   }
 
   private globalName(declaration: ts.Node, own: string, symbol: ts.Symbol | undefined): string {

@@ -1,0 +1,63 @@
+/** Routing keys that the handler computes only after a test, which does not protect the sender. */
+import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+
+const PLAN = "{ main: { into: 3 } }";
+const counter = (
+  type: string,
+  isInvalid: string,
+  key: string,
+): string => `private counts = new Map<string | number, number>();
+  @Ask() hit(m: { user: ${type} }): number {
+    if (${isInvalid}) return 0;
+    const key = ${key}, count = (this.counts.get(key) ?? 0) + 1;
+    this.counts.set(key, count);
+    return count;
+  }`;
+const DOMAIN = 'export const domain = (user: string) => (user.includes("@") ? user.slice(1) : undefined);';
+
+it.each([
+  ["domain(m.user)!.toLowerCase()", '"a" | "b@c"', '!m.user.includes("@")', DOMAIN],
+  [
+    "lower(m.user)",
+    "string | number",
+    'typeof m.user !== "string"',
+    "export const lower = pure((s: string) => s.toLowerCase());",
+  ],
+  [
+    "tag(Kind.A, m.user)",
+    "string",
+    "false",
+    'export enum Kind { A = "a" } export const tag = (k: Kind, s: string) => (k + s).trim();',
+  ],
+])("answers every message that is routed by `%s`", (key, type, isInvalid, top) =>
+  expectVerified(counter(type, isInvalid, key), PLAN, top),
+);
+
+it.each([
+  'for (const one of list) if (one === "") list.push(one);',
+  'const view: readonly string[] = list; for (let i = 0; i < view.length; i++) if (view[i] === "") list.push("");',
+])("refuses a key whose function runs `%s`", (loop) => {
+  const top = `export function depth(user: string) { const list = [user]; ${loop} return list.length; }`;
+  expect(codesOf(counter("string", 'm.user === ""', "depth(m.user)"), PLAN, top)).toEqual(["RVN306"]);
+});
+
+it("refuses a key function that returns an object", () => {
+  const top = "export function bytes(user: string): any { return Buffer.from(user); }";
+  expect(
+    codesOf(
+      counter("string", "false", "m.user"),
+      "{ main: { by: (m: { user: string }) => bytes(m.user), into: 3 } }",
+      top,
+    ),
+  ).toEqual(["RVN420"]);
+});
+
+it.each([
+  ["isShared()", "function isShared() { return false; } (isShared as any) = () => true;"],
+  [
+    "Flags.isShared()",
+    "namespace Flags { export function isShared() { return false; } } (Flags as any).isShared = () => true;",
+  ],
+])("does not trust `%s` after its function has been replaced", (test, top) =>
+  expect(codesOf(counter("string", "false", `${test} ? "" : m.user`), PLAN, top)).toEqual(["RVN315"]),
+);

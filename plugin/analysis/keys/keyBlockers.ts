@@ -112,7 +112,13 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   if (term === undefined) throw new Error("Accesses without keys must have been handled above.");
   const byFunction = problem.scope === undefined ? undefined : explainFunction(problem, mismatch, bad, term);
   if (byFunction !== undefined) return byFunction;
-  const kind = kindOfKey(term);
+  const origin = kindOfKey(term);
+  // The result of a finished loop depends on its elements, but is one key.
+  const { reads = [], effects = [] } = problem.handlers.get(bad.handler)?.body ?? {};
+  const isOnce = [...reads, ...effects].some(
+    (one) => "cell" in one && one.cell === bad.cell && !one.iterations?.length,
+  );
+  const kind = origin === "per-element" && isOnce ? "derived" : origin;
   if (kind !== "exact") return { kind, access: bad, key: term, route: key };
   const computed = elsewhere.find(({ cell }) => cell.keys[position]?.kind === "pure");
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {

@@ -57,15 +57,10 @@ export function entryLoop(
 ): Term | undefined {
   const termsOf = (isLoop: boolean): readonly Term[] =>
     guard.filter(({ ofLoop, negated }) => (ofLoop === true && !negated) === isLoop).map(({ term }) => term);
-  return entrySource(termsOf(true), [...termsOf(false), ...operands], state, true);
+  return entrySource(termsOf(true), [...termsOf(false), ...operands], state);
 }
 
-function entrySource(
-  sources: readonly Term[],
-  terms: readonly Term[],
-  state: PartitionedState,
-  admitsOpaque = false,
-): Term | undefined {
+function entrySource(sources: readonly Term[], terms: readonly Term[], state: PartitionedState): Term | undefined {
   // A map or set merges equal elements of different partitions, so only a list has one element per iteration.
   const overEntries = sources.filter(
     (one) => isAllEntries(one, state) || (isList(one) && entryItems(one, state) !== undefined),
@@ -77,7 +72,7 @@ function entrySource(
     .find((one) => sortOf(one) === undefined || !entryItems(one, state)?.every((item) => isSame(item.source, source)));
   if (source === undefined || second !== undefined) return undefined;
   const rest = [...sources.filter((one) => !overEntries.includes(one)), ...terms];
-  return rest.every((term) => isOfOneEntry(term, [source], state, admitsOpaque)) ? source : undefined;
+  return rest.every((term) => isOfOneEntry(term, [source], state, true)) ? source : undefined;
 }
 
 function isList(term: Term): boolean {

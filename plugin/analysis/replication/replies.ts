@@ -62,7 +62,8 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
     const refusal = { reason: { kind: "reply-aggregates" }, span: placeOf(term) } as const;
     const alternatives = alternativesOf(term, state);
     if (alternatives === undefined) {
-      const parts = sortOf(term) === undefined ? [] : termsWithin(term);
+      const parts =
+        sortOf(term) !== undefined || (term.kind === "pure" && term.name === ".length") ? termsWithin(term) : [];
       const unclear = parts.filter((one) => one.kind === "opaque").find(({ input }) => input === undefined);
       return unclear === undefined ? refusal : { ...refusal, reason: { kind: "reply-unclear", why: unclear.why } };
     }

@@ -56,7 +56,8 @@ interface Generic {
 }
 
 interface Calls {
-  readonly active: { readonly closure: Closure; readonly instruction: object }[];
+  /** `events` is the number of events before the call. */
+  readonly active: { readonly closure: Closure; readonly instruction: object; readonly events: number }[];
   readonly counts: Map<object, number>;
   /** The functions of which one call has taken more than `COSTLY_CALL` steps. */
   readonly costly: Set<object>;
@@ -110,7 +111,11 @@ export function enter(
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   if (recurs && !isFixed && !isModel)
     return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
-  active.push({ closure, instruction: run.instruction });
+  // The fixed point of a long recursion is costly, and is of no use once its code has proved opaque.
+  const outer = isLarge && run.phase === "handler" ? active.find((one) => one.closure === closure) : undefined;
+  const opaque = outer && run.events.slice(outer.events).find((event) => event.kind === "opaque");
+  if (opaque !== undefined) return run.giveUp(opaque.construct.why, opaque.construct.span);
+  active.push({ closure, instruction: run.instruction, events: run.events.length });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
   const { steps } = run;
   const result = isGeneric

@@ -11,7 +11,7 @@ import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
 import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { instructionsOf, isAssignable } from "../ir/uses.ts";
+import { isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
 import { escape, exposedBy, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
@@ -79,7 +79,7 @@ export function callExports(
       )
         costly.add(object);
       const { length } = coverage.calls;
-      coverage.mayInterrupt = () => !reachesClasses(world, [object, ...owners]);
+      coverage.mayInterrupt = () => !reachesPrototype(world, [object, ...owners]);
       try {
         if (!costly.has(object))
           for (const one of callExport(world, coverage, object, closure, receivers, parameters, isCalledByRoles(code)))
@@ -100,18 +100,10 @@ export function callExports(
   }
 }
 
-/**
- * Tests whether the functions within reach of some objects name a role or a `prototype`. Unanalysed code is assumed to leave
- * both alone, so such a function must be executed however long it is.
- */
-function reachesClasses(world: World, start: readonly HeapObject[]): boolean {
-  const names = (code: Code): boolean =>
-    code.mentions.some((slot) => world.roles.includes(slot)) ||
-    instructionsOf(code.region).some((one) =>
-      one.op === "closure" ? names(one.code()) : one.op === "const" && one.value === "prototype",
-    );
+/** Unanalysed code is assumed to leave prototypes alone, so a function that visibly reaches one is executed however long it is. */
+function reachesPrototype(world: World, start: readonly HeapObject[]): boolean {
   return [...reachOf(world, start).objects].some(
-    ({ callee }) => callee?.kind === "closure" && names(callee.closure.code()),
+    ({ callee }) => callee?.kind === "closure" && loadsOwnPrototype(callee.closure.code()),
   );
 }
 

@@ -59,9 +59,8 @@ export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
 
 /** Tests for a call of `Object.keys`, `Object.values` or `Object.entries` among the instructions of a function. */
 function listsProperties(call: Instruction, all: readonly Instruction[]): boolean {
-  const definitionOf = (temp: Temp): Instruction | undefined => all.find((one) => "to" in one && one.to === temp);
-  const callee = call.op === "call" ? definitionOf(call.callee) : undefined;
-  const [owner, name] = callee?.op === "load" ? [callee.object, callee.key].map(definitionOf) : [];
+  const callee = call.op === "call" ? definitionOf(all, call.callee) : undefined;
+  const [owner, name] = callee?.op === "load" ? [callee.object, callee.key].map((temp) => definitionOf(all, temp)) : [];
   return (
     owner?.op === "library" &&
     owner.name === "Object" &&
@@ -77,7 +76,7 @@ function listsProperties(call: Instruction, all: readonly Instruction[]): boolea
 export function constructedBy(code: Code): readonly (Slot | undefined)[] {
   const all = instructionsOf(code.region);
   const sourceOf = (temp: Temp): readonly (Slot | undefined)[] => {
-    const source = all.find((one) => "to" in one && one.to === temp);
+    const source = definitionOf(all, temp);
     if (source?.op === "load") return sourceOf(source.object).map(() => undefined);
     return source?.op === "library" ? [] : [source?.op === "get" ? source.slot : undefined];
   };
@@ -86,6 +85,20 @@ export function constructedBy(code: Code): readonly (Slot | undefined)[] {
     if (one.op === "opaque") return one.mentions.filter(({ global }) => global !== undefined);
     return one.op === "construct" && one.target === undefined ? sourceOf(one.callee) : [];
   });
+}
+
+/** Tests whether a function, or one that it creates, loads the `prototype` of something other than a class of the library. */
+export const loadsOwnPrototype = memoise((code: Code): boolean => {
+  const all = instructionsOf(code.region);
+  return all.some((one) => {
+    if (one.op !== "load") return one.op === "closure" && loadsOwnPrototype(one.code());
+    const key = definitionOf(all, one.key);
+    return key?.op === "const" && key.value === "prototype" && definitionOf(all, one.object)?.op !== "library";
+  });
+});
+
+function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
+  return all.find((one) => "to" in one && one.to === temp);
 }
 
 /** Tests whether a function, or an arrow function inside it, uses its own `this`. */

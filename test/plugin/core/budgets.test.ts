@@ -107,3 +107,10 @@ it("refines a choice whose alternatives share their parts without visiting each 
     value = choose(terms, unknown(), choose(terms, unknown(), object(), value), value);
   expect(refine(terms, ALWAYS, value) === value).toBe(true);
 });
+
+it("stops following a long recursion that is opaque, and reports only its cause", () => {
+  const top = `function walk(n: number): number { ${repeat(1500, () => "n += 1;")} Reflect.ownKeys({}); return n > 9 ? n : walk(n); }`;
+  const members =
+    "private seen = new Map<string, number>(); @On() put(m: { key: string }): void { this.seen.set(m.key, walk(0)); }";
+  expect(codesOf(members, BY_KEY, top)).toEqual(["RVN315"]);
+});

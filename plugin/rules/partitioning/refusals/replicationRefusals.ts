@@ -126,7 +126,7 @@ function explainReplication(
           everywhere,
           "if an element depended on another entry, a partition without that entry would return another result.",
         ],
-        help: "use `some` or `every` instead of an inner loop that sets a variable, use no index, and compare only values whose types are primitive, not `any` or `unknown`.",
+        help: "build the list with one `filter` that tests only its own entry and the message, and use no index and no variable of an earlier iteration.",
       };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");

@@ -110,6 +110,8 @@ describe("a service with dates, sets and timers", () => {
     BY_TIME,
     BY_DATE,
     AS_TEXT,
+    `@Ask() busy() { let n = 0; for (const { users } of this.rooms.values()) {
+      let isBusy = false; for (const user of users) if (user > "a") isBusy = true; if (isBusy) n++; } return n; }`,
     "@On() prune(): void { for (const [id, room] of this.rooms) if (room.since < new Date()) this.rooms.delete(id); }",
     "@On() leave(m: { user: string }): void { for (const room of this.rooms.values()) room.users.delete(m.user); }",
     "@Ask() users() { return [...this.rooms.values()].reduce((sum, room) => sum + room.users.size, 0); }",

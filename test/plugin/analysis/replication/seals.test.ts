@@ -11,6 +11,10 @@ export abstract class Client {
   abstract counted(m: Record<string, number>): void;
 }
 
+/** Another server could add properties to a message. */
+@Role()
+export class Relay {}
+
 @Role()
 export class Store {
   private epoch = 0;

@@ -201,6 +201,11 @@ export class OwnershipCheck implements StateGuard {
     return isOwned;
   }
 
+  /** Tests whether the running activation may access the entries whose owner cannot be computed; see `partitionOfMessage`. */
+  get ownsKeyless(): boolean {
+    return this.#routingKey === NO_KEY && this.instance.partition === 0;
+  }
+
   /** Says why {@link owns} refuses a routing key. */
   explain(key: KeyValue): string {
     return this.#routingKey === NO_KEY
@@ -479,7 +484,7 @@ class KeyedPlace implements Place {
       return this.check.owns(ownerOf(this.share, keys));
     } catch {
       rethrow(); // The owner's function may be compiled.
-      return false;
+      return this.check.ownsKeyless && !keys.some((key) => typeof key === "object");
     }
   }
 }

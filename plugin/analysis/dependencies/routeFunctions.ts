@@ -1,6 +1,6 @@
 /**
  * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
- * would compute, and it should not fail, because a message without a key owns no entry.
+ * would compute, and it should not fail, because all messages without a key share one partition.
  * These functions are therefore total and printable (printableKey.ts), and take only strings,
  * numbers, bigints and booleans, which serialization preserves. The term of a module function says whether it
  * may fail for any values of its arguments, because the guards and the `try` of a handler do not protect a sender.

@@ -41,6 +41,14 @@ it.each([
   expect(codesOf(counter("string", 'm.user === ""', "depth(m.user)"), PLAN, top)).toEqual(["RVN306"]);
 });
 
+it("keeps the entries of the messages without a key on one partition", () =>
+  expectVerified(
+    `private users = new Set<string>(); ${counter('"a" | "b@c"', '(this.users.add(m.user), !m.user.includes("@"))', "domain(m.user)!.toLowerCase()")}
+    @Ask() has(m: { user: "a" | "b@c" }) { return this.users.has(m.user); }`,
+    PLAN,
+    DOMAIN,
+  ));
+
 it("refuses a key function that returns an object", () => {
   const top = "export function bytes(user: string): any { return Buffer.from(user); }";
   expect(

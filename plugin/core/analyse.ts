@@ -483,7 +483,9 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),
     );
     for (const [name] of unlisted) instance.state.add(name);
-    if (unlisted.length > 0) return converge();
+    const hasBecomeOpaque = isOpaque && instance.isOpaque !== true;
+    instance.isOpaque ||= isOpaque;
+    if (unlisted.length > 0 || hasBecomeOpaque) return converge();
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []

@@ -34,8 +34,8 @@ interface Presence {
 }
 
 export type FieldRole =
-  /** At least one handler writes the field. */
-  | { readonly kind: "state"; readonly shape: Shape }
+  /** At least one handler writes the field. Each entry of a volatile `Map` holds its key in `keyColumns`. */
+  | { readonly kind: "state"; readonly shape: Shape; readonly keyColumns?: readonly string[] }
   /** No handler writes the field, so it is constant during a run. */
   | { readonly kind: "configuration" }
   | { readonly kind: "peers"; readonly role: string }

@@ -14,7 +14,7 @@ import {
   isWallClock,
 } from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
-import { isInEveryEntry } from "./totalOrder.ts";
+import { asRead, isInEveryEntry } from "./totalOrder.ts";
 
 /** An item with exactly one loop over partitioned entries. */
 export interface EntryItem extends Item {
@@ -146,8 +146,10 @@ export function placesIn(
     const shape = term.kind === "read" && term.cell.aspect === "value" ? shapeAt(role, term.cell) : undefined;
     return shape?.kind === "record" ? Object.keys(shape.fields) : [];
   };
-  const search = (term: Term | undefined, path: readonly string[]): readonly Place[] => {
-    if (term === undefined) return [];
+  const search = (given: Term | undefined, path: readonly string[]): readonly Place[] => {
+    if (given === undefined) return [];
+    if (given.kind === "pure" && given.name === "structuredClone") return search(given.args[0], path);
+    const term = asRead(role, given);
     if (isWanted(term)) return [{ path, term }];
     return (
       tupleOf(term)?.flatMap((part, i) => search(part, [...path, String(i)])) ??

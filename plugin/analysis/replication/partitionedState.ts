@@ -53,8 +53,12 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
 export function identifyingColumns(role: Role, field: string): readonly string[] {
   const shape = shapeOf(role, field);
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
+  const { is } = findStateField(role, field) ?? {};
+  const known = (is?.kind === "state" ? is.keyColumns : undefined) ?? [];
   return Object.entries(shape.value.fields).flatMap(([column, part]) =>
-    isIdentifying(role, field, column, part.kind === "scalar" && part.optional !== true) ? [column] : [],
+    known.includes(column) || isIdentifying(role, field, column, part.kind === "scalar" && part.optional !== true)
+      ? [column]
+      : [],
   );
 }
 

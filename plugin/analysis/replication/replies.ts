@@ -116,5 +116,9 @@ function isCount(term: Term, state: PartitionedState): boolean {
 function isSmall(term: Term, state: PartitionedState): boolean {
   const parts = term.kind === "record" ? subterms(term) : alternativesOf(term, state);
   if (parts !== undefined) return parts.every((one) => isSmall(one, state));
-  return term.kind === "literal" || isCount(term, state);
+  return (
+    term.kind === "literal" ||
+    (term.kind === "configuration" && (term.gives === "number" || term.gives === "boolean")) ||
+    isCount(term, state)
+  );
 }

@@ -5,12 +5,13 @@
  */
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { pureForm } from "../../model/pureForm.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
 import { isEmpty, isWallClock } from "./partitionedState.ts";
-import { isOptional, locationOf, sameLocation } from "../monotonicity/terms/locations.ts";
+import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
@@ -46,7 +47,10 @@ export function sortOrder(
     const isText = term !== undefined && second === undefined && isUnique(term) && typeOf(term) === "string";
     return isText ? [{ term, isDescending: false, isSubtracted: false, type: "string" }] : undefined;
   }
-  const order = findTotalOrder(comparison, isUnique);
+  const order = findTotalOrder(comparison, (column) => isUnique(asRead(role, column)))?.map((column) => ({
+    ...column,
+    term: asRead(role, column.term),
+  }));
   const typed = (order ?? []).flatMap((column) => {
     const type = (isUnique(column.term) ? typeOf(keyBeside(column.term)) : undefined) ?? typeOf(column.term);
     return type === undefined || (column.isSubtracted && type !== "number") ? [] : [{ ...column, type }];
@@ -218,19 +222,30 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
       : mapSubterms(term, assumed);
   };
   const isElsewhere = ({ keys: written }: Cell): boolean => written.some((key, i) => areDifferentNames(key, keys[i]));
+  // The heap has shown that the column is present, so a value that lacks it is never the one that is stored.
+  const isOrdered = (handler: Handler, given: Term, path: readonly Term[]): boolean => {
+    const value = asRead(role, given);
+    const name = path[0] && writtenKey(path[0]);
+    if (value.kind === "record" && name !== undefined) {
+      const own = lookUp(value.fields, name);
+      return own ? isOrdered(handler, own, path.slice(1)) : value.spreads.every((one) => isOrdered(handler, one, path));
+    }
+    if (value.kind === "read")
+      return sameLocation(
+        locationOf(role, { ...value.cell, keys: [...value.cell.keys, ...path] }),
+        locationOf(role, read.cell),
+      );
+    if (value.kind === "pure" && ["?:", "??", "||"].includes(value.name))
+      return value.args.slice(-2).every((one) => isOrdered(handler, one, path));
+    if (value.kind === "payload") return isNeverNaN(value);
+    if (!isDate) return isNeverNaN(assumed(value)) && holdsNumber(handler, assumed(value), path);
+    return value.kind === "pure" && value.name === "new Date" && value.args.length === 1 && value.args.every(isClock);
+  };
   const isSafe = writes.every(({ handler, operation, cell, value }) => {
     if (value === undefined || isElsewhere(cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
     if (operation === "increment")
       return !isDate && cell.keys.length > 1 && value.kind === "literal" && Number.isFinite(value.value);
-    const [part, path] = partAt(value, keys.slice(cell.keys.length));
-    if (!isDate) return isNeverNaN(assumed(part)) && holdsNumber(handler, assumed(part), path);
-    return (
-      path.length === 0 &&
-      part.kind === "pure" &&
-      part.name === "new Date" &&
-      part.args.length === 1 &&
-      part.args.every(isClock)
-    );
+    return isOrdered(handler, value, keys.slice(cell.keys.length));
   });
   return isSafe ? "number" : undefined;
 }
@@ -252,11 +267,14 @@ function isClock(term: Term): boolean {
   return term.kind === "opaque" && isWallClock(term.input);
 }
 
-/** Follows a path through the properties that a record spells out. Returns the part that it reaches, and the rest of the path. */
-function partAt(value: Term, path: readonly Term[]): readonly [Term, readonly Term[]] {
-  const name = path[0] && writtenKey(path[0]);
-  const part = value.kind === "record" && name !== undefined ? lookUp(value.fields, name) : undefined;
-  return part === undefined ? [value, path] : partAt(part, path.slice(1));
+/** Describes a property of a shallow copy of an entry as a read of that entry's property. */
+export function asRead(role: Role, term: Term): Term {
+  const [entry] = term.kind === "pure" ? term.args : [];
+  const form = term.kind === "pure" ? pureForm(term.name, term.args.length) : undefined;
+  if (form?.kind !== "property" || entry?.kind !== "read" || entry.cell.aspect !== "value") return term;
+  const cell: Cell = { ...entry.cell, keys: [...entry.cell.keys, { kind: "literal", value: form.name }] };
+  const shape = shapeAt(role, entry.cell)?.kind === "record" ? shapeAt(role, cell) : undefined;
+  return shape?.kind === "scalar" ? { kind: "read", cell, ...(shape.gives && { gives: shape.gives }) } : term;
 }
 
 /** Returns the value of a setting that is a whole field, if the source fixes it. */

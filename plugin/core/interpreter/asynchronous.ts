@@ -3,6 +3,7 @@ import type { Callee, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
+import { argumentAt, type Given } from "../operations/arguments.ts";
 import { awaitValue, changeCell, CONTINUATION, promise, settle, suspend } from "../operations/continuations.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { load } from "../operations/properties.ts";
@@ -34,6 +35,26 @@ export function callAsync(
   const result = promise(run);
   for (const target of result.objects) resolveWith(run, target, body);
   return result;
+}
+
+/** Returns the argument of a `Promise.resolve(data)` whose result is only awaited. Like an `async` function, it then needs no promise. */
+export function resolvedAtOnce(
+  run: Activation,
+  callee: Value,
+  receiver: Value | undefined,
+  args: Given,
+): Value | undefined {
+  const is = (value: Value | undefined, name: string): boolean =>
+    value?.kind === "data" &&
+    value.bits === 0 &&
+    value.objects.every((one) => one.callee?.kind === "library" && one.callee.name === name);
+  // The term of a named function must describe its real result.
+  const isInHandler = run.phase === "handler" && !run.inFunction && !run.speculates;
+  if (!isInHandler || !is(callee, "Promise.resolve") || !is(receiver, "Promise")) return undefined;
+  const value = argumentAt(run, args, 0);
+  if (objectsOf(run, value).some(({ kind }) => kind === "promise")) return undefined;
+  run.inexact(CONTINUATION, run.span, "async");
+  return awaitValue(run, value);
 }
 
 export function startedBy(phase: "module" | "constructor"): string {

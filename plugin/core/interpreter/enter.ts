@@ -114,7 +114,7 @@ export function enter(
   // The fixed point of a long recursion is costly, and is of no use once its code has proved opaque.
   const outer = isLarge && run.phase === "handler" ? active.find((one) => one.closure === closure) : undefined;
   const opaque = outer && run.events.slice(outer.events).find((event) => event.kind === "opaque");
-  if (opaque !== undefined) return run.giveUp(opaque.construct.why, opaque.construct.span);
+  if (opaque?.kind === "opaque") return run.giveUp(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.events.length });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
   const { steps } = run;

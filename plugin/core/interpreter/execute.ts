@@ -31,10 +31,10 @@ import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
 import { allocate, libraryValue } from "../operations/objects.ts";
-import { binary, truth, unanalysed, unary } from "../operations/operators.ts";
+import { binary, objectsOf, truth, unanalysed, unary } from "../operations/operators.ts";
 import { define, has, load, remove, store } from "../operations/properties.ts";
 import { mayBeUninitialised, snapshots } from "../operations/snapshots.ts";
-import { callAsync } from "./asynchronous.ts";
+import { callAsync, resolvedAtOnce } from "./asynchronous.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
@@ -49,6 +49,8 @@ interface Frame {
   readonly targets: Map<Label, object>;
   /** Nothing uses the function's result. */
   readonly discards: boolean;
+  /** The caller does nothing with the result but await it. */
+  readonly isAwaited: boolean;
   /** The function is a model without a callback, so a loop over a list of known length can be unrolled. */
   readonly unrolls: boolean;
 }
@@ -70,15 +72,15 @@ export function observeResults(observe: typeof observer): void {
 export const inline: Inline = (run, closure, receiver, args, target) => {
   const { awaits } = run;
   run.awaits = false;
-  if (closure.code().isAsync !== true) return runBody(run, closure, receiver, args, target);
+  if (closure.code().isAsync !== true) return runBody(awaits, run, closure, receiver, args, target);
   // The result may be a promise, whose outcome matters even if its value is unused.
   run.discards = false;
   return callAsync(run, closure, [receiver, ...allArguments(args)], awaits, () =>
-    runBody(run, closure, receiver, args),
+    runBody(awaits, run, closure, receiver, args),
   );
 };
 
-const runBody: Inline = (run, closure, receiver, args, target) => {
+const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: Parameters<Inline>): Value => {
   const code = closure.code();
   const isModel = code.span.file === LIBRARY_FILE;
   if (run.phase !== "module") run.world.called.add(code.span);
@@ -98,6 +100,7 @@ const runBody: Inline = (run, closure, receiver, args, target) => {
     bindings: new Map(closure.bindings),
     targets: new Map(),
     discards: run.discards,
+    isAwaited: isAwaited && !isModel && target === undefined,
     unrolls,
   };
   if (!isModel && !run.speculates)
@@ -356,6 +359,12 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       return defineClass(run, value(instruction.constructs), value(instruction.prototype), optional(instruction.base));
     case "call": {
       const args = given(run, frame, instruction.args);
+      const isAwaited =
+        instruction.awaited ?? (frame.isAwaited && usesOf(frame.code).get(instruction.to) === "returned");
+      const settled = isAwaited
+        ? resolvedAtOnce(run, value(instruction.callee), optional(instruction.receiver), args)
+        : undefined;
+      if (settled !== undefined) return settled;
       run.discards = isUnused(frame, instruction.to);
       run.awaits = instruction.awaited === true;
       const result = call(
@@ -462,15 +471,23 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
   }
 }
 
-/** Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name. */
+/** Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name, or is none. */
 function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Mark): boolean {
   const all = instructionsOf(loop);
   const header = all.slice(
     0,
     all.findIndex((one) => one.op === "if" && one.ofLoop === true),
   );
-  const lists = header.flatMap((one) => (one.op === "load" ? (frame.temps[one.object] ?? []) : []));
-  return mayGrow(run, lists, run.since(mark));
+  const termOf = (temp: Temp): Term => peek(run, frame.temps[temp] ?? run.undefined);
+  const lists = header.flatMap((one) =>
+    one.op === "load" && termOf(one.key) === run.terms.literal("length") ? (frame.temps[one.object] ?? []) : [],
+  );
+  const mayBeRecord = lists.some((list) =>
+    objectsOf(run, list).some(
+      ({ kind, properties }) => kind === "record" && (list.kind === "local" || properties.has("length")),
+    ),
+  );
+  return mayBeRecord || mayGrow(run, lists, run.since(mark));
 }
 
 function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {

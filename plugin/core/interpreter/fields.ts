@@ -3,6 +3,7 @@ import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
 import { isValueLike, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULL, NULLISH, present, union, type Type } from "../domain/types.ts";
 import { LATTICES } from "../library/riven.ts";
+import { isKeyProperty } from "../memory/keyProperties.ts";
 import { primitiveOf } from "../memory/state.ts";
 
 /** Deeper state is one opaque piece. */
@@ -23,8 +24,13 @@ export function fieldRole(type: Type, isState: boolean, timers: () => readonly s
       return { kind: handle.kind };
     case "timers":
       return { kind: "timers", names: timers() };
-    default:
-      return isState ? { kind: "state", shape: shapeOf(type, 0) } : { kind: "configuration" };
+    default: {
+      if (!isState) return { kind: "configuration" };
+      const shape = shapeOf(type, 0);
+      const columns = shape.kind === "map" && shape.value.kind === "record" ? Object.keys(shape.value.fields) : [];
+      const keyColumns = columns.filter((name) => type.objects.every((map) => isKeyProperty(map, name)));
+      return { kind: "state", shape, ...(keyColumns.length > 0 && { keyColumns }) };
+    }
   }
 }
 

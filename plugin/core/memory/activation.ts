@@ -77,6 +77,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** A handler is opaque, and may change any object in the state. */
+  isOpaque?: boolean;
   /** The roles to which the constructor has created references. */
   peers?: ReadonlySet<string>;
   readonly key: string;

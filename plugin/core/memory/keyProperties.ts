@@ -55,7 +55,7 @@ function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[]):
   return maps.length > 0 && maps.every((map) => isKeyProperty(map, name)) ? path.at(-2) : undefined;
 }
 
-function isKeyProperty(map: HeapObject, name: string): boolean {
+export function isKeyProperty(map: HeapObject, name: string): boolean {
   const isFixed = (entry: HeapObject): boolean =>
     entry.kind === "record" && entry.escape === undefined && !isWritten(entry, name);
   const names = map.kind === "map" && map.prototype === "Map" && map.escape === undefined ? keyPropertiesOf(map) : [];

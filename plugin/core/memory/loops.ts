@@ -2,11 +2,11 @@
  * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it also
  * changes, the pass is taken back and repeated with that value widened, until the values stop growing.
  */
-import { TOTAL_SIZE } from "../../model/comprehension.ts";
+import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { leavesOf } from "../domain/choices.ts";
-import { assume, beyond, conjunct, termOfConjunct, type Conjunct } from "../domain/guard.ts";
+import { flatten, leavesOf } from "../domain/choices.ts";
+import { assume, beyond, conjunct, holds, termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER, primitive } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
@@ -206,8 +206,8 @@ function finish(
 }
 
 /**
- * Describes each variable that starts at 0, and that a loop without exits changes only by one `count++`. Its value is the length of the list
- * that a `push` in place of that statement would build. One that adds the size of a collection in the state is the sum of such a list.
+ * Describes each variable that starts as a count, and to which a loop without exits adds at most one count in each iteration. Such
+ * sums are exact in any order. The result of `count++` is the length of the list that a `push` in its place would build.
  */
 function countsOf(
   run: Activation,
@@ -219,35 +219,51 @@ function countsOf(
   const assignments = run.since(start).filter((event) => event.kind === "assign");
   const [zero, one] = [terms.literal(0), terms.literal(1)];
   const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
+  const addedTo = (before: Term, after: Term): Term | undefined => {
+    if (after === before) return zero;
+    const [first, second, third] = after.kind === "pure" ? after.args : [];
+    if (after.kind !== "pure" || first === undefined || second === undefined) return undefined;
+    if (after.name === "+") return first === before && isCount(second) ? second : undefined;
+    const [yes, no] =
+      after.name === "?:" && third !== undefined ? [addedTo(before, second), addedTo(before, third)] : [];
+    return yes && no && terms.pure("?:", [first, yes, no]);
+  };
   return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
+    const initial = run.phase === "handler" && binding.born < start.born ? binding.value : undefined;
+    const [widening, ...steps] = assignments.filter((event) => event.binding === binding);
     if (
-      run.phase !== "handler" ||
-      binding.born >= start.born ||
-      binding.value?.kind !== "data" ||
-      binding.value.term !== zero
-    )
-      return [];
-    const [widening, step, other] = assignments.filter((event) => event.binding === binding);
-    if (
+      initial?.kind !== "data" ||
+      !isCount(initial.term) ||
       widening?.value.kind !== "data" ||
-      step?.value.kind !== "data" ||
-      other !== undefined ||
       events.includes(widening)
     )
       return [];
-    const conjuncts = beyond(terms, step.guard, start.guard);
-    const isPlain = conjuncts.every((test) => (test.iteration ?? iteration) === iteration && !isCarried(test.term));
-    const sum = step.value.term;
-    const [before, amount] = sum.kind === "pure" && sum.name === "+" ? sum.args : [];
-    if (!isPlain || before !== widening.value.term || amount === undefined || isCarried(amount)) return [];
-    if (amount !== one && (amount.kind !== "read" || amount.cell.aspect !== "size")) return [];
-    const list = terms.pure("array", [
-      terms.pure("when", [amount, ...conjuncts.map((test) => termOfConjunct(terms, test))]),
-    ]);
-    return [
-      [binding, run.data(terms.pure(amount === one ? ".length" : TOTAL_SIZE, [list]), primitive(NUMBER))] as const,
-    ];
+    const before = widening.value.term;
+    const sums = steps.flatMap(({ guard, value }, i) => {
+      const conjuncts = beyond(terms, guard, start.guard);
+      const isPlain = conjuncts.every((test) => (test.iteration ?? iteration) === iteration && !isCarried(test.term));
+      const isAlone = steps
+        .slice(0, i)
+        .every((other) => other.guard.conjuncts.some((test) => holds(terms, guard, test) === false));
+      const amount =
+        value.kind !== "local" && isPrimitive(value) ? addedTo(before, flatten(terms, value).term) : undefined;
+      if (!isPlain || !isAlone || amount === undefined || isCarried(amount)) return [];
+      const item = terms.pure("when", [amount, ...conjuncts.map((test) => termOfConjunct(terms, test))]);
+      return terms.pure(amount === one ? ".length" : TOTAL_SIZE, [terms.pure("array", [item])]);
+    });
+    if (sums.length === 0 || sums.length < steps.length) return [];
+    const total = sums.reduce((sum, next) => (sum === zero ? next : terms.pure("+", [sum, next])), initial.term);
+    return [[binding, run.data(total, primitive(NUMBER))] as const];
   });
+}
+
+/** Tests for a small natural number: 0, 1, the size of a collection, or a sum of these. */
+function isCount(term: Term): boolean {
+  if (term.kind === "literal") return Object.is(term.value, 0) || term.value === 1;
+  if (term.kind !== "pure") return term.kind === "read" && term.cell.aspect === "size";
+  const { name, args } = term;
+  if (name === "+" || name === "?:") return args.length > 1 && args.slice(-2).every(isCount);
+  return name === TOTAL_SIZE || (name === ".length" && args.every((list) => comprehensionOf(list)?.kind === "array"));
 }
 
 /** Lists the terms on which a change to a variable or a local object depends. */

@@ -190,7 +190,13 @@ function describeRecord(
   // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
   const current = spreads.map((source) => {
     const changing = nested(run, source).filter(mayChange);
-    return changing.length === 0
+    const names = [...(source.objects[0]?.properties.keys() ?? [])].filter((name) => {
+      const type = source.objects.map((one) => run.heap.lookup(one, name)).reduce(union);
+      return changing.length > 0 && isOperand !== true && (type.bits & ABSENT) === 0 && mayChange(type);
+    });
+    const isNamed = names.length === changing.length && source.objects.every(({ elements }) => elements === NOTHING);
+    if (isNamed) for (const name of names) keys.set(name, run.constant(name));
+    return changing.length === 0 || isNamed
       ? source.term
       : run.terms.opaque("a shallow copy", [source.term, ...changing.map(termOf)]);
   });

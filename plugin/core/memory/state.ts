@@ -507,6 +507,10 @@ export function accountForUntracked(run: Activation): void {
   const lost = events.flatMap((event) =>
     event.kind === "lose" ? [{ path: event.place.path, objects: new Set(ownedBy(run.instance, event.objects)) }] : [],
   );
+  // The heap does not know which objects opaque code changes, so reading them has recorded nothing.
+  for (const event of run.instance.isOpaque === true ? events.filter((one) => one.kind === "lose") : [])
+    if (event.objects.length > 0 && isState(run, event.place))
+      readCell(run, cellAt(event.place.path, "order"), primitive(0), event.span);
   const listed = new Set<string>();
   for (const event of events.filter((one) => one.kind === "touch")) {
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));

@@ -43,7 +43,7 @@ export const MODULE: Declarations = {
   depth: "function depth(n: number): number { return n > 0 ? depth(n - 1) + 1 : 0; }",
   hash: "export function hash(text: string): number { let h = 0; for (let i = 0; i < text.length; i++) h = (h * 31 + text.charCodeAt(i)) >>> 0; return h; }",
   shard: 'export function shard(key: string): string { return key === "c" ? "a" : key; }',
-  trusted: "export const trusted = pure((key: string): string => key.slice(0, 1));",
+  trusted: "export const trusted = pure((key: string): string => String(key).slice(0, 1));",
   tagged: 'export const tagged = injective((key: string): string => "t" + key);',
   Item: [
     "class Item { count = 0; tags: string[] = []; constructor(public name: string) {} raise(by: number): number { return (this.count += by); } }",

@@ -37,3 +37,13 @@ it.each(Object.keys(REGRESSIONS).map((name, i) => [name, programs[i]] as const))
     expect(program && examine(program, { checks: CHECKS })).toBeUndefined();
   },
 );
+
+it("lists the read of an object that has lost its place, if another handler is opaque", () => {
+  const handlers = [
+    "const x = m.entries.reduce<Entry[]>((y) => [...y, this.current], []); void [x.pop()?.count];",
+    "m.entries.at(-1)!.count += 1;",
+  ].map((text) => ({ sort: "S", production: parseProduction(text), children: [] }));
+  const messages = Array.from({ length: 24 }, (_, seed) => seed + 1);
+  const program = printProgram({ handlers, variant: 0, isObserved: false, messages }, "opaque");
+  expect(openPrograms([program]).examine(program, { checks: CHECKS })).toBeUndefined();
+});

@@ -43,7 +43,7 @@ describe.each<[string, (inner: Term) => Term]>([
     expect(inferFootprint(node, h).accesses.length).toBeLessThan(100);
     expect(inferKeys(node, ["h"]).groups).toMatchObject([{ policies: [] }]);
     expect(inferOrderSensitivity(node, { forwarded: [] }).blockers).not.toEqual([]);
-    expect(checkReplicated(h, { role: node, fields: new Set(["rows"]) }).blockers).not.toEqual([]);
+    expect(checkReplicated(h, { role: node, fields: new Set(["rows"]) }).blockers).toEqual([]);
     expect(findRecoveryBlocker(node, h, { rows: [0], grid: [1] })?.reason.kind).not.toBe("opaque");
     const seal = { column: { path: ["list"] }, isList: true, isKey: () => false };
     expect(findOrderDependence(protocolOf(node), node, h, seal)).toBeDefined();

@@ -110,6 +110,13 @@ describe("a service with dates, sets and timers", () => {
     BY_TIME,
     BY_DATE,
     AS_TEXT,
+    BY_TIME + change("this.rooms.set(m.key, { ...room, ...m })"),
+    BY_DATE + change("{ room.at = m.n; this.rooms.set(m.key, room); }"),
+    list("", ".map((room) => ({ ...room }))") + change('room.users.add("x")'),
+    list("", ".map(({ id, at }) => structuredClone({ id, at }))"),
+    "@Ask() clear(): Promise<number> { const { size } = this.rooms; this.rooms.clear(); return Promise.resolve(size); }",
+    `@Ask() count() { let n = this.timers.size; for (const { topic, users } of this.rooms.values()) {
+      if (topic) n++; else n += users.has("a") ? 1 : 0; } return n; }`,
     `@Ask() busy() { let n = 0; for (const { users } of this.rooms.values()) {
       let isBusy = false; for (const user of users) if (user > "a") isBusy = true; if (isBusy) n++; } return n; }`,
     "@On() prune(): void { for (const [id, room] of this.rooms) if (room.since < new Date()) this.rooms.delete(id); }",
@@ -120,6 +127,8 @@ describe("a service with dates, sets and timers", () => {
 
   it.each([
     [BY_TIME + change("room.at = m.n / m.n"), "RVN335"],
+    [BY_TIME + change('this.rooms.set(m.key, { ...room, id: "" })'), "RVN335"],
+    ["@Ask() count() { let n = 1; for (const _ of this.rooms) n++; return n; }", "RVN332"],
     [BY_DATE + change("room.since = new Date(m.n)"), "RVN335"],
     [AS_TEXT + change("room.since = new Date(m.n)"), "RVN337"],
     ["@Ask() age() { return [...this.rooms.values()].reduce((sum, room) => sum + room.at / 3, 0); }", "RVN332"],

@@ -484,7 +484,7 @@ class KeyedPlace implements Place {
       return this.check.owns(ownerOf(this.share, keys));
     } catch {
       rethrow(); // The owner's function may be compiled.
-      return this.check.ownsKeyless && !keys.some((key) => typeof key === "object");
+      return this.check.ownsKeyless && !keys.some((key) => typeof key === "object" && key !== null);
     }
   }
 }

@@ -118,7 +118,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   const isOnce = [...reads, ...effects].some(
     (one) => "cell" in one && one.cell === bad.cell && !one.iterations?.length,
   );
-  const kind = origin === "per-element" && isOnce ? "derived" : origin;
+  const kind = origin === "per-element" && term.kind !== "element" && isOnce ? "derived" : origin;
   if (kind !== "exact") return { kind, access: bad, key: term, route: key };
   const computed = elsewhere.find(({ cell }) => cell.keys[position]?.kind === "pure");
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {

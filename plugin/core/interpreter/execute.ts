@@ -359,8 +359,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       return defineClass(run, value(instruction.constructs), value(instruction.prototype), optional(instruction.base));
     case "call": {
       const args = given(run, frame, instruction.args);
-      const isAwaited =
-        instruction.awaited ?? (frame.isAwaited && usesOf(frame.code).get(instruction.to) === "returned");
+      const isAwaited = frame.isAwaited && usesOf(frame.code).get(instruction.to) === "returned";
       const settled = isAwaited
         ? resolvedAtOnce(run, value(instruction.callee), optional(instruction.receiver), args)
         : undefined;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { builtPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
+import { Engine } from "../../plugin/editor/engine/engine.ts";
 import type { Component } from "../../plugin/model/component.ts";
 import { compile, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
@@ -34,9 +35,15 @@ function rulesOf(result: CompileResult, role: string, component: string): readon
   return components.find(({ name }) => name === component)?.proofs.map(({ rule }) => rule) ?? [];
 }
 
-describe.each(samples)("samples/%s", (name, { diagnostics, files, root }) => {
+const editor = new Engine();
+
+describe.each(samples)("samples/%s", (name, { diagnostics, files, root, folder }) => {
   it("has no diagnostics", () => {
     expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
+  });
+
+  it("has the same diagnostics in the editor", () => {
+    expect(editor.analyse(folder).diagnostics).toEqual(diagnostics);
   });
 
   it("matches its committed output", () => {

@@ -1,5 +1,5 @@
 /** Checks at every depth that a type can be sent, held in a field, or stored. */
-import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type Type } from "ts-morph";
+import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type ts, type Type } from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
 import { lineageOf } from "./lineage.ts";
@@ -35,10 +35,11 @@ const DEEPEST = 12;
 export function notPlain(
   type: Type,
   at: Node,
+  checker: ts.TypeChecker,
   use: Use = "message",
   tested: readonly string[] = [],
 ): NotPlain | undefined {
-  return search(type, at, [], undefined, { seen: new Set(), use, tested });
+  return search(type, at, [], undefined, { seen: new Set(), checker, use, tested });
 }
 
 /** A message carries data, a durable field also instances of the author's classes, and a volatile field also functions. */
@@ -46,6 +47,7 @@ export type Use = "message" | "durable" | "volatile";
 
 interface Walk {
   readonly seen: Set<unknown>;
+  readonly checker: ts.TypeChecker;
   readonly use: Use;
   readonly tested: readonly string[];
 }
@@ -80,10 +82,9 @@ function search(
     return constraint === undefined ? undefined : search(constraint, at, path, declaration, walk);
   }
   if (type.isIntersection()) {
-    const checker = at.getProject().getTypeChecker().compilerObject;
     // Only declared types are validated. That of an expression may be narrowed to any intersection.
     const isValidated = walk.use !== "volatile" && !Node.isExpression(at);
-    const form = isValidated ? readIntersection(type.compilerType, checker).kind : undefined;
+    const form = isValidated ? readIntersection(type.compilerType, walk.checker).kind : undefined;
     if (form === "unsupported")
       return {
         ...found("an intersection, which cannot be validated"),

@@ -12,6 +12,8 @@ import type { RoleCode } from "./roleCode.ts";
 /** The context that all validators share. */
 export interface Check {
   readonly open: OpenProject;
+  /** A node of an editor's program belongs to no ts-morph project, so it does not lead to its checker. */
+  readonly checker: ts.TypeChecker;
   readonly roles: readonly RoleCode[];
   /** Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see `SearchedCode.find`. */
   readonly find: (question: string, test: (node: Node) => boolean) => readonly Node[];

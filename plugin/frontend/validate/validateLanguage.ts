@@ -62,7 +62,8 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
   const ask = open.cache?.ask ?? askAnew;
-  const check: Check = { open, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
   for (const validate of validators) validate(check);
   return diagnostics.toSorted(byPlace);
 }

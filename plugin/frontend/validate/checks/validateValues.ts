@@ -74,7 +74,7 @@ function isMessageTrigger({ name }: RivenDecorator): boolean {
 function checkPayloadTypes(
   { role, classes, entries }: RoleCode,
   tested: readonly string[],
-  { ask, report }: Check,
+  { ask, report, checker }: Check,
 ): void {
   const methods = role.external
     ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
@@ -82,7 +82,7 @@ function checkPayloadTypes(
   for (const method of methods) {
     const payload = method.getParameters()[0];
     if (payload === undefined || ask(payload, "is a Ref", () => isRef(payload.getType()))) continue;
-    const find = (): NotPlain | undefined => notPlain(payload.getType(), payload, "message", tested);
+    const find = (): NotPlain | undefined => notPlain(payload.getType(), payload, checker, "message", tested);
     const problem = ask(payload, `is plain data, without ${tested.join()}`, () => find() === undefined)
       ? undefined
       : find();
@@ -92,11 +92,11 @@ function checkPayloadTypes(
   }
 }
 
-function checkReplyTypes({ entries }: RoleCode, { ask, report }: Check): void {
+function checkReplyTypes({ entries }: RoleCode, { ask, report, checker }: Check): void {
   for (const { method } of entries.filter(({ trigger }) => trigger.name === "Ask")) {
     const find = (): NotPlain | undefined => {
       const result = method.getReturnType();
-      return notPlain(result.getAwaitedType() ?? result, method);
+      return notPlain(result.getAwaitedType() ?? result, method, checker);
     };
     const problem = ask(method, "replies with plain data", () => find() === undefined) ? undefined : find();
     if (problem === undefined) continue;
@@ -127,17 +127,17 @@ function isBound(field: PropertyDeclaration): boolean {
 function checkField(
   field: PropertyDeclaration | ParameterDeclaration,
   role: string,
-  { ask, report, open, diagnostics }: Check,
+  { ask, report, open, checker, diagnostics }: Check,
 ): void {
   const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
-  if (ask(field, "is plain data", () => notPlain(field.getType(), field, use) === undefined)) return;
+  if (ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use) === undefined)) return;
   if (use === "volatile" && comesFromSink(field)) return;
   const type = field.getType();
 
   if (latticeOf(type) !== undefined) return; // see validateLattices
   // A socket or a file has one error, at the call that opens it.
   if (diagnostics.some(({ code, span }) => code === "RVN103" && contains(spanOf(field, open.root), span))) return;
-  const problem = notPlain(type, field, use);
+  const problem = notPlain(type, field, checker, use);
   if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
   const fix = isRefField ? storeIdsFix(field, open.sources, open.root) : undefined;
@@ -149,33 +149,33 @@ function checkField(
  * Checks the argument of a send, whose type may be more specific than the payload's, as with a spread or a class
  * instance.
  */
-function checkSend(call: CallExpression, { ask, report }: Check): void {
+function checkSend(call: CallExpression, { ask, report, checker }: Check): void {
   const callee = call.getExpression();
   const [argument] = call.getArguments();
   if (argument === undefined || !Node.isPropertyAccessExpression(callee)) return;
   const receiver = callee.getExpression();
   if (!ask(receiver, "is a Ref", () => isRef(receiver.getType()))) return;
-  if (ask(argument, "is plain data", () => notPlain(argument.getType(), argument) === undefined)) return;
-  const problem = notPlain(argument.getType(), argument);
+  if (ask(argument, "is plain data", () => notPlain(argument.getType(), argument, checker) === undefined)) return;
+  const problem = notPlain(argument.getType(), argument, checker);
   if (problem !== undefined)
     reportNotPlain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
 /** Checks local collections, which also compare object keys by identity. */
-function checkCollection(node: Node, { ask, report }: Check): void {
-  if (ask(node, "is no collection by objects", () => keyedByObjects(node) === undefined)) return;
-  const problem = keyedByObjects(node);
+function checkCollection(node: Node, { ask, report, checker }: Check): void {
+  if (ask(node, "is no collection by objects", () => keyedByObjects(node, checker) === undefined)) return;
+  const problem = keyedByObjects(node, checker);
   const name = node.getType().getSymbol()?.getName() ?? "";
   if (problem !== undefined)
     reportNotPlain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this \`${name}\``], node, report);
 }
 
-function keyedByObjects(node: Node): NotPlain | undefined {
+function keyedByObjects(node: Node, checker: Check["checker"]): NotPlain | undefined {
   if (node.getAncestors().some(Node.isPropertyDeclaration)) return undefined;
   const type = node.getType();
   const name = type.getSymbol()?.getName();
   if (name !== "Map" && name !== "Set") return undefined;
-  const problem = notPlain(type, node, "volatile");
+  const problem = notPlain(type, node, checker, "volatile");
   return problem?.kind === "other" || problem?.path.length !== 0 ? undefined : problem;
 }
 

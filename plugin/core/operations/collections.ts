@@ -254,6 +254,8 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
         (event.kind === "mutate" && event.object.born < mark.born),
     );
   if (acts) run.inexact("a comparison function with side effects");
+  // The comparison may have stored the list, which the heap would then describe in its old order.
+  if (acts && array.kind === "local") run.heap.leaveToHeap(array.object.site);
   if (array.kind === "data") moveElements(run, array, inputs);
   else if (array.object.log.length > 0) {
     checkWritable(run, array.object);

@@ -6,7 +6,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
   isEmpty,
@@ -164,9 +164,11 @@ function checkUnchanged(
 ): boolean {
   let isChanged = false;
   for (const event of events) {
-    if (event.kind === "mutate" && collections.some((one) => one.kind === "local" && one.object === event.object)) {
-      run.heap.flag(event.object.site, "copied");
-      run.heap.markWritten(event.object.site, undefined);
+    for (const { object } of collections.filter((one) => one.kind === "local")) {
+      // Once the body has stored the collection, its changes no longer appear in the log that the loop has read.
+      const isStored = event.kind === "assign" && event.binding === object.stored && isWritten(object.site);
+      if (!isStored && !(event.kind === "mutate" && event.object === object)) continue;
+      run.heap.leaveToHeap(object.site);
       isChanged = true;
     }
     isChanged ||= event.kind === "touch" && event.writes;

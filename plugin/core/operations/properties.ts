@@ -588,6 +588,8 @@ export function moveElements(run: Activation, array: Case, inputs: readonly Term
   if (array.kind === "local") {
     const { object } = array;
     checkWritable(run, object);
+    // The move also affects what the same loop writes in its next iteration, so the loop must widen the array.
+    run.noteRead(object);
     const by = terms.opaque("a rearrangement", [...inputs, ...layoutOf(object.log)]);
     return run.mutate(object, { kind: "scramble", keys: primitive(NUMBER), by, ...added });
   }

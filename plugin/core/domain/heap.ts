@@ -253,7 +253,7 @@ export class Heap {
     if (object.constants !== undefined) this.version += 1;
     object.constants = undefined;
     const before = name === undefined ? object.elements : object.properties.get(name);
-    const after = union(before ?? primitive(ABSENT), type);
+    const after = union(before ?? union(primitive(ABSENT), this.#undeclared(object, name)), type);
     if (after === before) return;
     if (name === undefined) object.elements = after;
     else object.properties.set(name, after);
@@ -280,8 +280,10 @@ export class Heap {
   }
 
   markWritten(object: HeapObject, name: Name): void {
-    if (!object.written.has(name ?? EVERY_KEY)) this.version += 1;
-    object.written.add(name ?? EVERY_KEY);
+    // Bytes and their views are one object, in which an element has several indices.
+    const key = name === undefined || object.kind === "bytes" ? EVERY_KEY : name;
+    if (!object.written.has(key)) this.version += 1;
+    object.written.add(key);
   }
 
   /** Ends the precise description of a site's objects. The next pass describes them here, which ignores the order of writes. */
@@ -302,8 +304,8 @@ export class Heap {
     this.version += 1;
   }
 
-  /** Returns the values that an own property may have. */
-  lookup(object: HeapObject, name: Name): Type {
+  /** Returns the values that a property may have although `properties` does not list it. */
+  #undeclared(object: HeapObject, name: Name): Type {
     // The type of a list does not describe its named properties, such as the `groups` of a match.
     const isUndescribed =
       object.kind === "array" &&
@@ -311,7 +313,12 @@ export class Heap {
       name !== undefined &&
       !INDEX.test(name) &&
       !hasMember(Array.prototype, name);
-    const extra = object.flags.has("open") || isUndescribed ? this.anyData("undeclared", "message") : NOTHING;
+    return object.flags.has("open") || isUndescribed ? this.anyData("undeclared", "message") : NOTHING;
+  }
+
+  /** Returns the values that an own property may have. */
+  lookup(object: HeapObject, name: Name): Type {
+    const extra = this.#undeclared(object, name);
     if (name === undefined)
       return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
     const isIndex =

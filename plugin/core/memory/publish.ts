@@ -267,6 +267,13 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     if (walk.mode === "copy" && run.phase !== "handler") share(run, type);
     return type;
   };
+  // An open source may also supply any property that the copy lists for another reason.
+  const namesFrom = (source: HeapObject): readonly string[] => [
+    ...source.properties.keys(),
+    ...(source.flags.has("open")
+      ? [...site.properties.keys(), ...entries.flatMap((one) => (one.kind === "put" ? (nameOf(one.key) ?? []) : []))]
+      : []),
+  ];
   entries.forEach((entry, i) => {
     const isCertain = entry.conjuncts.length === 0;
     const name = (entry.kind === "put" || entry.kind === "remove") && !isKeyed ? nameOf(entry.key) : undefined;
@@ -297,7 +304,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
         forget(name);
         break;
       case "spread":
-        for (const own of new Set(entry.source.objects.flatMap((source) => [...source.properties.keys()]))) {
+        for (const own of new Set(entry.source.objects.flatMap(namesFrom))) {
           if (entry.except.includes(own) || isOverwritten(entries, i, own)) continue;
           const type = entry.source.objects.map((source) => heap.lookup(source, own)).reduce(union);
           const key = run.constant(own);

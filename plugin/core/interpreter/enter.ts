@@ -112,7 +112,7 @@ export function enter(
   if (recurs && !isFixed && !isModel)
     return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
   // The fixed point of a long recursion is costly, and is of no use once its code has proved opaque.
-  const outer = isLarge && run.phase === "handler" ? active.find((one) => one.closure === closure) : undefined;
+  const outer = isLarge && run.phase === "handler" ? active.find((one) => one.closure.code() === code) : undefined;
   const opaque = outer && run.events.slice(outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return run.giveUp(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.events.length });

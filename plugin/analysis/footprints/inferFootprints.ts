@@ -28,6 +28,8 @@ export interface Footprint {
   readonly accesses: readonly StateAccess[];
   /** All fields that the handler uses, including configuration. */
   readonly uses: readonly string[];
+  /** The methods and accessors that the handler uses. */
+  readonly methods?: readonly string[];
   /** The opaque code in the handler. If there is any, the handler may touch all state, and `accesses` is incomplete. */
   readonly opaque: readonly OpaqueConstruct[];
 }
@@ -98,6 +100,7 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     ...base,
     accesses,
     uses: [...new Set([...body.members.filter((member) => fields.has(member)), ...touched])],
+    methods: body.members.filter((member) => !fields.has(member) && member !== handler.name),
     opaque: [...role.opaque, ...body.opaque],
   };
 }

@@ -31,7 +31,7 @@ export function refuseOpaque(
   );
   return distinct.map(({ opaque, user, why }) => {
     const declaration = findHandler(step.role, user.handler);
-    const field = user.uses[0] ?? user.accesses[0]?.cell.field;
+    const field = user.uses[0] ?? user.accesses[0]?.cell.field ?? user.methods?.[0];
     const state = field === undefined ? "the state" : `\`${field}\``;
     const isSameHandler = opaque.handler === user.handler;
     const action = isSameHandler
@@ -95,6 +95,7 @@ export function refuseInexactSlice(
 }
 
 /** Tests whether a handler uses a field. Configuration counts, because opaque code may reassign it. */
-function usesFields({ uses, opaque }: Footprint): boolean {
-  return uses.length > 0 || opaque.length > 0;
+/** A method counts too, because opaque code may hide it behind a property of the instance. */
+function usesFields({ uses, methods = [], opaque }: Footprint): boolean {
+  return uses.length > 0 || methods.length > 0 || opaque.length > 0;
 }

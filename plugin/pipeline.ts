@@ -303,6 +303,7 @@ function emit(
         schema,
         messages: digestMessageTypes(schema),
         checksOwnership: options.forceUnsafe !== true,
+        isProven: !isForced(options),
       }),
     );
     const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;

@@ -143,6 +143,8 @@ export interface Identities {
   readonly compared: readonly Span[];
   /** The creators of the prototypes that the arguments of the constructor may have. */
   readonly received: readonly Span[];
+  /** The fields of the role that never hold an object, whatever their declared types say. */
+  readonly primitives: readonly string[];
   /** Unanalysed code or a `pure` function may make further comparisons. */
   readonly isIncomplete: boolean;
 }
@@ -268,12 +270,13 @@ function sharedObjects({ heap }: World): readonly HeapObject[] {
   return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
 }
 
-function identitiesIn(world: World, isOpaque: boolean): Identities {
+function identitiesIn(world: World, { root }: Instance, isOpaque: boolean): Identities {
   const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
     sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
   return {
     compared: creators(({ comparedAt, flags }) => comparedAt !== undefined || flags.has("tested")),
     received: creators(({ flags }) => flags.has("received")),
+    primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),
     isIncomplete: isOpaque || [...world.heap.all()].some(({ callee }) => callee?.kind === "trusted"),
   };
 }
@@ -500,7 +503,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? []),
       comparedConstants: comparedConstants(instance, durable),
-      identities: identitiesIn(world, isOpaque),
+      identities: identitiesIn(world, instance, isOpaque),
       opaque: [
         ...started,
         ...untracked,

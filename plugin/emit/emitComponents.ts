@@ -11,6 +11,7 @@ import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
+import { assertClassIsHidden, assertKnownBases } from "./component/ownClass.ts";
 import { selectCode } from "./component/selectCode.ts";
 import { ModuleGraph } from "./source/moduleGraph.ts";
 import { Sources } from "./source/sources.ts";
@@ -26,6 +27,7 @@ import { importEnding, type ImportEnding } from "./text/specifiers.ts";
  * @param options.viaPackage Redirects imports that would reach into another package by a relative path.
  * @param options.messages A digest of all message types, which both ends of a connection compare.
  * @param options.checksOwnership If false, the routing table omits what each component may touch.
+ * @param options.isProven False for a forced rewrite, whose components may differ from their role.
  * @param options.schema Written to `schema.ts` and exported from `index.ts`.
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
@@ -38,6 +40,7 @@ export function emitComponents(
     readonly ending?: ImportEnding;
     readonly messages?: string;
     readonly checksOwnership?: boolean;
+    readonly isProven?: boolean;
     readonly schema?: ProtocolSchema;
     readonly viaPackage?: ViaPackage;
   },
@@ -56,12 +59,15 @@ export function emitComponents(
   const selections = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || !classes.some((output) => output.role === role.name)) return [];
-    return rewritten.components.map((component) => ({
-      role,
-      component,
-      identities: analysis.identitiesOf(sources.classOf(role)),
-      selected: selectCode(role, rewritten, component, sources),
-    }));
+    const identities = analysis.identitiesOf(sources.classOf(role));
+    return rewritten.components.map((component) => {
+      const selected = selectCode(role, rewritten, component, sources, identities?.primitives ?? []);
+      if (options.isProven !== false) {
+        assertKnownBases({ role, component, selected, sources });
+        assertClassIsHidden({ role, component, selected, sources }, rewritten);
+      }
+      return { role, component, identities, selected };
+    });
   });
   const files = selections.flatMap((one) =>
     emitComponent({ ...one, sources, graph, folder, ending, viaPackage, classes }),

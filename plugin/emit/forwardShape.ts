@@ -191,18 +191,20 @@ function printCapturedValue({ name, columns }: CapturedValue): string {
 }
 
 /** Prints the properties of the forwarded object's type, such as `m: Pick<Ballot, "id">` and `total: number`. */
-export function printForwardProperties({ values, nodes, forward }: ForwardShape): readonly string[] {
+export function printForwardProperties({ values, nodes, forward }: ForwardShape, hasPick = true): readonly string[] {
   const properties = new Map([
-    ...values.map((value) => [value.name, printCapturedType(value)] as const),
+    ...values.map((value) => [value.name, printCapturedType(value, hasPick)] as const),
     ...nodes.map(({ idName }) => [idName, "string"] as const),
     ...forward.hoisted.map(({ name, operand }) => [name, operand.type] as const),
   ]);
   return [...properties].map(([name, type]) => `${name}: ${tidyType(type)}`);
 }
 
-function printCapturedType({ type, columns }: CapturedValue): string {
+/** @param hasPick False if the author has given the name `Pick` another meaning. */
+function printCapturedType({ type, columns }: CapturedValue, hasPick: boolean): string {
   if (columns === undefined) return type;
-  const isPicked = (column: CapturedColumn): boolean => column.optional === false && column.type === undefined;
+  const isPicked = (column: CapturedColumn): boolean =>
+    hasPick && column.optional === false && column.type === undefined;
   const certain = columns.filter(isPicked).map(({ name }) => name);
   // A missing optional property is sent as `undefined`, which Riven treats as the same value. The type must admit
   // `undefined` explicitly, because under `exactOptionalPropertyTypes` an optional property does not.

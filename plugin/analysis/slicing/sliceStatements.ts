@@ -26,6 +26,9 @@ export function joinRegions(regions: Run["regions"]): Region {
   const outer = (names: readonly string[]): readonly string[] => [
     ...new Set(names.filter((name) => !declared.has(name))),
   ];
+  // A `var` may be declared in a nested statement.
+  const provided = regions.flatMap(({ provides }) => provides);
+  const isInner = (name: string): boolean => declared.has(name) || provided.some((one) => one.name === name);
   const exiting = regions.filter(({ exits }) => exits);
   const span = { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn };
   return {
@@ -38,9 +41,9 @@ export function joinRegions(regions: Run["regions"]): Region {
     throws: regions.flatMap(({ throws }) => throws),
     children: regions,
     declares: [],
-    provides: regions.flatMap(({ provides }) => provides).filter(({ extent }) => !contains(span, extent)),
+    provides: provided.filter(({ extent }) => !contains(span, extent)),
     names: [],
-    uses: mergeUses(usesAtEntry(regions).filter(({ name }) => !declared.has(name))),
+    uses: mergeUses(usesAtEntry(regions).filter(({ name }) => !isInner(name))),
     operands: [],
     exits: exiting.length > 0,
     endsFunction: exiting.length > 0 && exiting.every(({ endsFunction }) => endsFunction === true),

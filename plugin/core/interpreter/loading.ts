@@ -11,7 +11,9 @@ export interface Loading {
   readonly uses: ReadonlyMap<Span, ReadonlySet<Span>>;
   /** The code that may make further changes. */
   readonly unanalysed: readonly Span[];
-  /** The code whose objects and variables those changes may concern. */
+  /** The code that reads the clock or draws a random value. */
+  readonly inputs: readonly Span[];
+  /** The code whose objects and variables unanalysed code may change. */
   readonly escaped: readonly Span[];
   /** The modules that have run to their end, in that order. */
   readonly modules: readonly Span[];
@@ -30,6 +32,7 @@ export function describeLoading({ events, uses, heap, world }: Activation, modul
     uses,
     changes: changesIn(events),
     unanalysed: events.filter(({ kind }) => kind === "opaque").map(placeOf),
+    inputs: events.filter(({ kind }) => kind === "input").map(placeOf),
     escaped: [...heap.all(), ...world.globals.values()].flatMap((one) =>
       (one.escape ?? ("id" in one ? one.exposure : undefined)) === undefined ? [] : (one.createdAt ?? []),
     ),

@@ -10,6 +10,7 @@ import { liveEntries, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { query } from "../memory/state.ts";
 import { forEach, iterator } from "./iteration.ts";
+import { mayBeRole } from "./operators.ts";
 import { define, isError, kindOf, load, store, variantsOf } from "./properties.ts";
 
 /** Each name costs a branch. */
@@ -103,7 +104,7 @@ function copyDirectly(run: Activation, target: Local, source: Case, except: read
     (entry.kind === "put" &&
       (except.length === 0 || nameOf(entry.key) !== undefined) &&
       (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
-  if (!entries.every(isSimple)) return false;
+  if (!entries.every(isSimple) || mayBeRole(run, source)) return false;
   const own = beyond(run.terms, run.guard, target.guard);
   for (const entry of entries) {
     if (entry.kind === "put" && except.includes(nameOf(entry.key) ?? "")) continue;

@@ -38,7 +38,7 @@ import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
-import { objectsOf, unanalysed } from "./operators.ts";
+import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load, variantsOf } from "./properties.ts";
 
 /** What a loop needs to know about a collection. */
@@ -388,6 +388,11 @@ function localSource(run: Activation, object: Local, view: NonNullable<View>, sp
   const entries = liveEntries(run, object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
   if (entries.length === 0) return undefined;
   const reference = { kind: "local", object } as const;
+  if (mayBeRole(run, reference))
+    return unknownSource(
+      run,
+      unanalysed(run, "the properties of the role itself, to which a component adds its own", [reference]),
+    );
   if (
     entries.some((entry) => valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"))
   ) {

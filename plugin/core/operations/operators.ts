@@ -272,7 +272,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   inspect(run, objectsOf(run, type), "prototype");
   const custom = objectsOf(run, type).find((one) => one.kind === "function" && one.escape !== undefined)?.escape;
   if (custom !== undefined) escape(run, [value], [], custom);
-  if (prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one)))
+  if (mayBeRole(run, value))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;
   if (bitsOf(type) !== types.FUNCTION || !leavesOf(run.terms, type).every(isClass))
     run.mayThrow("`instanceof` throws unless its right side is a class");
@@ -289,6 +289,11 @@ function isClass(leaf: Data | Reference): boolean {
       ? Object.hasOwn(Object(Reflect.get(globalThis, callee.name)) as object, "prototype")
       : callee?.kind === "closure" && constructs(callee.closure),
   );
+}
+
+/** Tests whether a value may be an instance of a role, also while its constructor runs. */
+export function mayBeRole(run: Activation, value: Value): boolean {
+  return prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one));
 }
 
 export function isRolePrototype(run: Activation, prototypes: readonly HeapObject[]): boolean {

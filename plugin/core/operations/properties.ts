@@ -37,7 +37,16 @@ import { observe, peek } from "../memory/observe.ts";
 import { escape, loseTrack, publish } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
-import { boolean, isRolePrototype, noteClassTest, objectsOf, operand, toText, unanalysed } from "./operators.ts";
+import {
+  boolean,
+  isRolePrototype,
+  mayBeRole,
+  noteClassTest,
+  objectsOf,
+  operand,
+  toText,
+  unanalysed,
+} from "./operators.ts";
 import { helperOf, pathTo } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
@@ -640,7 +649,7 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
     const isInstance = !own && typeof prototypeOf(one) === "object";
-    if ((isInstance || isError(one)) && (nameOf(name) === undefined || isRoot(run, one)))
+    if ((isInstance || isError(one)) && (nameOf(name) === undefined || mayBeRole(run, one)))
       return unanalysed(run, "this test for a property of an instance of a class", [one]);
     const chain = (one.kind === "local" ? [one.object] : one.objects).flatMap((object) => prototypesOf(object) ?? []);
     const mayInherit = isInstance && chain.some(({ properties }) => properties.has(nameOf(name) ?? ""));

@@ -7,7 +7,6 @@ import { ts } from "ts-morph";
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
-import { printForwardProperties } from "../forwardShape.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { FileScope, localTypesOf, usesInType, type ScopeContext } from "../source/fileScope.ts";
@@ -179,7 +178,7 @@ function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit
     ({ symbol }) => symbol.name === shape.sender?.name && symbol.declarations?.some(isOutside) === true,
   );
   const sender = usesSender ? shape.sender : undefined;
-  const types = [`{ ${printForwardProperties(shape).join("; ")} }`, ...(sender === undefined ? [] : [sender.type])];
+  const types = [`{ ${slice.properties.join("; ")} }`, ...(sender === undefined ? [] : [sender.type])];
   const uses = new Set([...inCode, ...types.flatMap((type) => usesInType(type, first, sources))]);
   const typeParameters = new Set<ts.TypeParameterDeclaration>();
   for (const { symbol } of uses) {
@@ -235,7 +234,7 @@ function writeTopLevel({ input, writer, scope, neighbours, connect }: Emission):
     { specifier: "riven", name: "component", local: connect, typeOnly: false },
     { specifier: specifierOf(path, folder, ending), name, local: name, typeOnly: true },
   ]);
-  for (const specifier of scope.effectImports()) writer.generated(`import ${JSON.stringify(specifier)};\n`);
+  for (const source of scope.effectImports()) writer.generated(`import ${source};\n`);
   writer.generated(printImports([...scope.imports.map(viaPackage), ...generated]));
   const copied = scope.copiedStatements();
   if (copied.length > 0) {

@@ -1,6 +1,6 @@
 /** Prints both ends of a forward: the call that replaces a moved statement, and the method that receives the call. */
 import { ts } from "ts-morph";
-import { printCapturedValues, printForwardProperties, type ForwardShape } from "../forwardShape.ts";
+import { printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
 import { insertAt, type Edit } from "../text/pieceWriter.ts";
@@ -73,7 +73,7 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
     ...nodes.map(({ idName }) => idName),
     ...hoistedOnce(slice).map(({ name }) => name),
   ];
-  const properties = printForwardProperties(shape);
+  const properties = slice.properties;
   const pattern = used.length === 0 ? unusedName(slice) : `{ ${used.join(", ")} }`;
   const inner = `${indentation}  `;
   const type = properties.length === 0 ? "object" : typeText(`{ ${properties.join("; ")} }`);
@@ -117,7 +117,9 @@ export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
   return hoisted.flatMap(({ name, node }) => {
     const { parent } = node;
     const range = rangeOf(node);
-    const value = { ...range, text: name };
+    // In `x of[...this.list]`, the name would join the keyword.
+    const space = (at: number): string => (/\p{ID_Continue}/u.test(range.file.text.charAt(at)) ? " " : "");
+    const value = { ...range, text: space(range.start - 1) + name + space(range.end) };
     if (ts.isShorthandPropertyAssignment(parent))
       return parent.name.text === name ? [] : [insertAt(range, range.start, `${parent.name.text}: `), value];
     // Write `{ slot }` rather than `{ slot: slot }`.

@@ -5,7 +5,6 @@
 import { ts } from "ts-morph";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
-import { isScalar } from "../../frontend/regions/types.ts";
 import { isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
 import { findHandler, memberOfField, type Role } from "../../model/protocol.ts";
@@ -39,7 +38,14 @@ interface Mention {
   readonly isSuper: boolean;
 }
 
-export function selectCode(role: Role, rewritten: RewrittenRole, component: Component, sources: Sources): SelectedCode {
+/** @param primitives The fields that never hold an object. */
+export function selectCode(
+  role: Role,
+  rewritten: RewrittenRole,
+  component: Component,
+  sources: Sources,
+  primitives: readonly string[],
+): SelectedCode {
   const classes = lineage(sources.classOf(role), sources.checker).toReversed();
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
@@ -117,7 +123,7 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
     const isShared = (one: Member): boolean =>
       isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
     const mayChangeMember = (mention: Mention): boolean =>
-      !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, sources);
+      !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives);
     const mayAct = (member: Member): boolean =>
       ts.isConstructorDeclaration(member) ||
       (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources));
@@ -136,11 +142,10 @@ export function selectCode(role: Role, rewritten: RewrittenRole, component: Comp
 }
 
 /** Tests for the only use of a field that certainly leaves it as it is. */
-function readsPrimitive({ name, node }: Mention, { checker }: Sources): boolean {
+function readsPrimitive({ name, node }: Mention, primitives: readonly string[]): boolean {
   let use = node;
   while (isWrapper(use.parent)) use = use.parent;
-  const isRead = name !== undefined && !isAssigned(node) && !ts.isDeleteExpression(use.parent);
-  return isRead && isScalar(checker.getTypeAtLocation(node));
+  return name !== undefined && primitives.includes(name) && !isAssigned(node) && !ts.isDeleteExpression(use.parent);
 }
 
 function membersOf({ members }: ts.ClassLikeDeclaration): readonly Member[] {
@@ -174,7 +179,7 @@ function isSelf(node: ts.Node): node is ts.Node {
   return isInQuery || [ThisKeyword, ThisType, SuperKeyword].includes(node.kind);
 }
 
-function mentionsIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly Mention[] {
+export function mentionsIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly Mention[] {
   return selvesIn(ranges, classes).flatMap((self): readonly Mention[] => {
     const isSuper = self.kind === ts.SyntaxKind.SuperKeyword;
     const { parent } = self;

@@ -1,8 +1,9 @@
 /** Locates the statements that move into and out of a component. */
 import { ts } from "ts-morph";
+import { typeQueries } from "../../frontend/regions/types.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
-import { shapesOf, type ForwardShape } from "../forwardShape.ts";
+import { printForwardProperties, shapesOf, type ForwardShape } from "../forwardShape.ts";
 import type { Sources } from "../source/sources.ts";
 import { trimRange, withComments } from "../text/layout.ts";
 import { largestNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
@@ -14,6 +15,8 @@ export interface MovedText extends Range {
   readonly target: string;
   readonly first: ts.Node;
   readonly last: ts.Node;
+  /** The properties of the forwarded object's type, as they would be written at `first`. */
+  readonly properties: readonly string[];
   /** In source order. */
   readonly hoisted: readonly { readonly name: string; readonly node: ts.Node }[];
 }
@@ -50,7 +53,8 @@ function locate(shape: ForwardShape, target: string, sources: Sources): MovedTex
   const hoisted = shape.forward.hoisted
     .flatMap(({ name, operand }) => largestNodes(sources.rangeAt(operand.span)).map((node) => ({ name, node })))
     .sort((a, b) => a.node.pos - b.node.pos);
-  return { ...text, shape, target, first, last, hoisted };
+  const properties = printForwardProperties(shape, typeQueries(sources.checker).isBuiltInAt("Pick", first));
+  return { ...text, shape, target, first, last, properties, hoisted };
 }
 
 /** Selects the outermost slices in a range. */

@@ -87,7 +87,13 @@ export class FileScope {
     } else {
       const specifier = rebaseSpecifier(specifierText(statement), path, folder);
       const typeOnly = !asValue || ts.isTypeOnlyImportDeclaration(declaration);
-      this.imports.push({ specifier, name: importedName(declaration), local, typeOnly });
+      this.imports.push({
+        specifier,
+        name: importedName(declaration),
+        local,
+        typeOnly,
+        attributes: attributesOf(statement),
+      });
     }
   }
 
@@ -119,17 +125,26 @@ export class FileScope {
     return this.names.get(symbol?.declarations?.[0]);
   }
 
-  /** Lists the modules that are loaded for their effects, in the original order. */
+  /** Prints what follows `import` for each module that is loaded for its effects, in the original order. */
   effectImports(): readonly string[] {
     const { sources, files, folder, ending } = this.context;
     const own = files.flatMap((file) =>
       file.statements
         .filter(ts.isImportDeclaration)
         .filter(({ importClause }) => importClause === undefined)
-        .map((statement) => rebaseSpecifier(specifierText(statement), sources.pathOf(file), folder)),
+        .map(
+          (statement) =>
+            JSON.stringify(rebaseSpecifier(specifierText(statement), sources.pathOf(file), folder)) +
+            attributesOf(statement),
+        ),
     );
     const original = this.slice.loadsOriginal ? files.slice(-1) : [];
-    return [...new Set([...original.map((file) => specifierOf(sources.pathOf(file), folder, ending)), ...own])];
+    return [
+      ...new Set([
+        ...original.map((file) => JSON.stringify(specifierOf(sources.pathOf(file), folder, ending))),
+        ...own,
+      ]),
+    ];
   }
 
   /** Lists the copied statements in the order of their evaluation. */
@@ -234,6 +249,10 @@ function isImportTypeSpecifier(node: ts.Node): node is ts.StringLiteral {
 
 function specifierText({ moduleSpecifier }: ts.ImportDeclaration): string {
   return ts.isStringLiteral(moduleSpecifier) ? moduleSpecifier.text : "";
+}
+
+function attributesOf({ attributes }: ts.ImportDeclaration): string {
+  return attributes === undefined ? "" : ` ${attributes.getText()}`;
 }
 
 function importedName(declaration: ts.Declaration): string {

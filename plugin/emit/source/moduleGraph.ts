@@ -30,6 +30,8 @@ export class ModuleGraph {
   readonly items: readonly Item[];
   /** The classes of the roles, and their base classes. */
   readonly roleClasses: ReadonlySet<ts.Node>;
+  /** The items that may yield another value each time that they run. */
+  readonly unrepeatable: ReadonlySet<Item>;
   /** An item that changes the prototype of one of those classes. */
   readonly patches = new Map<ts.Node, Item>();
   /** The modules that the analysis has executed, in that order. */
@@ -47,7 +49,7 @@ export class ModuleGraph {
   constructor(
     private readonly sources: Sources,
     roles: readonly ts.ClassDeclaration[],
-    { changes, uses, unanalysed, escaped, modules }: Loading,
+    { changes, uses, unanalysed, inputs, escaped, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
@@ -68,6 +70,7 @@ export class ModuleGraph {
       ...unanalysed.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile()) && !isInert(item, sources)),
     ]);
+    this.unrepeatable = new Set([...this.unanalysed, ...inputs.flatMap((span) => itemAt(span) ?? [])]);
     this.escaped = new Set([
       ...escaped.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile())),

@@ -104,6 +104,8 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   const copyBehind = (target: Item, differs: (item: Item) => boolean): Item | undefined => {
     const reached = [...graph.sourcesOf(target)];
     return [
+      // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a value.
+      ...reached.filter((one) => isIncomplete && graph.unrepeatable.has(one)),
       ...itemsAt(compared).filter((one) => reached.includes(one)),
       ...reached.flatMap(exposed).filter((one) => isIncomplete || differs(one)),
     ].find((one) => copied.has(one));

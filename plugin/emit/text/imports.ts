@@ -7,6 +7,8 @@ export interface ImportedName {
   readonly name: string;
   readonly local: string;
   readonly typeOnly: boolean;
+  /** The clause that follows the specifier, such as ` with { type: "json" }`. */
+  readonly attributes?: string;
 }
 
 /** Prints sorted import statements, one per module, with packages first. */
@@ -27,12 +29,15 @@ function mergeSame(names: readonly ImportedName[]): readonly ImportedName[] {
 }
 
 function printModule(specifier: string, names: readonly ImportedName[]): readonly string[] {
-  const from = `from ${JSON.stringify(specifier)};\n`;
+  // An import of types alone may have no attributes.
+  const { attributes = "" } = names.find(({ typeOnly }) => !typeOnly) ?? {};
+  const from = (group: readonly ImportedName[]): string =>
+    `from ${JSON.stringify(specifier)}${group.every(({ typeOnly }) => typeOnly) ? "" : attributes};\n`;
   const namespaces = names.filter(({ name }) => name === "*");
   const others = names.filter(({ name }) => name !== "*");
   return [
-    ...namespaces.map(({ local, typeOnly }) => `import ${typeOnly ? "type " : ""}* as ${local} ${from}`),
-    ...(others.length === 0 ? [] : [printNamed(others, from)]),
+    ...namespaces.map((one) => `import ${one.typeOnly ? "type " : ""}* as ${one.local} ${from([one])}`),
+    ...(others.length === 0 ? [] : [printNamed(others, from(others))]),
   ];
 }
 

@@ -35,6 +35,11 @@ export class TypeQueries {
     return (this.at(node).flags & ts.TypeFlags.Void) !== 0;
   }
 
+  /** Tests whether the name of one of the language's types, such as `Pick`, has its usual meaning at a node. */
+  isBuiltInAt(name: string, at: ts.Node): boolean {
+    return this.checker.resolveName(name, at, ts.SymbolFlags.Type, true) === undefined;
+  }
+
   /** Prints a type as text that is valid at a node. */
   print(type: ts.Type, at: ts.Node): string {
     const texts = cached(this.texts, typeScopeOf(at), () => new Map<ts.Type, string>());
@@ -114,7 +119,9 @@ export class TypeQueries {
     if (excluded.length === 0) return undefined;
     // The name of the column's type may not be imported here, but that of the object must be.
     const isPresent = isObject(actual) && excluded.every((part) => part === "undefined" || part === "null");
-    return isPresent ? `NonNullable<(${objectType})[${JSON.stringify(access.name.text)}]>` : this.print(actual, access);
+    return isPresent && this.isBuiltInAt("NonNullable", access)
+      ? `NonNullable<(${objectType})[${JSON.stringify(access.name.text)}]>`
+      : this.print(actual, access);
   }
 }
 

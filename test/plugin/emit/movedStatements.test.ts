@@ -51,3 +51,15 @@ it("does not ignore the descriptors of `Object.create`", () => {
     this.seen.add(Object.create(null, { shared: { value: true } }).shared ? m.other : m.key); }`;
   expect(codesOf(members, '{ main: { by: "key", into: 3 } }')).toEqual(["RVN315"]);
 });
+
+it("does not capture a `var` that a nested moved statement declares", () =>
+  expectVerified(
+    handler("for (var i = 0; i < 2; i++) from.got({ text: String(i) }); from.got({ text: String(i) });"),
+    MOVE_BOTH,
+  ));
+
+it("separates the name of a hoisted value from a keyword", () => {
+  const members = `private list = [""]; @On() add(m: { tag: string }): void { this.list = ["", m.tag]; }
+    ${handler("for(const text of[...this.list].slice(1))from.got({ text });")}`;
+  expect(codesOf(members, MOVE)).toEqual([]);
+});

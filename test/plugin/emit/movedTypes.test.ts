@@ -58,3 +58,10 @@ describe("a restored narrowing", () => {
     'if (m.u.k !== "a") return\n for (const t of m.tags) {\n const s = t + m.u.k\n m.u.a.split(",").forEach((x) => from.got({ text: s + x }))\n }',
   ])("type-checks in `%s`", (statements) => expect(compile(statements).errors).toEqual([]));
 });
+
+it.each(["Pick", "NonNullable"])("emits a forward although the author declares a type `%s`", (name) => {
+  const members = `private n = 0; @Ask() count(): number { return this.n; }
+    @On() put(m: ${name}, from: Ref<Client>): void { if (!m.bin) return; this.n++; from.got({ text: m.sku + m.bin.id }); }`;
+  const top = `export interface ${name} { sku: string; bin?: { id: string } }`;
+  expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', top)).toEqual([]);
+});

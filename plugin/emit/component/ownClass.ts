@@ -1,0 +1,58 @@
+/** A component has classes of its own, which are copies. These checks refuse a role for which that makes a difference. */
+import { ts } from "ts-morph";
+import { workOf } from "../../analysis/slicing/work.ts";
+import type { RewrittenRole } from "../../model/component.ts";
+import { unwrapped } from "../../frontend/syntax/references.ts";
+import { EmissionError } from "../emissionError.ts";
+import { isConstant } from "../source/exposure.ts";
+import type { Sources } from "../source/sources.ts";
+import { findNodes, rangeOf } from "../text/ranges.ts";
+import type { MemberContext } from "./editMember.ts";
+import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
+
+/** The copied classes are found by their types, so each `extends` clause must provably evaluate to the class before it. */
+export function assertKnownBases({ role, selected: { classes }, sources }: MemberContext): void {
+  for (const [i, { heritageClauses }] of classes.entries()) {
+    const base = heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]?.expression;
+    if (base === undefined || valueNamedBy(base, sources) === classes[i - 1]) continue;
+    throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(base), {
+      label: "the type of this expression does not determine its class",
+      help: "extend a class by its name.",
+    });
+  }
+}
+
+/** Follows a name through imports and constants. A property of an object may be assigned, so it is not followed. */
+function valueNamedBy(wrapped: ts.Expression, sources: Sources): ts.Node {
+  const node = unwrapped(wrapped);
+  const symbol = sources.checker.getSymbolAtLocation(node);
+  const declaration = (symbol && sources.target(symbol).valueDeclaration) ?? node;
+  const value = ts.isVariableDeclaration(declaration) && isConstant(declaration) ? declaration.initializer : undefined;
+  return value === undefined ? declaration : valueNamedBy(value, sources);
+}
+
+/**
+ * The analysis gives up where code inspects the class of a node, but opaque code may still stay in a component. Such code must
+ * reach the node through its declared members only, and not through `this.constructor`, `instanceof` or a function.
+ */
+export function assertClassIsHidden(context: MemberContext, rewritten: RewrittenRole): void {
+  const { role, component, selected, sources } = context;
+  if (workOf(role, rewritten, component).every(({ isUnderstood }) => isUnderstood)) return;
+  const members = [...selected.members];
+  const names = members.flatMap((member) => (ts.isConstructorDeclaration(member) ? [] : (nameOf(member) ?? [])));
+  const code = members.map(rangeOf);
+  const [use] = [
+    ...mentionsIn(code, selected.classes)
+      .filter(({ name }) => name === undefined || !names.includes(name))
+      .map(({ node }) => node)
+      .filter((node) => ts.findAncestor(node, ts.isTypeNode) === undefined),
+    ...findNodes(code, ts.isMetaProperty).filter(
+      (node) => node.keywordToken === ts.SyntaxKind.NewKeyword && selected.classes.some((one) => one === classOf(node)),
+    ),
+  ];
+  if (use === undefined) return;
+  throw new EmissionError(`opaque code could tell \`${component.name}\` from \`${role.name}\``, sources.spanOf(use), {
+    label: "this may reveal the class of the node, and a component has another class",
+    help: `name \`${role.name}\` or the members that the code needs, or remove the opaque code from \`${component.name}\`.`,
+  });
+}

@@ -404,9 +404,9 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
-  /** Present if the handler replies, clears a timer or is `async`. See `sequentially`. */
+  /** Present if the handler replies, clears a timer, reads an aliased entry, or is `async`. See `sequentially`. */
   readonly sequence?: {
-    /** The constructs of `inexact` other than the reply and `async` code that waits for no promise. */
+    /** The constructs of `inexact` other than those, if the `async` code waits for no promise. */
     readonly inexact: readonly OpaqueConstruct[];
     /** True if an `async` function runs, so that an exception may undo nothing. */
     readonly isAsync: boolean;

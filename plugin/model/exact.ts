@@ -39,7 +39,8 @@ export function exactly(code: Code): Code | OpaqueConstruct {
 
 /**
  * Like {@link exactly}, but also admits a reply, `clearTimeout`, and `async` code that waits for no promise. Such a handler runs in program order and
- * ends within its activation, so its guards and terms are exact. The caller must account for `body.sequence`, and must not slice it.
+ * ends within its activation, so its guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other
+ * handlers may then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not slice it.
  */
 export function sequentially(handler: Handler): Exact<Handler> | Inexact {
   const { body } = handler;

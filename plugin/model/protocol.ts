@@ -13,8 +13,11 @@ export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "
  * Counter (keyed by source) and Tally (of sets) are maps. MaxReg is a record with the field `value`.
  */
 export type Shape =
-  /** `gives` is the primitive type of the value when it is present. It is absent for a union of several types. */
-  | ({ readonly kind: "scalar"; readonly gives?: Primitive } & Presence)
+  /**
+   * `gives` is the primitive type of the value when it is present. It is absent for a union of several types. `isAliased` says that
+   * a write to a cell with another path may change the value.
+   */
+  | ({ readonly kind: "scalar"; readonly gives?: Primitive; readonly isAliased?: true } & Presence)
   | ({ readonly kind: "map"; readonly value: Shape; readonly lattice?: Lattice } & Presence)
   | ({ readonly kind: "set"; readonly lattice?: Lattice } & Presence)
   | ({ readonly kind: "array"; readonly value: Shape } & Presence)

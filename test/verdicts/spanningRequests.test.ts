@@ -23,7 +23,7 @@ interface Extras {
 
 function service(name: string, members: string, { durable, classes = "" }: Extras = {}) {
   const files = {
-    "protocol.ts": `import { Ask, Durable, On, peer, Role } from "riven";
+    "protocol.ts": `import { Ask, Durable, On, OnRecover, peer, Role } from "riven";
 interface Room { id: string; seats: number }
 @Role({ external: true }) export abstract class Client {}
 ${classes}
@@ -46,6 +46,20 @@ const PRUNE = `@Ask() prune(m: { least: number }): { removed: number } {
   return { removed: before - this.rooms.size };
 }`;
 const LIST = `@Ask() list(): Room[] { return ${ALL}.${BY_ID}; }`;
+
+/** Each table is reachable by two paths, and holds its players twice. */
+const TABLES = `private readonly tables = new Map<string, { id: string; stake: number; players: { name: string; chips: number }[] }>();
+  private readonly open = new Map<string, { id: string; stake: number }>();
+  @Ask() sit(m: { id: string; name: string }): void {
+    const table = this.tables.get(m.id) ?? { id: m.id, stake: 0, players: [] };
+    const player = { name: m.name, chips: 0 };
+    table.players.push(player, player);
+    this.tables.set(m.id, table);
+    this.open.set(m.id, table);
+  }
+  @Ask() win(m: { id: string }): void { for (const player of this.tables.get(m.id)?.players ?? []) player.chips++; }
+  @Ask() raise(m: { id: string; by: number }): void { const table = this.open.get(m.id); if (table) table.stake = m.by / m.by; }`;
+const BY_STAKE = "sort((a, b) => a.stake - b.stake || (a.id < b.id ? -1 : 1))";
 
 const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extras])[] = [
   ["clears", "@Ask() reset(): void { this.rooms.clear(); }"],
@@ -165,6 +179,14 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     }`,
   ],
   [
+    "lists entries that are aliased",
+    `${TABLES} @Ask() list() { return [...this.tables.values()].filter((table) => table.stake > 0).${BY_ID}; }`,
+  ],
+  [
+    "searches the aliased parts of entries",
+    `${TABLES} @Ask() count(): number { return [...this.tables.values()].filter((table) => table.players.some((one) => one.chips > 1)).length; }`,
+  ],
+  [
     "answers another role",
     LIST,
     {
@@ -280,7 +302,33 @@ it.each([
   expect(findMismatches(checkFixture(service(name, `@Ask() ${member}`)), [{ code, at }])).toEqual([]);
 });
 
+it.each([
+  ["sorts by a value that an alias can make NaN", `@Ask() list() { return [...this.tables.values()].${BY_STAKE}; }`, "RVN335"],
+  [
+    "sorts by an id that an alias can change",
+    `@Ask() list() { return [...this.tables.values()].${BY_ID}; }
+    @Ask() rename(m: { id: string }): void { const table = this.open.get(m.id); if (table) table.id = "same"; }`,
+    "RVN335",
+  ],
+  ["writes to aliased entries", "@Ask() reset(): void { for (const table of this.tables.values()) table.stake = 0; }", "RVN302"],
+  [
+    "gives all entries one player",
+    `@Ask() seat(): void { const player = { name: "bank", chips: 0 }; for (const table of this.tables.values()) table.players = [player]; }`,
+    "RVN302",
+  ],
+])("refuses a request that %s", (name, members, code) => {
+  expect(checkFixture(service(name, TABLES + members)).errors.map((error) => error.code)).toEqual([code]);
+});
+
 describe("a request that can run on every partition is not blamed", () => {
+  it("for a recovery handler that starts callbacks", () => {
+    const members = `${LIST} @Ask() drop(m: { id: string }): void { this.rooms.delete(m.id); }
+    @OnRecover() resume(): void { for (const id of this.rooms.keys()) setTimeout(() => this.rooms.delete(id), 10); }`;
+    const [error, ...others] = checkFixture(service("recovers", members, { durable: true })).errors;
+    expect([error?.code, others]).toEqual(["RVN318", []]);
+    expect(error?.help).toContain("@After");
+  });
+
   it("for a keyed handler that sweeps", () => {
     const members = `private connected = false;
     @Ask() connect(): void { this.connected = true; }

@@ -43,9 +43,10 @@ export function splitField(
   return { shares: Array.from({ length: partitions }, (_, partition) => shareOf(whole, partition)), owners };
 }
 
-/** Copies a helper object with another value at a path of property names. */
+/** Copies a helper object with another value at a path of property names. A missing helper stays as it is. */
 export function withPart(object: unknown, [name, ...rest]: readonly string[], part: unknown): unknown {
-  if (name === undefined || !isContainer(object)) return part;
+  if (name === undefined) return part;
+  if (!isContainer(object)) return object;
   const copy = emptyLike(object);
   for (const [key, inner] of entriesOf(object)) put(copy, key, key === name ? withPart(inner, rest, part) : inner);
   return copy;

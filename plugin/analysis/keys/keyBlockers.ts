@@ -190,7 +190,7 @@ export function keylessBlocker(
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;
   const keyed = elsewhere.find(
-    ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isColumn(key)),
+    ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isKeyTerm(key)),
   );
   if (keyed === undefined) return { kind: "keyless", access };
   return { kind: "whole", access, keyed };

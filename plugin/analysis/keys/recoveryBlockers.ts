@@ -13,6 +13,7 @@ import { findStateField, type Handler, type Role } from "../../model/protocol.ts
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
+import { isWallClock } from "../replication/partitionedState.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 
 export interface RecoveryBlocker {
@@ -25,6 +26,8 @@ export interface RecoveryBlocker {
 export type RecoveryProblem =
   /** The handler's guards and regions are unreliable. */
   | { readonly kind: "opaque"; readonly why: string }
+  /** The handler leaves a callback behind, which is no effect of one iteration. */
+  | { readonly kind: "continues" }
   | { readonly kind: "input"; readonly name: string }
   /** An exception would roll back one partition instead of the whole node. */
   | { readonly kind: "throws"; readonly why: string }
@@ -52,6 +55,8 @@ export function findRecoveryBlocker(
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
   const exact = exactly(handler);
+  const span = handler.body?.continues;
+  if (span !== undefined) return { kind: "recovery", handler: handler.name, span, reason: { kind: "continues" } };
   return "why" in exact
     ? { kind: "recovery", handler: handler.name, span: exact.span, reason: { kind: "opaque", why: exact.why } }
     : checkRecovery(role, exact, positions);
@@ -68,7 +73,8 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
   if (body === undefined) return undefined;
   const [thrown] = body.throws;
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
-  const [input] = body.inputs ?? [];
+  const used = new Set(body.effects.flatMap(observedTermsOf).flatMap((term) => termsWithin(term)));
+  const input = body.inputs?.find((one) => !isWallClock(one) || used.has(one.term));
   if (input !== undefined) return found(input.span, { kind: "input", name: input.name });
   for (const access of inferFootprint(role, handler).accesses) {
     const places = lookUp(positions, access.cell.field);
@@ -109,6 +115,20 @@ function isOwnKey(term: Term | undefined): term is OwnKey {
 
 type OwnKey = Extract<Term, { readonly kind: "element" }> & { readonly of: Extract<Term, { readonly kind: "read" }> };
 
+/** The functions by which a delay may depend on the clock. No reading of it decides whether their result is infinite. */
+const DELAY_FUNCTIONS: ReadonlySet<string> = new Set(["-", "Math.max", "Math.min"]);
+
+/** Lists the terms of an effect, apart from the clock in a delay. A timer may fire at any moment, so nothing observes that reading. */
+function observedTermsOf(effect: Effect): readonly Term[] {
+  const withoutClock = (term: Term): readonly Term[] => {
+    if (term.kind === "opaque" && isWallClock(term.input)) return [];
+    return term.kind === "pure" && DELAY_FUNCTIONS.has(term.name) ? term.args.flatMap(withoutClock) : [term];
+  };
+  return effect.kind === "timer" && effect.milliseconds !== undefined
+    ? [...termsOf({ ...effect, milliseconds: undefined }), ...withoutClock(effect.milliseconds)]
+    : termsOf(effect);
+}
+
 function checkEffect(effect: Effect): RecoveryProblem | undefined {
   const loops = effect.guard.flatMap(({ term, negated }) =>
     !negated && term.kind === "read" && isWhole(term.cell) ? [term.cell] : [],
@@ -117,7 +137,7 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
   if (own === undefined) return { kind: "outside-loop", effect };
   if (other !== undefined) return { kind: "pairs", effect };
   const guards = effect.guard.flatMap(({ term }) => (term.kind === "read" && term.cell === own ? [] : [term]));
-  const operands = termsOf({ ...effect, guard: [] });
+  const operands = observedTermsOf({ ...effect, guard: [] });
   const wrong = [...guards, ...operands].flatMap((term) => crossIterationReasons(term, own))[0];
   return wrong === undefined ? undefined : { kind: "cross-iteration", why: wrong };
 }

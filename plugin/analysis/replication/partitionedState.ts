@@ -46,6 +46,11 @@ export function shapeOf(role: Role, field: string): Shape | undefined {
   return declared?.is.kind === "state" ? declared.is.shape : undefined;
 }
 
+/** Tests whether only the writes to a scalar's own path can change it, as an induction over those writes requires. */
+export function hasOnlyOwnWrites(shape: Shape | undefined): boolean {
+  return shape?.kind === "scalar" && shape.isAliased !== true;
+}
+
 /**
  * Returns the columns of a field's entries that always equal the entry's key: every insertion sets them to the key, and
  * no handler changes them in place.
@@ -56,7 +61,7 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
   const { is } = findStateField(role, field) ?? {};
   const known = (is?.kind === "state" ? is.keyColumns : undefined) ?? [];
   return Object.entries(shape.value.fields).flatMap(([column, part]) =>
-    known.includes(column) || isIdentifying(role, field, column, part.kind === "scalar" && part.optional !== true)
+    known.includes(column) || (hasOnlyOwnWrites(part) && isIdentifying(role, field, column, !("optional" in part)))
       ? [column]
       : [],
   );

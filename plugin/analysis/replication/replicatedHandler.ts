@@ -100,7 +100,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
 /**
  * Finds code that may change a field of a replicated handler without naming it. Through such an alias, a keyed handler could
  * change one partition's replica, or an object that the replicated handler has stored under several keys. Reading or
- * removing partitioned entries allows neither, and a handler that reads what such code changes is inexact itself.
+ * removing partitioned entries allows neither, so every object in them belongs to one key, however it is aliased.
  */
 function findHiddenWrite(replicated: Handler, { role, fields }: PartitionedState): Inexact | undefined {
   const isHarmless = ({ cell, write }: StateAccess): boolean =>

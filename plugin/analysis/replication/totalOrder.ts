@@ -10,7 +10,7 @@ import { findStateField, type Handler, type Role } from "../../model/protocol.ts
 import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
-import { isEmpty, isWallClock } from "./partitionedState.ts";
+import { hasOnlyOwnWrites, isEmpty, isWallClock } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
@@ -210,6 +210,7 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
   }
   if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
   if (!isDate && read.gives !== "number") return read.gives === "string" ? "string" : undefined;
+  if (!hasOnlyOwnWrites(shapeAt(role, read.cell))) return undefined;
   // By induction over the writes, a value that is read from the same column is not NaN either, unless it is missing.
   const assumed = (term: Term): Term => {
     // The clock is finite, which is all that matters here.

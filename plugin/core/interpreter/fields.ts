@@ -1,6 +1,6 @@
 /** Describes a role's fields by the values that the heap has found in them, whatever their declared types say. */
 import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
-import { isValueLike, type HeapObject } from "../domain/heap.ts";
+import { isValueLike, isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULL, NULLISH, present, union, type Type } from "../domain/types.ts";
 import { LATTICES } from "../library/riven.ts";
 import { isKeyProperty } from "../memory/keyProperties.ts";
@@ -42,8 +42,8 @@ function isLattice(name: string): name is Lattice {
   return Object.hasOwn(LATTICES, name);
 }
 
-function shapeOf(type: Type, depth: number): Shape {
-  const shape = shapeOfPresent(type, depth);
+function shapeOf(type: Type, depth: number, isAliased = false): Shape {
+  const shape = shapeOfPresent(type, depth, isAliased);
   if (shape.kind === "opaque") return shape;
   return {
     ...shape,
@@ -52,17 +52,17 @@ function shapeOf(type: Type, depth: number): Shape {
   };
 }
 
-function scalarOf(type: Type): Shape {
+function scalarOf(type: Type, isAliased: boolean): Shape {
   const gives = primitiveOf(type);
-  return { kind: "scalar", ...(gives && { gives }) };
+  return { kind: "scalar", ...(gives && { gives }), ...(isAliased && { isAliased }) };
 }
 
-function shapeOfPresent(type: Type, depth: number): Shape {
+function shapeOfPresent(type: Type, depth: number, isAliased: boolean): Shape {
   const { objects } = type;
   const [first] = objects;
   const isScalar = (object: HeapObject): boolean =>
     (object.kind === "bytes" || object.prototype === "Date") && isValueLike(object);
-  if (first === undefined || objects.every(isScalar)) return scalarOf(type);
+  if (first === undefined || objects.every(isScalar)) return scalarOf(type, isAliased);
   const lattice = latticeOf(first);
   const isUniform =
     (type.bits & ~(NULLISH | ABSENT)) === 0 &&
@@ -71,10 +71,13 @@ function shapeOfPresent(type: Type, depth: number): Shape {
   const names = [...new Set(objects.flatMap(({ properties }) => [...properties.keys()]))];
   const property = (name: string): Type =>
     objects.map(({ properties }) => properties.get(name) ?? { bits: ABSENT, objects: [] }).reduce(union);
+  const isAliasedAt = (name?: string): boolean =>
+    isAliased || objects.some((object) => object.flags.has("shared") && isWritten(object, name));
   const values = (): Shape =>
     shapeOf(
       present([...objects.map(({ elements }) => elements), ...names.map(property)].reduce(union, NOTHING)),
       depth + 1,
+      isAliasedAt(),
     );
   const isKeyed = objects.some(({ elements }) => elements !== NOTHING);
   const named = lattice === undefined ? {} : { lattice };
@@ -92,7 +95,7 @@ function shapeOfPresent(type: Type, depth: number): Shape {
         fields: Object.fromEntries(
           names.map((name) => [
             name,
-            lattice === "MaxReg" ? scalarOf(property(name)) : shapeOf(property(name), depth + 1),
+            lattice === "MaxReg" ? scalarOf(property(name), isAliasedAt(name)) : shapeOf(property(name), depth + 1, isAliasedAt(name)),
           ]),
         ),
         ...named,

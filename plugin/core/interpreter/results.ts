@@ -14,7 +14,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
-import { iterationsOf, type Action, type Activation, type Event } from "../memory/activation.ts";
+import { iterationsOf, type Action, type Activation, type Event, type Sequential } from "../memory/activation.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { findStaleCheck, type StaleCheck } from "./staleChecks.ts";
 import { findUndoneWrite, type UndoneWrite } from "./undoneWrites.ts";
@@ -112,9 +112,9 @@ export function resultsOf(run: Activation, replies = false): Analysed {
 }
 
 function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, Access>): HandlerBody["sequence"] {
-  const isAsync = events.some((event) => event.kind === "inexact" && event.sequential === "async");
-  const changesTimer = events.some((event) => event.kind === "inexact" && event.sequential === "timer");
-  if (!isAsync && !changesTimer && reply === undefined) return undefined;
+  const has = (kind: Sequential): boolean => events.some((one) => one.kind === "inexact" && one.sequential === kind);
+  const isAsync = has("async");
+  if (!isAsync && !has("timer") && !has("alias") && reply === undefined) return undefined;
   return {
     inexact: constructsOf(
       events.filter((event) => !("sequential" in event)),

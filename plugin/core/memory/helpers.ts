@@ -8,13 +8,18 @@
  */
 import { writtenKey, type Term } from "../../model/term.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
-import { NOTHING, union, type Type } from "../domain/types.ts";
+import { ABSENT, NOTHING, NULLISH, union, type Type } from "../domain/types.ts";
 import type { Place } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 
 type Context = Pick<Activation, "heap" | "instance">;
 
 const PART_NAME = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
+
+/** Tests whether the primitives of a field only stand for a helper that the constructor has not created. */
+export function isHelperOrMissing(bits: number): boolean {
+  return (bits & ~(NULLISH | ABSENT)) === 0;
+}
 
 /** Lists the properties of some objects as fields. */
 export function partsOfHelper(name: string | undefined, objects: readonly HeapObject[]): ReadonlyMap<string, Type> {
@@ -44,7 +49,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
       [...object.properties.keys()].every((part) => PART_NAME.test(part));
     // A quoted field may have the name that a property of this helper would get.
     if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) continue;
-    if (bits !== 0 || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
+    if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
     for (const object of objects) object.helper = name;
     helpers.set(name, objects);
     fields.push(...partsOfHelper(name, objects));

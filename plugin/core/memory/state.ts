@@ -16,9 +16,9 @@ import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
-import { iterationsOf, type Activation, type Event } from "./activation.ts";
+import { iterationsOf, type Activation, type Event, type Sequential } from "./activation.ts";
 import { withGuard } from "./branches.ts";
-import { demote, ownedBy, pathTo } from "./helpers.ts";
+import { demote, isHelperOrMissing, ownedBy, pathTo } from "./helpers.ts";
 
 const UNTRACKED = "a mutable object whose place is not tracked";
 const DETACHED = "an object that is used after its entry may have been replaced";
@@ -128,9 +128,12 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const path = pathTo(run, { objects: container.objects, place }, key);
   const field = fieldOf({ path }) ?? "";
   const isField = key !== undefined && path.length === 1;
-  if (isField && (type.bits !== 0 || type.objects.some(({ helper }) => helper !== field))) demote(run, field);
+  if (isField && !(isHelperOrMissing(type.bits) && type.objects.every(({ helper }) => helper === field)))
+    demote(run, field);
   const aliased = mutable.filter((object) => isAliased(run, object));
-  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED);
+  // The rules reason about the keys of a collection by its writes, which an alias would hide.
+  const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
+  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined);
   if (!isState(run, { path })) {
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
@@ -263,8 +266,9 @@ function touch(
   writes: boolean,
   span = run.span,
   why = UNTRACKED,
+  sequential?: Sequential,
 ): void {
-  run.inexact(why, span);
+  run.inexact(why, span, sequential);
   run.record({ kind: "touch", objects, writes, guard: run.guard }, span);
 }
 

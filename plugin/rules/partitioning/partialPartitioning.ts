@@ -4,8 +4,9 @@
  *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
- * - Every replicated handler is exact, apart from its reply and `async` code that waits for no promise (model/exact.ts). A keyed handler may be a summary, such as a handler
- *   with continuations, but no handler writes through an alias to an object that a replicated handler can reach.
+ * - Every replicated handler is exact, apart from the constructs that `sequentially` admits (model/exact.ts). A keyed handler may be a summary, such as a handler
+ *   with continuations, but no handler writes through an alias to a field that a replicated handler uses,
+ *   unless that handler only reads or removes entries of K.
  * - The only input of a replicated handler is the time of day.
  * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
  *   throws on all partitions or on none.
@@ -54,7 +55,8 @@
  * summary lists every access, and without a write through an alias each write changes only the cell that it names. A
  * continuation is a keyed activation of its own (coHashing.ts). A frozen partition holds timers and replies like messages, so
  * a continuation too runs before the vote or after the commit, and reads the replica as of its τ. An exact handler neither
- * creates nor resumes a continuation.
+ * creates nor resumes a continuation. Only a replicated write could give two keys one mutable object, so without one, a write through an alias
+ * changes only the entries of its own key, and their partition has the values that the original has.
  *
  * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent of K, and otherwise
  * it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's rejection is the original's. The
@@ -134,9 +136,8 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
   const prepared = preparedDivisions(step)[0]?.();
   if (prepared === undefined) return undefined;
-  // The keyed handlers lose their `@Fifo` order too, and their refusal says so.
   const problems = prepared.checks.flatMap(({ blockers }) => blockers.map(({ reason }) => reason));
-  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : one.kind !== "fifo"))) return undefined;
+  if (problems.some((one) => one.kind === "keyed" && one.write !== undefined)) return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },
     partialPartitioning.name,

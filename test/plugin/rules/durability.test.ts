@@ -205,6 +205,10 @@ describe("recovery", () => {
     ["sends for each entry to all", "for (const c of this.clients) for (const id of this.marks.keys()) c.ok({ id });"],
     ["arms a timer for each entry", "for (const id of this.records.keys()) this.timers.due.set(5, id);"],
     [
+      "computes a delay from the clock",
+      "const now = Date.now(); for (const [id, { tries }] of this.records) this.timers.due.set(Math.max(0, tries - now), id);",
+    ],
+    [
       "reads another field under the same key",
       "for (const [id, { tries }] of this.records) if (tries < 3 && this.marks.has(id)) for (const c of this.clients) c.ok({ id });",
     ],
@@ -285,6 +289,12 @@ describe("recovery", () => {
       "may throw",
       "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.records.get(id)!.tries });",
     ],
+    ["tests the clock", "for (const [id, { tries }] of this.records) if (tries < Date.now()) this.timers.due.set(1, id);"],
+    [
+      "lets the clock decide whether a timer is set",
+      "for (const [id, { tries }] of this.records) this.timers.due.set(1 / (tries - Date.now()), id);",
+    ],
+    ["starts callbacks", "for (const id of this.records.keys()) setTimeout(() => this.cache.delete(id), 1);"],
     ["clears", "this.cache.clear();"],
     ["touches unpartitioned state", 'this.list.push("back");'],
     [

@@ -27,11 +27,17 @@ function describe(reason: RecoveryProblem): {
         consequence: "Riven cannot show that this code treats each entry independently.",
         help: "rewrite this code so that the compiler can analyse it",
       };
+    case "continues":
+      return {
+        label: "this code runs later, and may combine several entries",
+        consequence: "Riven cannot show that a callback uses only the entry of its own iteration.",
+        help: 'use a timer per key: declare `timers = timers<"expire">()`, call `this.timers.expire.set(ms, key)`, and move the callback to an `@After("expire")` handler',
+      };
     case "input":
       return {
         label: "this differs between partitions",
         consequence: `Each would call \`${reason.name}()\` itself, whereas the original node acts on one value.`,
-        help: "set a timer for each entry and take the value in its handler",
+        help: "set a timer for each entry, whose delay may be `deadline - Date.now()`, and take the value in its handler",
       };
     case "throws":
       return {

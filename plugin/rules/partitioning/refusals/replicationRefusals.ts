@@ -3,6 +3,7 @@ import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts"
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { printTerm } from "../../../model/term.ts";
+import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
@@ -273,7 +274,9 @@ function whyEverywhere({ role }: PartitioningStep, division: Division, name: str
 function explainDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Omit<Refusal, "span"> {
   const replicated = names(division.replicated.map(({ name }) => name));
   switch (blocker.kind) {
-    case "mixed-durability":
+    case "mixed-durability": {
+      const shape = shapeOf(step.role, blocker.volatile);
+      const mayHoldTimers = (shape?.kind === "map" ? shape.value : shape)?.kind === "opaque";
       return {
         code: "RVN336",
         summary: "it mixes durable and volatile state",
@@ -281,8 +284,11 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         scenario: [
           `${replicated} must run on all partitions. If the node crashes midway, the remaining partitions catch up after the restart, when \`${blocker.volatile}\` is already lost.`,
         ],
-        help: `mark \`${blocker.volatile}\` as \`@Durable()\`, or move it and its handlers to a separate component.`,
+        help: mayHoldTimers
+          ? `if \`${blocker.volatile}\` holds the results of \`setTimeout\`, replace it by \`timers()\` and an \`@After\` handler. Otherwise, move it and its handlers to a separate component.`
+          : `mark \`${blocker.volatile}\` as \`@Durable()\`, or move it and its handlers to a separate component.`,
       };
+    }
     case "deeper-key": {
       const { handler, cell } = blocker.access;
       return {

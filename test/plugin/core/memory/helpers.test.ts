@@ -1,0 +1,35 @@
+/** Helpers that the constructor creates only for some arguments. */
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const CLASSES = `
+  export class Counts { private n = new Map<string, number>(); hit(k: string) { return this.n.set(k, (this.n.get(k) ?? 0) + 1).get(k); } }
+  export class Seen { private seen = new Set<string>(); hit(k: string) { const was = this.seen.has(k); this.seen.add(k); return was; } }
+  export class Total { private n = 0; hit(_: string) { return ++this.n; } }`;
+const HIT = "@On() hit(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.c?.hit(m.k)) }); }";
+const BY_KEY = '{ main: { by: "k", into: 3 } }';
+const OPTIONAL = "private c: Counts | undefined; constructor(on = true) { if (on) this.c = new Counts(); }";
+
+it.each([
+  ["may be missing", OPTIONAL],
+  ["is null", "@Durable() private c: Counts | null = null; constructor(on = false) { if (on) this.c = new Counts(); }"],
+  [
+    "is one of two strategies",
+    "private c: Counts | Seen; constructor(on = true) { if (on) this.c = new Counts(); else this.c = new Seen(); }",
+  ],
+])("partitions the state of a helper that %s", (_, members) => expectVerified(members + HIT, BY_KEY, CLASSES));
+
+it.each([
+  [
+    "may have state without keys",
+    "private c: Counts | Total; constructor(on = true) { if (on) this.c = new Total(); else this.c = new Counts(); }",
+    "RVN302",
+  ],
+  ["depends on a draw", "private c?: Counts; constructor() { if (Math.random() < 0.5) this.c = new Counts(); }", "RVN315"],
+  ["a handler creates", `${OPTIONAL} @On() start(m: { k: string }): void { this.c ??= new Counts(); }`, "RVN302"],
+  ["a handler removes", `${OPTIONAL} @On() stop(m: { k: string }): void { this.c = undefined; }`, "RVN302"],
+])("refuses to partition a helper that %s", (_, members, code) => {
+  expect(codesOf(members + HIT, BY_KEY, CLASSES)).toEqual([code]);
+});

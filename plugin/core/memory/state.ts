@@ -121,7 +121,12 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
   const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
   if (place === undefined) {
-    if (mutable.length === 0) return run.data(constant ?? pure(container.term), result);
+    // No read precedes this one if the path to the object is fixed, and only its other properties change.
+    const fixed = objects.filter((one) => one.flags.has("single") && isWritten(one) && one !== run.instance.root);
+    if (mutable.length === 0) {
+      if (fixed.length > 0) run.record({ kind: "touch", objects: fixed, writes: false, guard: run.guard }, span);
+      return run.data(constant ?? pure(container.term), result);
+    }
     touch(run, mutable, false, span);
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }

@@ -1,4 +1,5 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
+import { isLattice } from "../../../decorators/lattice.ts";
 import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";
 import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../plugin/model/effect.ts";
@@ -66,7 +67,7 @@ export function checkFootprints(
     const activation = { instance, message, isSteady };
     const fault =
       changed === undefined
-        ? (new Oracle(role, body, activation, count).check(step, accesses) ??
+        ? (new Oracle(body, activation, count).check(step, accesses) ??
           checkDependences(body, activation, before, step, outcomes, count))
         : { kind: "changed configuration", details: `${changed} changes` };
     // Opaque code stores values that the heap lacks. The rules already assume that its role may send anything.
@@ -169,14 +170,12 @@ interface Occurrence {
 }
 
 class Oracle {
-  readonly #role: Role;
   readonly #body: HandlerBody;
   readonly #activation: Activation;
   readonly #count: Count;
   readonly #isExact: boolean;
 
-  constructor(role: Role, body: HandlerBody, activation: Activation, count: Count) {
-    this.#role = role;
+  constructor(body: HandlerBody, activation: Activation, count: Count) {
     this.#body = body;
     this.#count = count;
     this.#isExact = body.inexact.length === 0;
@@ -257,8 +256,8 @@ class Oracle {
 
   /** A lattice reads its content, and creates the containers on the way, in order to write. */
   #isLattice({ cell }: WriteEffect): boolean {
-    const is = this.#role.fields.find(({ name }) => name === cell.field)?.is;
-    return is?.kind === "state" && "lattice" in is.shape;
+    const value = partOf(this.#activation.instance.role[memberOf(cell.field)], cell.field);
+    return typeof value === "object" && value !== null && isLattice(value);
   }
 
   #explains({ effect: write, activation }: Occurrence, { kind, paths, value }: Recorded): boolean {

@@ -4,7 +4,6 @@ import { workOf } from "../../analysis/slicing/work.ts";
 import type { RewrittenRole } from "../../model/component.ts";
 import { unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
-import { isConstant } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 import type { MemberContext } from "./editMember.ts";
@@ -14,7 +13,7 @@ import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
 export function assertKnownBases({ role, selected: { classes }, sources }: MemberContext): void {
   for (const [i, { heritageClauses }] of classes.entries()) {
     const base = heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]?.expression;
-    if (base === undefined || valueNamedBy(base, sources) === classes[i - 1]) continue;
+    if (base === undefined || (i > 0 && declarationOf(base, sources) === classes[i - 1])) continue;
     throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(base), {
       label: "the type of this expression does not determine its class",
       help: "extend a class by its name.",
@@ -22,13 +21,10 @@ export function assertKnownBases({ role, selected: { classes }, sources }: Membe
   }
 }
 
-/** Follows a name through imports and constants. A property of an object may be assigned, so it is not followed. */
-function valueNamedBy(wrapped: ts.Expression, sources: Sources): ts.Node {
-  const node = unwrapped(wrapped);
-  const symbol = sources.checker.getSymbolAtLocation(node);
-  const declaration = (symbol && sources.target(symbol).valueDeclaration) ?? node;
-  const value = ts.isVariableDeclaration(declaration) && isConstant(declaration) ? declaration.initializer : undefined;
-  return value === undefined ? declaration : valueNamedBy(value, sources);
+/** Follows a name through imports. */
+function declarationOf(expression: ts.Expression, sources: Sources): ts.Node | undefined {
+  const symbol = sources.checker.getSymbolAtLocation(unwrapped(expression));
+  return symbol && sources.target(symbol).valueDeclaration;
 }
 
 /**

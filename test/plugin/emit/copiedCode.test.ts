@@ -44,7 +44,8 @@ it("keeps an initialiser that changes an object of a primitive type", () =>
 it.each([
   ["(Loud as typeof Quiet)", ["RVN431"]],
   ["louder(Quiet)", ["RVN431"]],
-  ["Alias", []],
+  ["Alias", ["RVN431"]],
+  ["Loud", []],
 ])("copies the base class `%s` only if it is certain", (base, codes) => {
   const top = `class Quiet { word() { return "a"; } } class Loud extends Quiet { override word() { return "A"; } }
     const Alias = Loud; const louder = (_: typeof Quiet): typeof Quiet => Loud;`;

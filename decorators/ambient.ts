@@ -10,6 +10,8 @@ export interface Ambient {
   isLoaded?: true;
   /** Prepares an argument of a function that would misread the runtime's views. Absent until the runtime is loaded. */
   plainView?: (value: unknown) => unknown;
+  /** Replaces `structuredClone`. Absent until the runtime is loaded. */
+  clone?: typeof structuredClone;
 }
 
 /** The loaders generate code that finds the object under this symbol, and that imports nothing. */

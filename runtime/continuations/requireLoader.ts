@@ -2,7 +2,7 @@
 import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
-import { plainView } from "../state/plainView.ts";
+import { clone, plainView } from "../state/plainView.ts";
 
 /** Matches comments and literals, whose text is not code. */
 const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
@@ -30,7 +30,7 @@ const usages = new WeakMap<RoleClass, Usage>();
  * @throws Error when the class needs a loader and was loaded without one.
  */
 export function requireLoader(role: string, target: RoleClass, continues: boolean | "unknown"): boolean {
-  ambient.plainView = plainView;
+  Object.assign(ambient, { plainView, clone });
   const usage = usages.get(target) ?? usageOf(target);
   usages.set(target, usage);
   const construct =

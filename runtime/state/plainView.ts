@@ -28,6 +28,28 @@ export function unobservedView(value: unknown): unknown {
   return copyAltered(value, false);
 }
 
+const CLASSES = new Map(
+  [Object, Array, Map, Set, Date, Uint8Array].map(({ name, prototype }) => [name, prototype as object]),
+);
+
+/** Implements `structuredClone`. Jest's own returns objects of another realm, which neither the codec nor the state recognises. */
+export function clone<T>(value: T, options?: Parameters<typeof structuredClone>[1]): T {
+  const copy = globalThis.structuredClone(plainView(value), options) as T;
+  const parts = new Set<unknown>(copy instanceof Object ? [] : [copy]);
+  for (const part of parts) {
+    if (typeof part !== "object" || part === null) continue;
+    const prototype = CLASSES.get((Object.getPrototypeOf(part) as object).constructor.name);
+    if (prototype !== undefined) Object.setPrototypeOf(part, prototype);
+    const children = isCollection(part)
+      ? [...part.entries()].flat()
+      : ArrayBuffer.isView(part)
+        ? []
+        : Object.values(part);
+    for (const child of children) parts.add(child);
+  }
+  return copy;
+}
+
 /** Lets `inspect` print what a view stands for, even in code that no loader has bound. */
 export function printable<T extends object>(target: T): T {
   function value(this: object): unknown {

@@ -303,14 +303,22 @@ it.each([
 });
 
 it.each([
-  ["sorts by a value that an alias can make NaN", `@Ask() list() { return [...this.tables.values()].${BY_STAKE}; }`, "RVN335"],
+  [
+    "sorts by a value that an alias can make NaN",
+    `@Ask() list() { return [...this.tables.values()].${BY_STAKE}; }`,
+    "RVN335",
+  ],
   [
     "sorts by an id that an alias can change",
     `@Ask() list() { return [...this.tables.values()].${BY_ID}; }
     @Ask() rename(m: { id: string }): void { const table = this.open.get(m.id); if (table) table.id = "same"; }`,
     "RVN335",
   ],
-  ["writes to aliased entries", "@Ask() reset(): void { for (const table of this.tables.values()) table.stake = 0; }", "RVN302"],
+  [
+    "writes to aliased entries",
+    "@Ask() reset(): void { for (const table of this.tables.values()) table.stake = 0; }",
+    "RVN302",
+  ],
   [
     "gives all entries one player",
     `@Ask() seat(): void { const player = { name: "bank", chips: 0 }; for (const table of this.tables.values()) table.players = [player]; }`,

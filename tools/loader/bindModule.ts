@@ -53,7 +53,7 @@ const PRELUDE = [
   "$riven.viewing ??= (f) => new Proxy(f, { apply: (_, self, args) => f.apply(self, args.map((arg) => $riven.plainView ? $riven.plainView(arg) : arg)) });",
   '$riven.later ??= Object.fromEntries([["Date", "now"], ["Math", "random"]].map(([owner, name]) => [owner, { get [name]() {',
   "return new Proxy($riven.scope[owner][name], { apply: (own) => ($riven.scope === globalThis ? own : $riven.scope[owner][name])() }); } }]));",
-  "$riven.structuredClone ??= (value, options) => $riven.viewing((one) => globalThis.structuredClone(one, options))(value);",
+  "$riven.structuredClone ??= (value, options) => ($riven.clone ?? globalThis.structuredClone)(value, options);",
   // A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
   'var $rivenModule = (module, ...path) => new Proxy(Object.getOwnPropertyDescriptor(module, "default")?.writable === false ? { ...module } : module, {',
   'apply: (ok, _, [value, message]) => ok(value, message ?? "The expression evaluated to a falsy value."),',

@@ -190,7 +190,8 @@ export function keylessBlocker(
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;
   const keyed = elsewhere.find(
-    ({ cell }) => cell.field === access.cell.field && cell.keys.some((key) => isKeyTerm(key)),
+    ({ cell }) =>
+      cell.field === access.cell.field && cell.keys.some(({ kind }) => kind !== "literal" && kind !== "element"),
   );
   if (keyed === undefined) return { kind: "keyless", access };
   return { kind: "whole", access, keyed };

@@ -111,9 +111,11 @@ export function enter(
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   if (recurs && !isFixed && !isModel)
     return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
-  // The fixed point of a long recursion is costly, and is of no use once its code has proved opaque.
-  const outer = isLarge && run.phase === "handler" ? active.find((one) => one.closure.code() === code) : undefined;
-  const opaque = outer && run.events.slice(outer.events).find((event) => event.kind === "opaque");
+  // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
+  const isInRole = run.phase === "handler" && run.coverage === undefined && !run.speculates;
+  const mayStop = (isLarge && run.phase === "handler") || (isInRole && !isModel && !hasCallback);
+  const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
+  const opaque = outer && run.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return run.giveUp(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.events.length });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);

@@ -95,7 +95,9 @@ function shapeOfPresent(type: Type, depth: number, isAliased: boolean): Shape {
         fields: Object.fromEntries(
           names.map((name) => [
             name,
-            lattice === "MaxReg" ? scalarOf(property(name), isAliasedAt(name)) : shapeOf(property(name), depth + 1, isAliasedAt(name)),
+            lattice === "MaxReg"
+              ? scalarOf(property(name), isAliasedAt(name))
+              : shapeOf(property(name), depth + 1, isAliasedAt(name)),
           ]),
         ),
         ...named,

@@ -41,13 +41,15 @@ export function isAssignable({ mutable, isProperty }: Slot): boolean {
   return mutable || isProperty === true;
 }
 
-/** Tests whether a function, and each that it creates, does nothing with a variable but load or list the properties of its value. */
+/** Tests whether a function, and each that it creates, does nothing with a variable but load, list or copy the properties of its value. */
 export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
   const all = instructionsOf(code.region);
   const used = new Set([
-    ...all.flatMap((one) =>
-      one.op === "load" ? [one.key, one.receiver] : listsProperties(one, all) ? [] : operandsOf(one),
-    ),
+    ...all.flatMap((one) => {
+      if (one.op === "load") return [one.key, one.receiver];
+      if (one.op === "spread") return [one.object, ...one.except];
+      return listsProperties(one, all) ? [] : operandsOf(one);
+    }),
     ...[code.region, ...all.flatMap(regionsOf)].map(({ result }) => result),
   ]);
   return all.every((one) => {

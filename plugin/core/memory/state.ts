@@ -513,15 +513,27 @@ export function losePlaces(run: Activation, value: Value): void {
  */
 export function accountForUntracked(run: Activation): void {
   const { terms, events } = run;
-  const lost = events.flatMap((event) =>
-    event.kind === "lose" ? [{ path: event.place.path, objects: new Set(ownedBy(run.instance, event.objects)) }] : [],
-  );
+  const nameOf = (path: readonly Term[]): string => path.map((key) => terms.idOf(key)).join();
+  const places = new Map<string, { readonly path: readonly Term[]; readonly held: Set<HeapObject> }>();
+  for (const { place, objects } of events.filter((event) => event.kind === "lose")) {
+    const known = places.get(nameOf(place.path)) ?? { path: place.path, held: new Set() };
+    places.set(nameOf(place.path), known);
+    for (const object of objects) known.held.add(object);
+  }
+  const lost = [...places.values()].map(({ path, held }) => ({
+    path,
+    objects: new Set(ownedBy(run.instance, [...held])),
+  }));
   // The heap does not know which objects opaque code changes, so reading them has recorded nothing.
   for (const event of run.instance.isOpaque === true ? events.filter((one) => one.kind === "lose") : [])
     if (event.objects.length > 0 && isState(run, event.place))
       readCell(run, cellAt(event.place.path, "order"), primitive(0), event.span);
   const listed = new Set<string>();
+  const accounted = { reads: new Set<HeapObject>(), writes: new Set<HeapObject>() };
   for (const event of events.filter((one) => one.kind === "touch")) {
+    const seen = accounted[event.writes ? "writes" : "reads"];
+    if (event.objects.every((object) => seen.has(object))) continue;
+    for (const object of event.objects) seen.add(object);
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
     const homes = event.objects.flatMap((object) =>
       object.flags.has("shared") || !isLost(object) ? object.homes : [],
@@ -533,7 +545,7 @@ export function accountForUntracked(run: Activation): void {
     terms.span = event.span;
     run.stack = event.stack;
     for (const path of paths) {
-      const name = `${String(event.writes)} ${path.map((key) => terms.idOf(key)).join()}`;
+      const name = `${String(event.writes)} ${nameOf(path)}`;
       if (listed.has(name)) continue;
       listed.add(name);
       demote(run, fieldOf({ path }));

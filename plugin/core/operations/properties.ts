@@ -641,11 +641,19 @@ export function markAbsent({ heap }: Activation, object: HeapObject, name: Name)
   if (object.kind === "array") heap.add(object, undefined, primitive(ABSENT));
 }
 
+/** No analysed code gives these objects a property, so a test for one only reads them. */
+const BUILT_IN_KINDS: ReadonlySet<HeapObject["kind"]> = new Set(["map", "set", "bytes", "instance", "timeout"]);
+
 /** Implements `key in object`, and `Object.hasOwn` if `own` is set. */
 export function has(run: Activation, object: Value, key: Value, own: boolean): Value {
   return access(run, object, key, [], false, (one, name) => {
     const kind = kindOf(one);
     if (kind === undefined && !own) return run.fail("`in` throws for a primitive");
+    if (kind !== undefined && BUILT_IN_KINDS.has(kind) && !isError(one)) {
+      const why = "a test for a member of a built-in object";
+      run.inexact(why);
+      return boolean(run, run.terms.opaque(why, [kind === "timeout" ? peek(run, one) : observe(run, one), name.term]));
+    }
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
     const isInstance = !own && typeof prototypeOf(one) === "object";

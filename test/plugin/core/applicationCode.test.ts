@@ -203,9 +203,32 @@ const listed = (key: string): Service => ({
 
 const EXPIRY = "new Date(JSON.parse(JSON.stringify({ due: [m.n] })).due).getTime() > 0";
 
+const defaulted = (options: string): Service => ({
+  top: `const DEFAULTS = { limit: 1 };
+  export class Limiter { options = { limit: 0 }; reset(): void { this.options = ${options}; } }
+  let shared: Limiter | undefined;
+  export function limiter(): Limiter { return (shared ??= new Limiter()); }`,
+  body: `${COUNT} return DEFAULTS.limit;`,
+});
+
 const returning = (value: string): Service => ({ body: `${COUNT} return ${value};` });
 
 it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
+  [
+    "a test for a member of a timer",
+    {
+      body: `const t = setTimeout(() => {}, 1); if (typeof t === "object" && "unref" in t) t.unref(); ${COUNT} return 0;`,
+    },
+    returning('"size" in this.counts'),
+    "RVN302",
+  ],
+  [
+    "a test for a property of any data",
+    returning('((x: unknown) => typeof x === "object" && x !== null && m.k in x)(structuredClone(JSON.parse(m.k)))'),
+    returning("m.k in ((): void => {})"),
+    "RVN315",
+  ],
+  ["defaults that a singleton copies", defaulted("{ ...DEFAULTS }"), defaulted("DEFAULTS"), "RVN315"],
   ["a static instance", money(), money("clear(): void { this.cents = 0; }"), "RVN106"],
   ["a durable store that may be injected", injected("m.k"), injected('"all"'), "RVN301"],
   ["an exception of NestJS", missing("m.k", "e.message"), missing("{ message: m.k }", "e.message"), "RVN315"],

@@ -289,7 +289,10 @@ describe("recovery", () => {
       "may throw",
       "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.records.get(id)!.tries });",
     ],
-    ["tests the clock", "for (const [id, { tries }] of this.records) if (tries < Date.now()) this.timers.due.set(1, id);"],
+    [
+      "tests the clock",
+      "for (const [id, { tries }] of this.records) if (tries < Date.now()) this.timers.due.set(1, id);",
+    ],
     [
       "lets the clock decide whether a timer is set",
       "for (const [id, { tries }] of this.records) this.timers.due.set(1 / (tries - Date.now()), id);",

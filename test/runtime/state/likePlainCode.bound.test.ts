@@ -379,6 +379,14 @@ it.each(Object.entries(VOLATILE).filter(([kind]) => !/toJSON|accessors/.test(kin
   },
 );
 
+it("stores and sends a clone, although Jest's `structuredClone` belongs to another realm", () => {
+  const make = (): object => ({ list: [new Set(["a"]), new Date(0)], map: new Map([["a", Uint8Array.of(1)]]) });
+  const stage = new Stage();
+  stage.act((node) => void node.stored.set("a", { n: 0, extra: structuredClone(make()) }));
+  const sent = stage.restart().read((node) => encodePayload(structuredClone(node.stored.get("a")?.extra)));
+  expect([stage.failures, sent]).toEqual([[], encodePayload(make())]);
+});
+
 describe("across activations", () => {
   type Script = (state: Actor["stored"], step: () => Promise<void>) => Promise<unknown>;
   const entry = (n = 1): { n: number; list: number[] } => ({ n, list: [] });

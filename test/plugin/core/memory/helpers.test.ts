@@ -27,7 +27,11 @@ it.each([
     "private c: Counts | Total; constructor(on = true) { if (on) this.c = new Total(); else this.c = new Counts(); }",
     "RVN302",
   ],
-  ["depends on a draw", "private c?: Counts; constructor() { if (Math.random() < 0.5) this.c = new Counts(); }", "RVN315"],
+  [
+    "depends on a draw",
+    "private c?: Counts; constructor() { if (Math.random() < 0.5) this.c = new Counts(); }",
+    "RVN315",
+  ],
   ["a handler creates", `${OPTIONAL} @On() start(m: { k: string }): void { this.c ??= new Counts(); }`, "RVN302"],
   ["a handler removes", `${OPTIONAL} @On() stop(m: { k: string }): void { this.c = undefined; }`, "RVN302"],
 ])("refuses to partition a helper that %s", (_, members, code) => {

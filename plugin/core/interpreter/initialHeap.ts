@@ -242,9 +242,9 @@ function findHomes(run: Activation, root: HeapObject): void {
     seen.add(object);
     if (shares) heap.flag(object, "shared");
     if (!isKnown) object.homes.push(field);
-    if (object.helper !== undefined) return;
-    for (const type of [object.elements, object.keys, ...object.properties.values()])
-      for (const inner of type.objects) visit(inner, field, shares);
+    // The properties of a helper are fields of their own, but the methods of its class may have captured further objects.
+    const parts = object.helper === undefined ? [object.elements, object.keys, ...object.properties.values()] : [];
+    for (const type of parts) for (const inner of type.objects) visit(inner, field, shares);
     // A closure reaches its objects without a path.
     const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
     const inner =
@@ -262,6 +262,8 @@ function findHomes(run: Activation, root: HeapObject): void {
     ...helpers.map(([name, objects]) => partsOfHelper(name, objects)),
   ])
     for (const [field, { objects }] of parts) for (const object of objects) visit(object, field, false);
+  // A value that the constructor has stored under a computed key may be in any field.
+  for (const field of root.properties.keys()) for (const object of root.elements.objects) visit(object, field, true);
   instance.initial = seen;
   // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
   const fields = new Map([

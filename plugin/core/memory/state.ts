@@ -544,6 +544,9 @@ export function accountForUntracked(run: Activation): void {
     ];
     terms.span = event.span;
     run.stack = event.stack;
+    // No cell would list the access to an initial object whose fields are unknown.
+    if (event.objects.some((one) => one.origin === "constructor" && one.homes.length === 0 && !isLost(one)))
+      run.giveUp("a mutable object that the constructor has created, and that no declared field holds");
     for (const path of paths) {
       const name = `${String(event.writes)} ${nameOf(path)}`;
       if (listed.has(name)) continue;

@@ -265,7 +265,7 @@ export function useEscaped(run: Activation, escape: Escape, isModuleObject = fal
   return run.foreign(escape);
 }
 
-function touch(
+export function touch(
   run: Activation,
   objects: readonly HeapObject[],
   writes: boolean,

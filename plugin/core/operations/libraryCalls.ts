@@ -1,6 +1,6 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
-import type { ObjectKind } from "../domain/heap.ts";
+import { isWritten, type ObjectKind } from "../domain/heap.ts";
 import { NULL, OBJECT, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
@@ -8,6 +8,7 @@ import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { nameOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
+import { touch } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
@@ -259,6 +260,11 @@ function freeze(run: Activation, value: Value): Value {
   for (const leaf of leavesOf(run.terms, run.refine(value))) {
     if (leaf.kind === "data" && leaf.place !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
+    // Freezing changes what later writes do, and matching with a regular expression may write its `lastIndex`.
+    if (leaf.kind === "data" && leaf.objects.some(({ kind, origin }) => kind === "regexp" && origin !== run.phase))
+      return unanalysed(run, "`Object.freeze` on a regular expression that other code has created", [value]);
+    const written = leaf.kind === "data" && run.phase === "handler" ? leaf.objects.filter((one) => isWritten(one)) : [];
+    if (written.length > 0) touch(run, written, true);
     if (leaf.kind === "local") run.noteChange(leaf.object);
     else run.record({ kind: "progress", born: 0, objects: leaf.objects });
     // Freezing a map or a set leaves its entries writable.

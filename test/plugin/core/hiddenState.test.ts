@@ -50,3 +50,28 @@ describe("an object that the constructor stores under a computed key", () => {
     expect(errors.map(({ code }) => code)).toEqual(["RVN315"]);
   });
 });
+
+describe("`Object.freeze` in a handler", () => {
+  const lock = (created: string, value: string): string => `private readonly data; private readonly lock;
+    constructor() { const data = ${created}; this.data = data; this.lock = () => typeof Object.freeze(data); }
+    ${handler("put", "this.lock()")} ${handler("get", value)}`;
+
+  it("is a write to an object that a closure reaches", () =>
+    expect(codesOf(lock("{ n: 0 }", "++this.data.n"), MOVE_GET)).toEqual(["RVN212"]));
+
+  it("is harmless if nothing writes the object", () => expectVerified(lock("{ n: 0 }", "this.data.n"), MOVE_GET));
+
+  it("is opaque for a regular expression of a module", () => {
+    const members = handler("put", "typeof Object.freeze(SPACE)") + handler("get", 'm.key.replace(SPACE, "-")');
+    expect(codesOf(members, BY_KEY, "const SPACE = / /g;")).toContain("RVN315");
+  });
+
+  it("keeps the partitioning of an entry that the handler has built", () =>
+    expectVerified(
+      `private readonly entries = new Map<string, { n: number }>();
+      @On() put(m: { key: string }, from: Ref<Client>): void {
+        const entry = structuredClone(this.entries.get(m.key) ?? { n: 0 }); entry.n++;
+        this.entries.set(m.key, Object.freeze(entry)); from.got({ text: String(entry.n) }); }`,
+      BY_KEY,
+    ));
+});

@@ -52,7 +52,8 @@ export function callPure(
   const self = describe(run, isMethod ? receiver : run.undefined);
   const listed = "spread" in args ? undefined : args.map((arg) => describe(run, arg));
   const each = "spread" in args ? { types: describe(run, args.spread).contents ?? new Set<string>() } : undefined;
-  const objects = operands.filter((value) => !isPrimitive(value));
+  // A spread of unknown length may supply several objects, so it counts twice.
+  const objects = [...operands, ...("spread" in args ? operands.slice(-1) : [])].filter((value) => !isPrimitive(value));
   const contents = objects.map((value) => contentsOf(run, value));
   const methods =
     row.enumerates === true && objects.length === 1 && !isPrimitive(operands[0] ?? run.undefined)

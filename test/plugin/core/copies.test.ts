@@ -146,3 +146,10 @@ it.each([
     @On() put(m: { key: string; rest: { n: number } }): void { this.seen.add({ key: m.key, ...m.rest }.key); }`;
   expect(codesOf(members, '{ main: { by: "key", into: 3 } }', top).length === 0).toBe(isClosed);
 });
+
+it("does not compare copies that a spread passes to the library", () => {
+  const members = `private n = 0; @On() go(m: { more: boolean }, from: Ref<Client>): void {
+    const row = { n: this.n }; const rows = [row, row]; if (m.more) rows.push(row); this.n++;
+    from.got({ text: String(Object.is(...(rows as [object, object]))) }); }`;
+  expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN207"]);
+});

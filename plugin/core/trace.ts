@@ -2,7 +2,7 @@
  * What the interpreter observed in each statement and call of a handler. `frontend/regions` combines a trace with the
  * syntax and the types of its code, and obtains the regions that slicing reads.
  */
-import type { Access, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
+import type { Access, LocalUse, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
 import type { Span } from "../model/span.ts";
 import type { Slot } from "./ir/ir.ts";
 
@@ -36,6 +36,7 @@ export interface Trace {
 export interface TracedVariable extends VariableFacts {
   /** An object that is reachable from the variable is mutated inside. */
   readonly changed: boolean;
+  readonly creations: NonNullable<LocalUse["creations"]>;
 }
 
 export type TraceEvent = {

@@ -269,6 +269,11 @@ export interface LocalUse {
   /** The term by which cells name the value, if it is the property in which an entry holds its key. */
   readonly asKey?: Term;
   readonly value: ValueFacts;
+  /**
+   * The objects of this activation that the variable reaches, each by the calls and the expression that have created it.
+   * @defaultValue none
+   */
+  readonly creations?: readonly (readonly Span[])[];
 }
 
 export interface ColumnFacts {

@@ -42,6 +42,13 @@ export function findMisusedCopy(
     return name ?? (operand === undefined ? undefined : context.quote(operand));
   };
   const steps = stepsOf(region);
+  // A variable of the region may obtain a copy through an older alias, in a statement that does not name the variable.
+  const isCopy = (creation: readonly Span[]): boolean =>
+    !creation.some((site) => contains(region.span, site)) ||
+    creation.some((site) => objects.some((operand) => contains(operand, site)));
+  const outer = new Set(region.uses.flatMap(({ occurrences }) => occurrences.map(({ start }) => start)));
+  for (const { name, occurrences, creations = [] } of steps.flatMap((step) => step.uses))
+    if (creations.some(isCopy) && !occurrences.some(({ start }) => outer.has(start))) reached.add(name);
   // Iterate to a fixed point: in a loop, an earlier statement may use a name that a later one assigns.
   for (let known = -1; known < reached.size;) {
     known = reached.size;

@@ -95,6 +95,8 @@ export interface Local {
   readonly guard: Guard;
   readonly scope: Iteration | undefined;
   readonly born: number;
+  /** The call sites in user code, outermost first, followed by the expression that has created the object. */
+  readonly creation: readonly Span[];
   read: number;
   /** The object itself, or its place in the state on the paths that have stored it. */
   readonly stored: Binding;

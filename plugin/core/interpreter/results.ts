@@ -257,7 +257,11 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
       const variables = new Map(
         [...enter.variables].map(([slot, { locals, ...rest }]) => [
           slot,
-          { ...rest, changed: [...locals].some((local) => mutated.has(local)) },
+          {
+            ...rest,
+            changed: [...locals].some((local) => mutated.has(local)),
+            creations: [...locals].map(({ creation }) => creation),
+          },
         ]),
       );
       const { yields } = event;

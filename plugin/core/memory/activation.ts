@@ -204,7 +204,7 @@ export interface StoredFunction {
 }
 
 /** A variable at the beginning of a statement, with the local objects that it reaches. */
-export interface Snapshot extends Omit<TracedVariable, "changed"> {
+export interface Snapshot extends Omit<TracedVariable, "changed" | "creations"> {
   readonly locals: ReadonlySet<Local>;
 }
 
@@ -502,6 +502,7 @@ export class Activation {
       guard: this.guard,
       scope: this.scope,
       born: stored.born,
+      creation: [...this.stack, this.span],
       read: 0,
       stored,
     };

@@ -95,7 +95,13 @@ export function renaming(
     if (known !== undefined) return known;
     const created = run.local(object.kind, object.site);
     const prototype = typeof object.prototype === "object" ? value(object.prototype) : object.prototype;
-    const copy: Local = { ...created.object, prototype, scope: scope(object.scope), sealed: true };
+    const copy: Local = {
+      ...created.object,
+      creation: object.creation,
+      prototype,
+      scope: scope(object.scope),
+      sealed: true,
+    };
     const result: Reference = { kind: "local", object: copy };
     objects.set(object, result);
     object.sealed = true;

@@ -244,7 +244,14 @@ function usesOf(
       : [],
   );
   return used.map(({ local: { symbol, declaration, assignments, occurrences }, identifiers }) => {
-    const { term, asKey, value = UNKNOWN, isSender = false, unsafeColumns } = variables.get(slotOf(symbol)) ?? {};
+    const {
+      term,
+      asKey,
+      value = UNKNOWN,
+      isSender = false,
+      unsafeColumns,
+      creations = [],
+    } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
     const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
     const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
@@ -268,6 +275,7 @@ function usesOf(
       term,
       ...(asKey && { asKey }),
       value,
+      ...(creations.length > 0 && { creations }),
     };
   });
 }

@@ -63,3 +63,14 @@ it("separates the name of a hoisted value from a keyword", () => {
     ${handler("for(const text of[...this.list].slice(1))from.got({ text });")}`;
   expect(codesOf(members, MOVE)).toEqual([]);
 });
+
+it.each([
+  "const all = { rows: [] as number[][] }; const rows = all.rows; rows.push(row); all.rows[0]!.push(2);",
+  "const all: { row?: number[] } = {}; const same = all; same.row = row; all.row!.push(2);",
+  "let all: number[] = []; const keep = (list: number[]) => (all = list); keep(row); all.push(2);",
+])("does not change a copy through an older alias: %s", (statements) =>
+  expectVerified(
+    handler(`const row = [this.n]; this.n++; ${statements} from.got({ text: JSON.stringify(all) });`),
+    MOVE,
+  ),
+);

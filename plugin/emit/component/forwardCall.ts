@@ -119,11 +119,21 @@ export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
     const range = rangeOf(node);
     // In `x of[...this.list]`, the name would join the keyword.
     const space = (at: number): string => (/\p{ID_Continue}/u.test(range.file.text.charAt(at)) ? " " : "");
-    const value = { ...range, text: space(range.start - 1) + name + space(range.end) };
+    // TypeScript rejects a bare name before a comma operator.
+    const text = precedesComma(node) ? `void ${name}` : name;
+    const value = { ...range, text: space(range.start - 1) + text + space(range.end) };
     if (ts.isShorthandPropertyAssignment(parent))
       return parent.name.text === name ? [] : [insertAt(range, range.start, `${parent.name.text}: `), value];
     // Write `{ slot }` rather than `{ slot: slot }`.
     const isShorthand = ts.isPropertyAssignment(parent) && ts.isIdentifier(parent.name) && parent.name.text === name;
     return isShorthand ? [{ ...rangeOf(parent), end: range.start, text: "" }, value] : [value];
   });
+}
+
+function precedesComma(node: ts.Node): boolean {
+  const { parent } = node;
+  if (ts.isParenthesizedExpression(parent)) return precedesComma(parent);
+  return (
+    ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.CommaToken && parent.left === node
+  );
 }

@@ -74,3 +74,7 @@ it.each([
     MOVE,
   ),
 );
+
+it.each(["this.n++", "(this.n++)", "void this.n++"])("hoists `%s` from the left of a comma operator", (operand) =>
+  expectVerified(handler(`${operand}, from.got({ text: String(this.n) });`), MOVE),
+);

@@ -94,8 +94,7 @@ export function refuseInexactSlice(
   });
 }
 
-/** Tests whether a handler uses a field. Configuration counts, because opaque code may reassign it. */
-/** A method counts too, because opaque code may hide it behind a property of the instance. */
+/** Tests whether a handler uses a member. Opaque code may reassign configuration, and hide a method behind a property. */
 function usesFields({ uses, methods = [], opaque }: Footprint): boolean {
   return uses.length > 0 || methods.length > 0 || opaque.length > 0;
 }

@@ -30,16 +30,22 @@ export function partsOfHelper(name: string | undefined, objects: readonly HeapOb
 
 /**
  * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
- * and its default, as long as nothing else refers to them.
+ * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other path reaches,
+ * because the runtime finds the state of a helper by its name.
  *
  * @param whole The fields that must not be divided.
  */
 export function findHelpers(instance: Instance, root: HeapObject, whole: readonly string[]): void {
   const helpers = new Map<string, readonly HeapObject[]>();
-  const fields = [...partsOfHelper(undefined, [root])].filter(([name]) => PART_NAME.test(name));
-  for (const [name, { bits, objects }] of fields) {
+  const fields = candidatesIn(root, undefined, [root], new Set()).filter(({ name }) => PART_NAME.test(name));
+  for (const {
+    name,
+    type: { bits, objects },
+    elsewhere,
+  } of fields) {
     const qualifies = (object: HeapObject): boolean =>
       object !== root &&
+      !elsewhere.has(object) &&
       object.helper === undefined &&
       object.flags.has("single") &&
       object.origin === "constructor" &&
@@ -52,9 +58,34 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
     for (const object of objects) object.helper = name;
     helpers.set(name, objects);
-    fields.push(...partsOfHelper(name, objects));
+    fields.push(...candidatesIn(root, name, objects, elsewhere));
   }
   instance.helpers = helpers;
+}
+
+/** A field that may hold a helper. */
+interface Candidate {
+  readonly name: string;
+  readonly type: Type;
+  /** The objects that the node may hold even if the path to this field is missing. */
+  readonly elsewhere: ReadonlySet<HeapObject>;
+}
+
+/** Lists the properties of `this` or of a helper that hold objects. */
+function candidatesIn(
+  root: HeapObject,
+  owner: string | undefined,
+  holders: readonly HeapObject[],
+  elsewhere: Candidate["elsewhere"],
+): Candidate[] {
+  const parts = [...partsOfHelper(undefined, holders)].filter(([, { objects }]) => objects.length > 0);
+  return parts.map(([part, type]) => {
+    const name = owner === undefined ? part : `${owner}.${part}`;
+    if (type.bits === 0 && holders.length === 1) return { name, type, elsewhere };
+    const siblings = parts.flatMap(([other, { objects }]) => (other === part ? [] : objects));
+    const start = [root, ...root.elements.objects, ...siblings];
+    return { name, type, elsewhere: reachable(start, (object) => !holders.includes(object)) };
+  });
 }
 
 /** Lists the objects that are reachable from some others without passing `this` or another helper. */

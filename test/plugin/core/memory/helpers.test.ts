@@ -37,3 +37,36 @@ it.each([
 ])("refuses to partition a helper that %s", (_, members, code) => {
   expect(codesOf(members + HIT, BY_KEY, CLASSES)).toEqual([code]);
 });
+
+describe("a helper that a missing field might have held too", () => {
+  const SERVICES = `${CLASSES} export class Service { constructor(readonly counts: Counts) {} } export class Idle {}`;
+  const hit = (path: string): string => HIT.replace("c?", path);
+
+  it.each([
+    [
+      "a field",
+      "private c?: Counts; private d = new Counts(); constructor(on = false) { if (on) this.c = this.d; }",
+      "d",
+    ],
+    [
+      "a required service",
+      `private audit?: Service; private main = new Service(new Counts());
+      constructor(on = false) { if (on) this.audit = new Service(this.main.counts); }`,
+      "main.counts",
+    ],
+    [
+      "a service beside a strategy",
+      `private audit: Service | Idle; private main = new Service(new Counts());
+      constructor(on = false) { this.audit = on ? new Service(this.main.counts) : new Idle(); }`,
+      "main.counts",
+    ],
+  ])("is named by %s that always holds it", (_, members, path) =>
+    expectVerified(members + hit(path), BY_KEY, SERVICES),
+  );
+
+  it("is an ordinary object if each of its paths may be missing", () => {
+    const members = `private c?: Counts; private d?: Counts;
+      constructor(on = false) { const counts = new Counts(); if (on) this.c = counts; else this.d = counts; }`;
+    expect(codesOf(members + hit("d?"), BY_KEY, SERVICES)).toEqual(["RVN302"]);
+  });
+});

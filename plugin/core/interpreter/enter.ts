@@ -10,6 +10,7 @@ import { bitsOf, type Closure, type Data, type Value } from "../domain/values.ts
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation, Event, Mark } from "../memory/activation.ts";
 import { peek } from "../memory/observe.ts";
+import { escape } from "../memory/publish.ts";
 import { UNSTABLE } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
@@ -86,8 +87,14 @@ export function enter(
   const code = closure.code();
   const count = (counts.get(code) ?? 0) + 1;
   counts.set(code, count);
-  if (active.length > MAX_DEPTH)
-    return unanalysed(run, "calls that are nested too deeply", [receiver, ...allArguments(args)]);
+  // A call that is not followed may run its own code, and any method or closure that its operands lead to.
+  const skip = (why: string, span = run.span): Data => {
+    const callee = run.local("function", run.site("function", "skipped"));
+    callee.object.closure = closure;
+    escape(run, [callee, receiver, ...allArguments(args)], [], { why, span, reported: run.phase === "handler" });
+    return run.giveUp(why, span);
+  };
+  if (active.length > MAX_DEPTH) return skip("calls that are nested too deeply");
   const isModel = code.span.file === LIBRARY_FILE;
   const hasCallback = allArguments(args).some((arg) => arg.kind === "local" && arg.object.closure !== undefined);
   // A cycle with many call sites would otherwise be unrolled along every order of them.
@@ -109,14 +116,13 @@ export function enter(
     capturesOnlyConstants(closure);
   // A generic execution has a fixed number of arguments, and creates no instance.
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
-  if (recurs && !isFixed && !isModel)
-    return unanalysed(run, `${code.name}, which calls itself in this way`, [receiver, ...allArguments(args)]);
+  if (recurs && !isFixed && !isModel) return skip(`${code.name}, which calls itself in this way`);
   // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
   const isInRole = run.phase === "handler" && run.coverage === undefined && !run.speculates;
   const mayStop = (isLarge && run.phase === "handler") || (isInRole && !isModel && !hasCallback);
   const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
   const opaque = outer && run.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
-  if (opaque?.kind === "opaque") return run.giveUp(opaque.construct.why, opaque.construct.span);
+  if (opaque?.kind === "opaque") return skip(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.events.length });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
   const { steps } = run;

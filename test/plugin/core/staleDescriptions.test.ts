@@ -61,3 +61,34 @@ it("stops following an opaque recursion whose closures each call creates anew", 
   expect(opaque).not.toEqual([]);
   expect(results).toBeLessThan(50_000);
 });
+
+describe("a recursion that is not followed", () => {
+  const codesAfter = (members: string, top = ""): readonly string[] =>
+    codesOf(
+      `${members} @On() run(): void { Reflect.ownKeys({}); this.walk(0); }
+      @On() get(_m: { id: string }, from: Ref<Client>): void { from.got({ text: String(TOTAL.n) }); }`,
+      '{ out: { moves: ["get"] } }',
+      `const TOTAL = { n: 0 }; ${top}`,
+    );
+  const walk = (leaf: string): string => `private walk(d: number): void { if (d === 0) this.walk(1); else ${leaf}; }`;
+
+  it.each([
+    ["another method", `${walk("this.leaf()")} private leaf(): void { TOTAL.n++; }`, ""],
+    [
+      "a helper",
+      `${walk("this.helper.leaf()")} private helper = new Helper();`,
+      "class Helper { leaf() { TOTAL.n++; } }",
+    ],
+    [
+      "a closure of the constructor",
+      "private walk = (() => { const go = (d: number): void => { if (d === 0) go(1); else TOTAL.n++; }; return go; })();",
+      "",
+    ],
+  ])("may change a module's object through %s", (_, members, top) => {
+    expect(codesAfter(members, top)).toContain("RVN212");
+  });
+
+  it("leaves a table alone that the role only reads", () => {
+    expect(codesAfter(`${walk("this.leaf()")} private leaf(): number { return TOTAL.n; }`)).toEqual([]);
+  });
+});

@@ -19,7 +19,7 @@ import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
 import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
 import { supervise } from "./supervise.ts";
-import { demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
+import { capturedBy, demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
 function untilStable<T>({ heap }: World, execute: () => T): T {
@@ -105,12 +105,6 @@ function finish(run: Activation): void {
 }
 
 const finished = new WeakSet<HeapObject>();
-
-export function capturedBy({ callee }: HeapObject): readonly Binding[] {
-  if (callee?.kind !== "closure" || callee.closure.bindings.size === 0) return [];
-  const { code, bindings } = callee.closure;
-  return code().mentions.flatMap((slot) => bindings.get(slot) ?? []);
-}
 
 export interface Construction {
   readonly slot: Slot;

@@ -4,10 +4,9 @@ import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import type { Instance } from "../memory/activation.ts";
-import { ownedBy } from "../memory/helpers.ts";
+import { capturedBy, ownedBy } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
 import { latticeOf } from "./fields.ts";
-import { capturedBy } from "./initialHeap.ts";
 
 /** A class whose instances a field may hold. */
 export interface HeldClass {

@@ -9,7 +9,7 @@
 import { writtenKey, type Term } from "../../model/term.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, union, type Type } from "../domain/types.ts";
-import type { Place } from "../domain/values.ts";
+import type { Binding, Place } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 
 type Context = Pick<Activation, "heap" | "instance">;
@@ -30,8 +30,8 @@ export function partsOfHelper(name: string | undefined, objects: readonly HeapOb
 
 /**
  * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
- * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other path reaches,
- * because the runtime finds the state of a helper by its name.
+ * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other
+ * path or closure reaches, because the runtime finds the state of a helper by its name.
  *
  * @param whole The fields that must not be divided.
  */
@@ -67,7 +67,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
 interface Candidate {
   readonly name: string;
   readonly type: Type;
-  /** The objects that the node may hold even if the path to this field is missing. */
+  /** The objects that the node may use even if the path to this field is missing. */
   readonly elsewhere: ReadonlySet<HeapObject>;
 }
 
@@ -83,9 +83,21 @@ function candidatesIn(
     const name = owner === undefined ? part : `${owner}.${part}`;
     if (type.bits === 0 && holders.length === 1) return { name, type, elsewhere };
     const siblings = parts.flatMap(([other, { objects }]) => (other === part ? [] : objects));
-    const start = [root, ...root.elements.objects, ...siblings];
-    return { name, type, elsewhere: reachable(start, (object) => !holders.includes(object)) };
+    return { name, type, elsewhere: usableFrom([root, ...root.elements.objects, ...siblings], holders) };
   });
+}
+
+/** Lists the objects that properties and closures lead to, without entering the objects in `skipped`. */
+function usableFrom(start: readonly HeapObject[], skipped: readonly HeapObject[]): ReadonlySet<HeapObject> {
+  const found = reachable(start, (object) => !skipped.includes(object));
+  const captured = [...found].flatMap(capturedBy).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
+  return captured.every((object) => found.has(object)) ? found : usableFrom([...found, ...captured], skipped);
+}
+
+export function capturedBy({ callee }: HeapObject): readonly Binding[] {
+  if (callee?.kind !== "closure" || callee.closure.bindings.size === 0) return [];
+  const { code, bindings } = callee.closure;
+  return code().mentions.flatMap((slot) => bindings.get(slot) ?? []);
 }
 
 /** Lists the objects that are reachable from some others without passing `this` or another helper. */

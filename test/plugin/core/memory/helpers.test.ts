@@ -69,4 +69,14 @@ describe("a helper that a missing field might have held too", () => {
       constructor(on = false) { const counts = new Counts(); if (on) this.c = counts; else this.d = counts; }`;
     expect(codesOf(members + hit("d?"), BY_KEY, SERVICES)).toEqual(["RVN302"]);
   });
+
+  it("is not replicated if a closure may change it where no exception undoes the change", () => {
+    const members = (
+      optional: string,
+    ): string => `private total?: Total; private c = new Counts(); private next: () => number;
+      constructor(on = false) { const total = new Total(); this.next = () => total.hit(""); ${optional} this.total = total; }
+      @Ask() draw(m: { fails: boolean }): number { const n = this.next(); if (m.fails) throw new Error("no"); return n; }`;
+    expect(codesOf(members("if (on)") + HIT, BY_KEY, CLASSES)).not.toEqual([]);
+    expect(codesOf(members("") + HIT, BY_KEY, CLASSES)).toEqual([]);
+  });
 });

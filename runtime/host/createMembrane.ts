@@ -86,6 +86,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     anchorInitial(slots, tracker);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
   }
+  if (tracker.observer !== undefined) tracker.findHelpers();
   installLateFields(instance, tracker);
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);

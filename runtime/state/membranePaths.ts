@@ -14,32 +14,37 @@ export interface Holder {
 /**
  * Returns all current paths without cycles to a container. A container that was removed from the state has none.
  *
- * @param used If a container has several holders, only those in this set count.
+ * @param select Chooses the holders that count, if a container has several.
  */
 export function pathsTo(
   container: object,
   holders: WeakMap<object, Holder[]>,
-  used?: ReadonlySet<Holder>,
+  select?: (holders: readonly Holder[], container: object) => readonly Holder[],
   inner: readonly object[] = [],
 ): CellPath[] {
   const paths: CellPath[] = [];
   const all = holders.get(container) ?? [];
-  for (const { holder, key } of used === undefined || all.length < 2 ? all : all.filter((one) => used.has(one))) {
+  for (const { holder, key } of select === undefined || all.length < 2 ? all : select(all, container)) {
     if (holder instanceof FieldSlot) {
       if (holder.value === container) paths.push({ field: holder.name, keys: [] });
       continue;
     }
     if (isLattice(holder)) {
       // A lattice's container has the same path as the lattice.
-      if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders, used));
+      if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders, select));
       continue;
     }
     const step = currentKey(holder, key, container);
     if (step === undefined || holder === container || inner.includes(holder)) continue;
-    for (const { field, keys } of pathsTo(holder, holders, used, [...inner, container]))
+    for (const { field, keys } of pathsTo(holder, holders, select, [...inner, container]))
       paths.push({ field, keys: [...keys, step.key] });
   }
   return paths;
+}
+
+/** Tests whether a field or a record still holds a container. */
+export function stillHolds({ holder, key }: Holder, container: object): boolean {
+  return holder instanceof FieldSlot ? holder.value === container : currentKey(holder, key, container) !== undefined;
 }
 
 /** Returns the current key of `container` in `holder`. Only array elements can change their key. */

@@ -8,7 +8,7 @@ import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
-import { pathsTo, replaceIn, type Holder } from "./membranePaths.ts";
+import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
   isImmutable,
@@ -107,6 +107,8 @@ export class StateTracker implements WatchedState {
   /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
   private patterns: Map<RegExp, RegExp> | undefined = undefined;
   private readonly holders = new WeakMap<object, Holder[]>();
+  /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
+  private readonly helpers = new Map<object, Holder>();
   /** The holders through which this activation has reached a container. Only an observer needs them. */
   private readonly usedHolders = new Set<Holder>();
   /** The containers for which the observer has seen a write. */
@@ -126,6 +128,18 @@ export class StateTracker implements WatchedState {
 
   pathsOf(container: object): readonly CellPath[] {
     return pathsTo(container, this.holders);
+  }
+
+  /** Finds the helper objects in the initial state. Only an observer needs them. */
+  findHelpers(): void {
+    const add = (value: unknown, holder: object, key: CellStep): void => {
+      if (typeof value !== "object" || value === null || isBound(value) || !isOfClass(value)) return;
+      if (!this.helpers.has(value)) this.helpers.set(value, { holder, key });
+      this.noteHolder(value, holder, key);
+    };
+    for (const slot of this.slots.values()) add(slot.value, slot, undefined);
+    for (const helper of this.helpers.keys())
+      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(helper))) add(value, helper, name);
   }
 
   membraneOf(view: object): Membrane {
@@ -262,12 +276,21 @@ export class StateTracker implements WatchedState {
    * about the others. If a continuation holds it, the activation that obtained it has reported the read of its entry.
    */
   private pathsRead(container: object): readonly CellPath[] {
-    return pathsTo(container, this.holders, this.written.has(container) ? undefined : this.usedHolders);
+    return this.pathsObserved(container, this.written.has(container) ? undefined : this.usedHolders);
+  }
+
+  /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
+  private pathsObserved(container: object, used?: ReadonlySet<Holder>): readonly CellPath[] {
+    return pathsTo(container, this.holders, (all, held) => {
+      const home = this.helpers.get(held);
+      if (home !== undefined && stillHolds(home, held)) return [home];
+      return used === undefined ? all : all.filter((one) => used.has(one));
+    });
   }
 
   private pathsWritten(container: object): readonly CellPath[] {
     this.written.add(container);
-    return this.pathsOf(container);
+    return this.pathsObserved(container);
   }
 
   /** Reports a read of one entry. Callers first check that there is an observer. */

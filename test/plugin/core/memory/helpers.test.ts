@@ -80,3 +80,15 @@ describe("a helper that a missing field might have held too", () => {
     expect(codesOf(members("") + HIT, BY_KEY, CLASSES)).toEqual([]);
   });
 });
+
+it.each([
+  ["counts through both", "this.service.counts.hit(m.k)"],
+  ["keeps a metric through the longer one", "this.service.total.hit(m.k)"],
+])("verifies a role that has two paths to a helper, and %s", (_, statement) =>
+  expectVerified(
+    `private readonly c = new Counts(); private readonly total = new Total(); private readonly service = new Service(this.c, this.total);
+    @On() hit(m: { k: string }, from: Ref<Client>): void { ${statement}; from.got({ text: String(this.c.hit(m.k)) }); }`,
+    BY_KEY,
+    `${CLASSES} export class Service { constructor(readonly counts: Counts, readonly total: Total) {} }`,
+  ),
+);

@@ -404,9 +404,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
   );
   // Every component and partition runs the constructor, so each would start the timer.
-  const started = construction.events.flatMap(({ kind, span }) =>
-    kind === "continues" ? [{ why: startedBy("constructor"), span }] : [],
-  );
+  const started = instance.starts === undefined ? [] : [{ why: startedBy("constructor"), span: instance.starts }];
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const untracked = construction.events.some(({ kind }) => kind === "input")
     ? construction.events.flatMap(({ kind, span }) =>
@@ -501,7 +499,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       decorators: world.decorators,
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
-      closuresWithState: closuresWithState(instance, instance.initial ?? []),
+      closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       comparedConstants: comparedConstants(instance, durable),
       identities: identitiesIn(world, instance, isOpaque),
       opaque: [

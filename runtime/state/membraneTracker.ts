@@ -139,7 +139,8 @@ export class StateTracker implements WatchedState {
     };
     for (const slot of this.slots.values()) add(slot.value, slot, undefined);
     for (const helper of this.helpers.keys())
-      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(helper))) add(value, helper, name);
+      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(helper)))
+        add(value, helper, name);
   }
 
   membraneOf(view: object): Membrane {

@@ -37,6 +37,7 @@ function eachCallee(
 ): Value {
   const { discards, awaits } = run;
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
+  let count = 0;
   return dispatch(run, required(run, value), (one) => {
     const [object] = one.kind === "data" ? one.objects : [];
     if (object?.escape !== undefined) {
@@ -47,7 +48,14 @@ function eachCallee(
     if (object !== undefined) inspect(run, [object], "call");
     const callee = calleeOf(one);
     [run.discards, run.awaits] = [discards, awaits];
-    if (callee !== undefined) return apply(callee, one);
+    if (callee !== undefined) {
+      // Initialisation describes each object on its own, so the alternatives must not allocate at the same sites.
+      const { context } = run;
+      if (run.phase !== "handler" && count++ > 0) run.context = `${context} alternative ${String(count)}`;
+      const result = apply(callee, one);
+      run.context = context;
+      return result;
+    }
     return kindOf(one) === "function"
       ? unanalysed(run, UNKNOWN_FUNCTION, operands)
       : run.fail("the value may not be a function, and then this throws");

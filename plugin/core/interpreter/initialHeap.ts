@@ -172,6 +172,7 @@ export function constructRole(
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
+    instance.starts ??= own.events.find(({ kind }) => kind === "continues")?.span;
     return { run: own, result: constructed };
   });
   const self = resolve(run, result);

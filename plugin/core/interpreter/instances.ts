@@ -3,6 +3,7 @@ import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { capturedBy, ownedBy } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
@@ -89,19 +90,19 @@ export function comparedConstants(instance: Instance, durable: readonly string[]
 }
 
 /** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */
-export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>): readonly Span[] {
+export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>, role: Span): readonly Span[] {
   const held = reachable(instance.root === undefined ? [] : [instance.root]);
   const isAnchored = (object: HeapObject): boolean =>
     held.has(object) && typeof object.prototype === "object" && !object.flags.has("frozen");
   return [...objects].flatMap((object) => {
     if (object.callee?.kind !== "closure" || !held.has(object)) return [];
     const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
-    const hidden = ownedBy(
-      instance,
-      captured.filter((one) => !isAnchored(one)),
-    );
+    const isHidden = (one: HeapObject): boolean =>
+      one !== instance.root && one.helper === undefined && !isAnchored(one);
+    const hidden = [...reachable(captured, isHidden)].filter(isHidden);
     const isState = (one: HeapObject): boolean =>
       one.origin === "constructor" && one.escape === undefined && isWritten(one);
-    return hidden.some(isState) ? [object.callee.closure.code().span] : [];
+    const { span } = object.callee.closure.code();
+    return hidden.some(isState) ? [span.file === LIBRARY_FILE ? role : span] : [];
   });
 }

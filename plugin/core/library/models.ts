@@ -59,6 +59,7 @@ declare function $position(iterator: Iterable<unknown>): number;
 declare function $align(out: unknown[], iterator: Iterable<unknown>): void;
 declare function $holes(length: number): unknown[];
 declare function $sort(array: unknown[], compare: unknown): unknown[];
+declare function $assignAll(target: object, source: unknown): boolean;
 declare function $assign(target: object, source: unknown, key: string, value: unknown): void;
 declare function $define(object: object, key: unknown, value: unknown): void;
 declare function $ownKeys(object: unknown): Iterable<string>;
@@ -242,7 +243,8 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
     $requireObject(target);
     if (typeof target !== "object" && typeof target !== "function") target = Object(target);
     for (const source of sources)
-      if (source !== undefined && source !== null) for (const entry of $ownEntries(source)) $assign(target, source, entry[0], entry[1]);
+      if (source !== undefined && source !== null && !$assignAll(target, source))
+        for (const entry of $ownEntries(source)) $assign(target, source, entry[0], entry[1]);
     return target;
   },
   "Object.fromEntries"(entries: Iterable<unknown[]>) {

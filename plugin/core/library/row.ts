@@ -183,6 +183,8 @@ export type Primitive =
   | "define"
   /** `$assign(target, source, key, value)` is `target[key] = value`, where `value` is the own property `source[key]`. */
   | "assign"
+  /** `$assignAll(target, source)` copies all properties as a spread does, if no code can tell the difference, and says whether it has. */
+  | "assignAll"
   /** `subarray`, whose result shares the memory of its receiver. */
   | "view"
   /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */

@@ -77,6 +77,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** A timer or an `async` function of the constructor. Its objects escape, so a later pass may no longer reach it. */
+  starts?: Span | undefined;
   /** A handler is opaque, and may change any object in the state. */
   isOpaque?: boolean;
   /** The roles to which the constructor has created references. */
@@ -453,9 +455,13 @@ export class Activation {
   }
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
-  inexact(why: string, span = this.span, sequential?: Sequential): void {
+  inexact(why: string, span = this.span, sequential?: Sequential, cause = span): void {
     if (!this.isKnownInexact) this.#inexactAt = this.events.length;
-    this.record({ kind: "inexact", construct: { why, span }, ...(sequential && { sequential }) });
+    this.record({
+      kind: "inexact",
+      construct: { why, span, ...causeOf(span, cause) },
+      ...(sequential && { sequential }),
+    });
   }
 
   /** If true, the activation is inexact, and a search of its events for further precision is wasted. */

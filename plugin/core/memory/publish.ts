@@ -57,7 +57,10 @@ export function share(run: Activation, { objects }: Type): void {
   // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has returned.
   const enters = (object: HeapObject): boolean =>
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
-  for (const object of reachable(objects, enters)) run.heap.flag(object, "shared");
+  for (const object of reachable(objects, enters)) {
+    if (run.phase === "handler" && !object.flags.has("shared")) object.sharedAt = run.span;
+    run.heap.flag(object, "shared");
+  }
   for (const { helper } of objects) if ((run.instance.helpers?.get(helper ?? "")?.length ?? 0) > 1) demote(run, helper);
 }
 
@@ -139,7 +142,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   }
   run.noteRead(stored);
   // The heap already describes the object. A second reference to it is no second reference to its parts.
-  if (run.phase === "constructor" && mode === "store" && stored.value?.kind === "data") {
+  if (run.phase === "constructor" && mode === "store" && stored.value && run.refine(stored.value).kind === "data") {
     share(run, type);
     return type;
   }
@@ -166,7 +169,11 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     const isAnother =
       run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;
     if (isAnother || object.scope !== undefined)
-      run.heap.markEscaped(site, { why: "a function that a loop has created", span: run.span, reported: false });
+      run.heap.markEscaped(site, {
+        why: "a function that one expression has created several times",
+        span: run.span,
+        reported: false,
+      });
     site.callee = { kind: "closure", closure: object.closure };
     run.published.add(site);
   }

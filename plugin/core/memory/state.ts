@@ -273,7 +273,7 @@ export function touch(
   why = UNTRACKED,
   sequential?: Sequential,
 ): void {
-  run.inexact(why, span, sequential);
+  run.inexact(why, span, sequential, objects.find(({ sharedAt }) => sharedAt)?.sharedAt);
   run.record({ kind: "touch", objects, writes, guard: run.guard }, span);
 }
 

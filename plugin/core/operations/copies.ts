@@ -1,7 +1,8 @@
 /** Copies the properties of one object to another, for a spread and for `Object.assign`. */
 import { leavesOf } from "../domain/choices.ts";
 import { beyond } from "../domain/guard.ts";
-import { NOTHING, STRING, TRUTHY } from "../domain/types.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { NOTHING, NULLISH, STRING, TRUTHY } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
@@ -33,6 +34,34 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
     if (run.reachable) branch(run, run.terms.pure("===", [key.term, name.term]), copy, () => run.undefined);
   }
   return run.undefined;
+}
+
+/**
+ * Implements `Object.assign` as a spread, which keeps undeclared properties apart from the others. The two agree for an ordinary
+ * record without accessors, if the source runs no getter. Returns false, and does nothing, for other operands.
+ */
+export function assignAll(run: Activation, given: Value, source: Value): boolean {
+  const target = resolve(run, given, true);
+  if (target.kind !== "local" || target.object.scope !== run.scope || target.object.sealed === true) return false;
+  const holdsData = (entry: Entry): boolean =>
+    entry.kind === "spread" ||
+    (entry.kind === "put" &&
+      entry.hidden !== true &&
+      leavesOf(run.terms, entry.value).every((leaf) => kindOf(leaf) !== "accessor"));
+  const isOrdinary = ({ kind, prototype, site, log }: Local): boolean =>
+    kind === "record" && prototype === "Object" && site.escape === undefined && log.every(holdsData);
+  const isOpen = ({ kind, escape, flags }: HeapObject): boolean =>
+    kind === "record" && escape === undefined && flags.has("open");
+  const leaves = leavesOf(run.terms, resolve(run, source));
+  const isPlain = leaves.every((leaf) =>
+    leaf.kind === "local"
+      ? leaf.object !== target.object && isOrdinary(leaf.object)
+      : (leaf.bits & ~NULLISH) === 0 && leaf.objects.every(isOpen),
+  );
+  const isWritable = isOrdinary(target.object) && !target.object.site.flags.has("frozen");
+  if (!isWritable || !isPlain || leaves.every(({ kind }) => kind === "local")) return false;
+  spread(run, target, source, []);
+  return true;
 }
 
 /** Lists the names that the own properties of a value may have. Undefined stands for any name. */

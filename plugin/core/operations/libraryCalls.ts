@@ -15,7 +15,7 @@ import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator } from "./iteration.ts";
-import { assignProperty } from "./copies.ts";
+import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
 import {
   binary,
@@ -177,6 +177,8 @@ function callPrimitive(
       return run.undefined;
     case "assign":
       return assignProperty(run, arg(0), arg(1), operand(run, arg(2)), arg(3));
+    case "assignAll":
+      return run.constant(assignAll(run, arg(0), arg(1)));
     case "create":
       return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)

@@ -273,6 +273,8 @@ function find(run: Activation, one: Case, key: Data): Value {
     return query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, name) });
   const hasProperties =
     hasElements || first.kind === "record" || first.kind === "function" || first.kind === "accessor";
+  const tag = name === undefined ? undefined : tagOfVariant(run, one, name);
+  if (tag !== undefined) return run.constant(tag);
   const objects = variantsOf(run, one);
   const type = hasProperties
     ? objects.map((object) => run.heap.lookup(object, name)).reduce(union, NOTHING)
@@ -291,6 +293,17 @@ function find(run: Activation, one: Case, key: Data): Value {
     { key: key.term, name, aspect: "value", type: base === undefined ? type : present(type), pure },
   );
   return base === undefined ? own : run.anyOf([own, base], [own.term]);
+}
+
+/** Returns the value of a further discriminant, if the variant for which the handler is specialised has only one. */
+function tagOfVariant(
+  { variant, terms }: Activation,
+  { term, objects }: Data,
+  name: string,
+): string | number | undefined {
+  if (variant === undefined || term !== terms.payload(variant.path.slice(0, -1))) return undefined;
+  const [only, ...others] = new Set(objects.flatMap(({ tags }) => tags?.get(name) ?? [undefined]));
+  return others.length === 0 && typeof only !== "boolean" ? only : undefined;
 }
 
 /** Excludes the variants of a message whose discriminants contradict the guard. */

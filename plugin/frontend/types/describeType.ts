@@ -214,7 +214,9 @@ export function createTypeDescriber(
               (property.flags & ts.SymbolFlags.Optional) !== 0,
             ),
       );
-    return { kind: "object", class: type.symbol.name, properties };
+    // The symbol of a default export has the name `default`.
+    const name = type.symbol.valueDeclaration && ts.getNameOfDeclaration(type.symbol.valueDeclaration)?.getText();
+    return { kind: "object", class: name ?? type.symbol.name, properties };
   }
 
   function tupleOf(type: ts.TupleTypeReference): Schema {

@@ -211,6 +211,15 @@ const defaulted = (options: string): Service => ({
   body: `${COUNT} return DEFAULTS.limit;`,
 });
 
+const bound = (key: string): Service => ({
+  top: `export class Store { readonly seen = new Set<string>(); }
+  export class Adding { constructor(readonly store: Store) {} use(k: string) { return this.store.seen.add(${key}).has(${key}); } }
+  export class Removing { constructor(readonly store: Store) {} use(k: string) { return this.store.seen.delete(${key}); } }`,
+  fields: `private readonly store = new Store(); private readonly use: (k: string) => boolean;
+  constructor(adds: boolean) { const one = adds ? new Adding(this.store) : new Removing(this.store); this.use = one.use.bind(one); }`,
+  body: "return this.use(m.k);",
+});
+
 const returning = (value: string): Service => ({ body: `${COUNT} return ${value};` });
 
 it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
@@ -229,6 +238,7 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN315",
   ],
   ["defaults that a singleton copies", defaulted("{ ...DEFAULTS }"), defaulted("DEFAULTS"), "RVN315"],
+  ["a method that is bound to one of two strategies", bound("k"), bound('"all"'), "RVN301"],
   ["a static instance", money(), money("clear(): void { this.cents = 0; }"), "RVN106"],
   ["a durable store that may be injected", injected("m.k"), injected('"all"'), "RVN301"],
   ["an exception of NestJS", missing("m.k", "e.message"), missing("{ message: m.k }", "e.message"), "RVN315"],

@@ -90,3 +90,22 @@ describe("the variants of a handler", () => {
     expect(problemOf({ kind: 1, name: "key" })).toBe("it is of another variant");
   });
 });
+
+it("lets a variant decide a further discriminant, if all of its members agree on it", () => {
+  const source = `import { On, Role } from "riven";
+    type Op = { of: "text"; type: "insert" } | { of: "text"; type: "delete" } | { of: "meta"; type: "set" } | { of: "meta"; type: "delete" };
+    @Role() export class Doc {
+      private text = 0; private meta = 0;
+      @On() apply(m: Op): void { const by = m.type === "delete" ? -1 : 1; if (m.of === "text") this.text += by; else this.meta += by; }
+    }`;
+  const [doc] = readProtocol(openInMemory({ "protocol.ts": source })).roles;
+  const written = doc?.handlers.map(({ name, body }) => [
+    name,
+    body?.effects.map((one) => "cell" in one && one.cell.field),
+  ]);
+  expect(Object.fromEntries(written ?? [])).toEqual({
+    "apply:insert": ["text"],
+    "apply:set": ["meta"],
+    "apply:delete": ["text", "meta"],
+  });
+});

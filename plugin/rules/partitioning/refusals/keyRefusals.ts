@@ -3,7 +3,7 @@ import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
-import { isSameSpan, type Span } from "../../../model/span.ts";
+import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
@@ -79,7 +79,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "keyless":
       return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(step, blocker.access);
     case "whole":
-      return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(blocker);
+      return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(step, blocker);
     case "drawn":
       return explainDrawn(blocker);
     case "recovery":
@@ -202,18 +202,27 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
   };
 }
 
-function explainWhole({ access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
+function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
   const { field } = access.cell;
   if (access.isAliased === true) {
+    const { cause } =
+      findHandler(role, access.handler)?.body?.inexact.find(({ span }) => isSameSpan(span, access.span)) ?? {};
+    const isSwap = role.handlers
+      .flatMap(({ body }) => body?.effects ?? [])
+      .some((one) => one.kind === "write" && one.cell.keys.length === 0 && cause && contains(one.span, cause));
+    const fix = isSwap
+      ? "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method"
+      : "store a copy instead of storing that object a second time";
     return {
       code: "RVN302",
       summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,
       span: access.span,
       label: "this object is mutable, and may be stored in more than one place",
+      related: cause === undefined ? [] : [{ message: "this stores the object in another place", span: cause }],
       scenario: [
         "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
       ],
-      help: `store a copy instead of storing that object a second time, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+      help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
     };
   }
   const fix =

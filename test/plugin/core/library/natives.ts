@@ -76,6 +76,7 @@ const HELPERS = {
   $sort: (array: number[], compare: (a: number, b: number) => number) => array.sort(compare),
   $assign: (target: Record<string, unknown>, _source: unknown, key: string, value: unknown) =>
     void (target[key] = value),
+  $assignAll: () => false,
   $define: (object: object, key: string, value: unknown) =>
     Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true }),
   $ownKeys: Object.keys,

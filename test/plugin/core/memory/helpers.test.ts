@@ -1,6 +1,8 @@
 /** Helpers that the constructor creates only for some arguments. */
-import { removeScratchFolder } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
+import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -92,3 +94,45 @@ it.each([
     `${CLASSES} export class Service { constructor(readonly counts: Counts, readonly total: Total) {} }`,
   ),
 );
+
+it.each([
+  [
+    "a closure captures after the constructor has checked an argument",
+    `private readonly c: Counts; private readonly count: (k: string) => unknown;
+    constructor(limit = 1) { const c = new Counts(); if (limit < 1) throw new Error("no"); this.c = c; this.count = (k) => c.hit(k); }`,
+  ],
+  [
+    "the constructor adds to a copy of its options",
+    `private readonly c: Counts;
+    constructor(given: { c?: Counts } = {}) { const options = Object.assign({}, given); options.c = options.c || new Counts(); this.c = options.c; }`,
+  ],
+  [
+    "is a default export",
+    "private readonly c: Seen | Exported; constructor(given?: Exported) { this.c = given ?? new Seen(); }",
+  ],
+])("partitions the state of a helper that %s", (_, members) =>
+  expectVerified(members + HIT, BY_KEY, `${CLASSES} export default class Exported extends Counts {}`),
+);
+
+it("points at the statement that has put a collection into two fields", () => {
+  const members = `private old = new Map<string, number>(); private active = new Map<string, number>();
+    @On() hit(m: { k: string }): void { this.old.delete(m.k); this.active.set(m.k, 1); }
+    @Every(10) rotate(): void { this.old = this.active; this.active = new Map(); }`;
+  const fixture = serverFixture(members, BY_KEY);
+  const [error] = checkFixture(fixture).errors;
+  const marked = error?.related.map(({ span }) => fixture.files[span.file]?.slice(span.start, span.end));
+  expect([error?.code, marked?.[0], error?.help]).toEqual([
+    "RVN302",
+    "this.old = this.active",
+    expect.stringContaining("loop"),
+  ]);
+});
+
+it("reports only the timer of a constructor, although its objects then make other code opaque", () => {
+  const members = `private readonly c: Ticking;
+    constructor() { const options: { c?: Ticking } = Object.assign({}, {}); options.c = new Ticking(); options.c.start(); this.c = options.c; }`;
+  const top = `${CLASSES} export class Ticking extends Counts { start() { setInterval(() => this.hit(""), 1); } }`;
+  const { files } = serverFixture(members + HIT, BY_KEY, top);
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] ?? "" }));
+  expect(diagnostics.map(({ code, help }) => [code, help])).toEqual([["RVN185", expect.stringContaining("@Every")]]);
+});

@@ -302,7 +302,7 @@ function tagOfVariant(
   name: string,
 ): string | number | undefined {
   if (variant === undefined || term !== terms.payload(variant.path.slice(0, -1))) return undefined;
-  const [only, ...others] = new Set(objects.flatMap(({ tags }) => tags?.get(name) ?? [undefined]));
+  const [only, ...others] = new Set(objects.map(({ tags }) => tags?.get(name)).flat());
   return others.length === 0 && typeof only !== "boolean" ? only : undefined;
 }
 

@@ -19,7 +19,7 @@ import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
 import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
 import { supervise } from "./supervise.ts";
-import { capturedBy, demote, findHelpers, partsOfHelper } from "../memory/helpers.ts";
+import { capturedBy, demote, findHelpers, heldWithoutPath, partsOfHelper } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
 function untilStable<T>({ heap }: World, execute: () => T): T {
@@ -241,15 +241,7 @@ function findHomes(run: Activation, root: HeapObject): void {
     const parts = object.helper === undefined ? [object.elements, object.keys, ...object.properties.values()] : [];
     for (const type of parts) for (const inner of type.objects) visit(inner, field, shares);
     // A closure reaches its objects without a path.
-    const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
-    const inner =
-      object.callee?.kind === "trusted" && object.callee.inner.kind === "data" ? object.callee.inner.objects : [];
-    for (const one of [
-      ...captured,
-      ...inner,
-      ...(typeof object.prototype === "object" ? object.prototype.objects : []),
-    ])
-      visit(one, field, true);
+    for (const one of heldWithoutPath(object)) visit(one, field, true);
   };
   const helpers = [...(instance.helpers ?? [])];
   for (const parts of [

@@ -5,7 +5,7 @@ import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { capturedBy, ownedBy } from "../memory/helpers.ts";
+import { capturedBy, localPrototypes, ownedBy } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
 import { latticeOf } from "./fields.ts";
 
@@ -92,13 +92,15 @@ export function comparedConstants(instance: Instance, durable: readonly string[]
 /** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */
 export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>, role: Span): readonly Span[] {
   const held = reachable(instance.root === undefined ? [] : [instance.root]);
+  // The runtime anchors instances only if it sees a function, and it sees no method.
+  const methods = reachable(instance.root === undefined ? [] : localPrototypes(instance.root));
   const isAnchored = (object: HeapObject): boolean =>
     held.has(object) && typeof object.prototype === "object" && !object.flags.has("frozen");
   return [...objects].flatMap((object) => {
-    if (object.callee?.kind !== "closure" || !held.has(object)) return [];
+    if (object.callee?.kind !== "closure" || !(held.has(object) || methods.has(object))) return [];
     const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
     const isHidden = (one: HeapObject): boolean =>
-      one !== instance.root && one.helper === undefined && !isAnchored(one);
+      one !== instance.root && one.helper === undefined && !(held.has(object) && isAnchored(one));
     const hidden = [...reachable(captured, isHidden)].filter(isHidden);
     const isState = (one: HeapObject): boolean =>
       one.origin === "constructor" && one.escape === undefined && isWritten(one);

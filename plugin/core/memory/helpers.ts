@@ -31,13 +31,15 @@ export function partsOfHelper(name: string | undefined, objects: readonly HeapOb
 /**
  * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
  * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other
- * path or closure reaches, because the runtime finds the state of a helper by its name.
+ * path or closure reaches, because the runtime finds the state of a helper by its name. An object that the methods of a class
+ * have captured is no helper, because the runtime sees no function that could bypass its views.
  *
  * @param whole The fields that must not be divided.
  */
 export function findHelpers(instance: Instance, root: HeapObject, whole: readonly string[]): void {
   const helpers = new Map<string, readonly HeapObject[]>();
   const fields = candidatesIn(root, undefined, [root], new Set()).filter(({ name }) => PART_NAME.test(name));
+  const captured = usableFrom(localPrototypes(root), [root]);
   for (const {
     name,
     type: { bits, objects },
@@ -46,6 +48,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     const qualifies = (object: HeapObject): boolean =>
       object !== root &&
       !elsewhere.has(object) &&
+      !captured.has(object) &&
       object.helper === undefined &&
       object.flags.has("single") &&
       object.origin === "constructor" &&
@@ -87,11 +90,27 @@ function candidatesIn(
   });
 }
 
-/** Lists the objects that properties and closures lead to, without entering the objects in `skipped`. */
+/** Lists the objects that properties, closures and classes lead to, without entering the objects in `skipped`. */
 function usableFrom(start: readonly HeapObject[], skipped: readonly HeapObject[]): ReadonlySet<HeapObject> {
   const found = reachable(start, (object) => !skipped.includes(object));
-  const captured = [...found].flatMap(capturedBy).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
+  const captured = [...found].flatMap(heldWithoutPath).filter(({ origin }) => origin === "constructor");
   return captured.every((object) => found.has(object)) ? found : usableFrom([...found, ...captured], skipped);
+}
+
+/** Lists the prototypes of the initial objects whose classes were declared while the constructor ran. */
+export function localPrototypes(root: HeapObject): readonly HeapObject[] {
+  return [...usableFrom([root], [])].flatMap(prototypeOf).filter(({ origin }) => origin === "constructor");
+}
+
+function prototypeOf({ prototype }: HeapObject): readonly HeapObject[] {
+  return typeof prototype === "object" ? prototype.objects : [];
+}
+
+/** Lists the objects to which an object refers without a property: its prototype, and those that its code has captured. */
+export function heldWithoutPath(object: HeapObject): readonly HeapObject[] {
+  const inner = object.callee?.kind === "trusted" ? object.callee.inner : undefined;
+  const values = [...capturedBy(object).map(({ value }) => value), inner];
+  return [...values.flatMap((value) => (value?.kind === "data" ? value.objects : [])), ...prototypeOf(object)];
 }
 
 export function capturedBy({ callee }: HeapObject): readonly Binding[] {

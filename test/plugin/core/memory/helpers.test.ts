@@ -136,3 +136,29 @@ it("reports only the timer of a constructor, although its objects then make othe
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] ?? "" }));
   expect(diagnostics.map(({ code, help }) => [code, help])).toEqual([["RVN185", expect.stringContaining("@Every")]]);
 });
+
+describe("a helper that code without a visible function has captured", () => {
+  const members = (ids: string): string => `private c = new Counts(); private total: Total;
+    private ids: { readonly next: number };
+    constructor() { const total = new Total(); this.total = total; this.ids = ${ids}; }
+    @Ask() draw(m: { fails: boolean }): number { const n = this.ids.next; if (m.fails) throw new Error("no"); return n; }
+    ${HIT}`;
+  const NEXT = 'get next() { return total.hit(""); }';
+
+  it.each([
+    ["a class", `new (class { ${NEXT} })()`],
+    ["a base class", `(() => { class Base { ${NEXT} } return new (class extends Base {})(); })()`],
+  ])("is not replicated if the members of %s change it, because no exception undoes the change", (_, ids) => {
+    expect(codesOf(members(ids), BY_KEY, CLASSES)).toEqual(["RVN301"]);
+    const { files } = serverFixture(members(ids), BY_KEY, CLASSES);
+    const { diagnostics } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] ?? "" }));
+    expect(diagnostics.map(({ code }) => code)).toEqual(["RVN180"]);
+  });
+
+  it("is replicated if an instance holds it in a property", () =>
+    expectVerified(
+      members("new Ids(total)"),
+      BY_KEY,
+      `${CLASSES} export class Ids { constructor(private total: Total) {} get next() { return this.total.hit(""); } }`,
+    ));
+});

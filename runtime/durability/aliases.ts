@@ -6,7 +6,7 @@
  * identifies containers by number, and a volatile field is initialised again at every start.
  */
 import type { DurableState } from "./durableState.ts";
-import { isMutable, walkReferences } from "../state/walkReferences.ts";
+import { isMutable, mayCapture, walkReferences } from "../state/walkReferences.ts";
 
 /**
  * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if a
@@ -39,8 +39,8 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   for (const [field, root] of fields) {
     if (state.names.includes(field)) continue;
     walkReferences(root, (value) => {
-      if (typeof value === "function") closures.push(field);
-      else refuseIfOwned(value, field);
+      if (mayCapture(value)) closures.push(field);
+      refuseIfOwned(value, field);
     });
   }
   if (closures.length === 0) return;

@@ -25,7 +25,7 @@ import type { StateObserver } from "../state/stateObserver.ts";
 import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
 import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchoredInstance.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
-import { shareContainers, walkReferences } from "../state/walkReferences.ts";
+import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
 import { HeldState } from "../continuations/heldState.ts";
@@ -129,10 +129,7 @@ export function stateOf(instance: object): readonly (readonly [name: string, val
 /** An instance that another node has anchored no longer shows its functions. */
 function holdsFunction(root: unknown): boolean {
   let found = false;
-  walkReferences(
-    root,
-    (value) => (found ||= typeof value === "function" || rawOf(value) !== undefined || isNestLogger(value)),
-  );
+  walkReferences(root, (value) => (found ||= mayCapture(value) || rawOf(value) !== undefined || isNestLogger(value)));
   return found;
 }
 

@@ -14,7 +14,7 @@ import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
-import { reachesMutable } from "./walkReferences.ts";
+import { dataEntries, reachesMutable } from "./walkReferences.ts";
 
 interface Anchor {
   readonly raw: RawRecord;
@@ -33,7 +33,7 @@ export function needsAnchor(value: object): boolean {
 }
 
 function hasFunction(value: object): boolean {
-  return Object.values(value).some((one) => typeof one === "function");
+  return dataEntries(value).some(([, one]) => typeof one === "function");
 }
 
 /** Rejects an instance that is too rigid to be anchored, unless it holds nothing that its functions could change. */
@@ -121,7 +121,7 @@ export function anchorInitial(
   for (const slot of slots) slot.value = take(slot.value, slot, undefined);
   for (const holder of seen) {
     const entries: Iterable<readonly [CellStep, unknown]> =
-      holder instanceof Map ? (holder as Map<CellStep, unknown>) : Object.entries(holder);
+      holder instanceof Map ? (holder as Map<CellStep, unknown>) : dataEntries(holder);
     for (const [key, value] of entries) {
       const raw = take(value, holder, key);
       if (raw === value || Object.isFrozen(holder)) continue;

@@ -1,6 +1,8 @@
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
 import { isDate } from "../wire/codec/dates.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
+import { rawOf } from "./membraneViews.ts";
 
 /**
  * Calls `visit` for every reference to an object or a function, and descends into each object once.
@@ -66,4 +68,20 @@ export function childrenOf(value: object): Iterable<unknown> {
   if (value instanceof Set) return value;
   if (Array.isArray(value)) return Object.values<unknown>(value);
   return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
+}
+
+/** Lists the enumerable properties of an object without running a getter of the author's. A view reads its own accessors. */
+export function dataEntries(value: object): readonly (readonly [string, unknown])[] {
+  if (rawOf(value) !== undefined) return Object.entries(value);
+  return Object.keys(value).flatMap((name) => {
+    const property = Object.getOwnPropertyDescriptor(value, name);
+    return property !== undefined && "value" in property ? [[name, property.value] as const] : [];
+  });
+}
+
+/** Tests for a function, or a record with accessors. Either may have captured an object. */
+export function mayCapture(value: object): boolean {
+  if (typeof value === "function") return true;
+  const isRecord = kindOf(value) === "record";
+  return isRecord && Object.values(Object.getOwnPropertyDescriptors(value)).some((one) => !("value" in one));
 }

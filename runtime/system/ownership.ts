@@ -5,6 +5,7 @@ import { partitionOf } from "../routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
+import { dataEntries } from "../state/walkReferences.ts";
 
 export type Owner = NonNullable<ComponentRoute["owners"]>[string];
 
@@ -103,7 +104,7 @@ export function isContainer(value: unknown): value is object {
 
 /** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */
 export function entriesOf(container: object): Iterable<readonly [key: unknown, value: unknown]> {
-  return container instanceof Map || container instanceof Set ? container.entries() : Object.entries(container);
+  return container instanceof Map || container instanceof Set ? container.entries() : dataEntries(container);
 }
 
 /** Wraps the keys in an unbounded list that throws {@link DeeperKeyNeeded} when an unknown key is read. */

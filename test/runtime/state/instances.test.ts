@@ -51,6 +51,20 @@ describe("an instance in the state", () => {
     expect([node.account instanceof Account, node.account.balance, [...node.account.history]]).toEqual([true, 1, [0]]);
   });
 
+  it("is rolled back through the getter of a record, which only a handler runs", () => {
+    const account = new Account();
+    const ids = {
+      get next(): number {
+        return (account.balance += 1);
+      },
+    };
+    const node = { account, ids };
+    const membrane = createMembrane(node, {});
+    expect(account.balance).toBe(0);
+    run(membrane, "rollback", () => node.ids.next);
+    expect(account.balance).toBe(0);
+  });
+
   it("is observed and rolled back through an arrow member that nothing reaches by a path", () => {
     const meter = new Meter();
     const { membrane, writes } = watch({ meter });

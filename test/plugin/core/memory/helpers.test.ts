@@ -155,6 +155,13 @@ describe("a helper that code without a visible function has captured", () => {
     expect(diagnostics.map(({ code }) => code)).toEqual(["RVN180"]);
   });
 
+  it.each([
+    ["alone", `{ ${NEXT} }`],
+    ["beside a function", `Object.freeze({ reset: () => 0, ${NEXT} })`],
+  ])("is replicated if the getter of a literal changes it, %s", (_, ids) =>
+    expectVerified(members(ids), BY_KEY, CLASSES),
+  );
+
   it("is replicated if an instance holds it in a property", () =>
     expectVerified(
       members("new Ids(total)"),

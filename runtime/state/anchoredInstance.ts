@@ -111,8 +111,7 @@ export function anchorInitial(
       known.traps = undefined;
       forgetView(known.raw);
     }
-    const raw =
-      known?.raw ?? ((isInstance(value) && canAnchor(value)) || needsAnchor(value) ? anchor(value, tracker) : value);
+    const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker) : value);
     // A closure reaches the instance without a path, so the observer must know the path beforehand.
     if (tracker.tracksPaths) tracker.noteHolder(raw, holder, key);
     seen.add(raw);

@@ -65,6 +65,17 @@ describe("an instance in the state", () => {
     expect(account.balance).toBe(0);
   });
 
+  it("is rolled back through a closure although its class has no methods", () => {
+    const stats = new (class Stats {
+      count = 0;
+    })();
+    const node = { stats, count: () => (stats.count += 1) };
+    const membrane = createMembrane(node, {});
+    run(membrane, "commit", () => node.count());
+    run(membrane, "rollback", () => node.count());
+    expect(node.stats.count).toBe(1);
+  });
+
   it("is observed and rolled back through an arrow member that nothing reaches by a path", () => {
     const meter = new Meter();
     const { membrane, writes } = watch({ meter });

@@ -169,3 +169,15 @@ describe("a helper that code without a visible function has captured", () => {
       `${CLASSES} export class Ids { constructor(private total: Total) {} get next() { return this.total.hit(""); } }`,
     ));
 });
+
+describe("a helper that a closure has captured", () => {
+  const members = (
+    stats: string,
+  ): string => `private c = new Counts(); private stats: Stats; private next: () => number;
+    constructor() { const stats = ${stats}; this.stats = stats; this.next = () => stats.drawn.push(1); }
+    @Ask() draw(m: { fails: boolean }): number { const n = this.next(); if (m.fails) throw new Error("no"); return n; }
+    @Ask() hit(m: { k: string }): string { return [this.c.hit(m.k), this.stats.drawn.length].join(); }`;
+  const top = `${CLASSES} export class Stats { drawn: number[] = []; }`;
+
+  it("is replicated although its class has no methods", () => expectVerified(members("new Stats()"), BY_KEY, top));
+});

@@ -31,15 +31,14 @@ export function partsOfHelper(name: string | undefined, objects: readonly HeapOb
 /**
  * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
  * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other
- * path or closure reaches, because the runtime finds the state of a helper by its name. An object that the methods of a class
- * have captured is no helper, because the runtime sees no function that could bypass its views.
+ * path or closure reaches, because the runtime finds the state of a helper by its name.
  *
  * @param whole The fields that must not be divided.
  */
 export function findHelpers(instance: Instance, root: HeapObject, whole: readonly string[]): void {
   const helpers = new Map<string, readonly HeapObject[]>();
   const fields = candidatesIn(root, undefined, [root], new Set()).filter(({ name }) => PART_NAME.test(name));
-  const captured = usableFrom(localPrototypes(root), [root]);
+  const untracked = bypassingViews(root);
   for (const {
     name,
     type: { bits, objects },
@@ -48,7 +47,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     const qualifies = (object: HeapObject): boolean =>
       object !== root &&
       !elsewhere.has(object) &&
-      !captured.has(object) &&
+      !untracked.has(object) &&
       object.helper === undefined &&
       object.flags.has("single") &&
       object.origin === "constructor" &&
@@ -64,6 +63,20 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     fields.push(...candidatesIn(root, name, objects, elsewhere));
   }
   instance.helpers = helpers;
+}
+
+/**
+ * Lists the captured objects that the runtime may not anchor, so that their changes would bypass its views. It cannot anchor a
+ * frozen instance, and it anchors nothing unless it sees a function, which the method of a class is not.
+ */
+function bypassingViews(root: HeapObject): ReadonlySet<HeapObject> {
+  const captured = usableFrom([...usableFrom([root], [])].flatMap(heldWithoutPath).filter(isInitial), [root]);
+  const frozen = [...captured].filter(({ flags }) => flags.has("frozen"));
+  return new Set([...frozen, ...usableFrom(localPrototypes(root), [root])]);
+}
+
+function isInitial({ origin }: HeapObject): boolean {
+  return origin === "constructor";
 }
 
 /** A field that may hold a helper. */
@@ -93,13 +106,13 @@ function candidatesIn(
 /** Lists the objects that properties, closures and classes lead to, without entering the objects in `skipped`. */
 function usableFrom(start: readonly HeapObject[], skipped: readonly HeapObject[]): ReadonlySet<HeapObject> {
   const found = reachable(start, (object) => !skipped.includes(object));
-  const captured = [...found].flatMap(heldWithoutPath).filter(({ origin }) => origin === "constructor");
+  const captured = [...found].flatMap(heldWithoutPath).filter(isInitial);
   return captured.every((object) => found.has(object)) ? found : usableFrom([...found, ...captured], skipped);
 }
 
 /** Lists the prototypes of the initial objects whose classes were declared while the constructor ran. */
 export function localPrototypes(root: HeapObject): readonly HeapObject[] {
-  return [...usableFrom([root], [])].flatMap(prototypeOf).filter(({ origin }) => origin === "constructor");
+  return [...usableFrom([root], [])].flatMap(prototypeOf).filter(isInitial);
 }
 
 function prototypeOf({ prototype }: HeapObject): readonly HeapObject[] {

@@ -180,4 +180,7 @@ describe("a helper that a closure has captured", () => {
   const top = `${CLASSES} export class Stats { drawn: number[] = []; }`;
 
   it("is replicated although its class has no methods", () => expectVerified(members("new Stats()"), BY_KEY, top));
+
+  it("is not replicated if it is frozen, because the runtime then cannot undo a change to its parts", () =>
+    expect(codesOf(members("Object.freeze(new Stats())"), BY_KEY, top)).toEqual(["RVN301"]));
 });

@@ -7,7 +7,7 @@ import type { RuntimeState } from "../state/runtimeState.ts";
 import { SmallSet } from "../state/smallSet.ts";
 import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
-import { isOwnAccessor } from "../state/trackedRecord.ts";
+import { isOwnAccessor } from "../state/walkReferences.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { lastRead } from "../wire/codec/lastRead.ts";

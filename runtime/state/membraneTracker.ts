@@ -25,9 +25,9 @@ import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObser
 import { TrackedArray } from "./trackedArray.ts";
 import type { RawCollection, TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
-import { isOwnAccessor, TrackedRecord } from "./trackedRecord.ts";
+import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
-import { shareContainers } from "./walkReferences.ts";
+import { mayCapture, shareContainers } from "./walkReferences.ts";
 import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
@@ -474,12 +474,4 @@ function restorePattern(pattern: RegExp, { source, flags, lastIndex }: RegExp): 
   } catch {
     // A frozen expression takes the pattern, and then fails to reset its position.
   }
-}
-
-/** Tests for a function or a literal with an accessor. Its variables may refer to the containers of any field. */
-function mayCapture(value: object): boolean {
-  if (typeof value === "function") return true;
-  return (
-    Object.getPrototypeOf(value) === Object.prototype && Object.keys(value).some((name) => isOwnAccessor(value, name))
-  );
 }

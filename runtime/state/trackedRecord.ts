@@ -4,6 +4,7 @@ import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { isStack, printable } from "./plainView.ts";
+import { isOwnAccessor } from "./walkReferences.ts";
 
 export type RawRecord = Record<string, unknown>;
 
@@ -116,11 +117,6 @@ export function isAccessor(object: object | null, name: string): boolean {
   const property = Object.getOwnPropertyDescriptor(object, name);
   if (property === undefined) return isAccessor(Object.getPrototypeOf(object) as object | null, name);
   return !("value" in property) && !methodGetters.has(Reflect.get(property, "get") as object);
-}
-
-export function isOwnAccessor(object: object, name: string): boolean {
-  const property = Object.getOwnPropertyDescriptor(object, name);
-  return property !== undefined && !("value" in property);
 }
 
 /** Tests for an extensible record or instance with a listed property that cannot be deleted. */

@@ -83,5 +83,10 @@ export function dataEntries(value: object): readonly (readonly [string, unknown]
 export function mayCapture(value: object): boolean {
   if (typeof value === "function") return true;
   const isRecord = kindOf(value) === "record";
-  return isRecord && Object.values(Object.getOwnPropertyDescriptors(value)).some((one) => !("value" in one));
+  return isRecord && Object.getOwnPropertyNames(value).some((name) => isOwnAccessor(value, name));
+}
+
+export function isOwnAccessor(object: object, name: string): boolean {
+  const property = Object.getOwnPropertyDescriptor(object, name);
+  return property !== undefined && !("value" in property);
 }

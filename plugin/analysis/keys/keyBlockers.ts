@@ -189,9 +189,12 @@ export function keylessBlocker(
   const bare = accesses.filter(({ cell }) => cell.keys.length === 0);
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;
+  // The index of an append is no key that the author has chosen.
   const keyed = elsewhere.find(
-    ({ cell }) =>
-      cell.field === access.cell.field && cell.keys.some(({ kind }) => kind !== "literal" && kind !== "element"),
+    ({ cell, write }) =>
+      cell.field === access.cell.field &&
+      (write !== "append" || access.isAliased === true) &&
+      cell.keys.some(({ kind }) => kind !== "literal" && kind !== "element"),
   );
   if (keyed === undefined) return { kind: "keyless", access };
   return { kind: "whole", access, keyed };

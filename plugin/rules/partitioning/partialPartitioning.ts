@@ -137,7 +137,10 @@ function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined 
   const prepared = preparedDivisions(step)[0]?.();
   if (prepared === undefined) return undefined;
   const problems = prepared.checks.flatMap(({ blockers }) => blockers.map(({ reason }) => reason));
-  if (problems.some((one) => one.kind === "keyed" && one.write !== undefined)) return undefined;
+  // A division that replicates a collection is only a guess. The refusal of the keyed handlers also covers their `@Fifo` order.
+  const isGuess = [...prepared.division.replicas].some((field) => !isKeyless(step.role, field));
+  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : isGuess && one.kind !== "fifo")))
+    return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },
     partialPartitioning.name,

@@ -15,6 +15,12 @@ const reasons = (statements: string, top?: string): string =>
     .join();
 
 it.each<[name: string, statements: string, top?: string]>([
+  ...["TypeError", "RangeError"].flatMap((name) =>
+    [
+      'const E = new ("a".length > 0 ? TypeError : RangeError)("x");',
+      "function last() { let e; for (const C of [RangeError, TypeError]) e = new C(); return e; } const E = last();",
+    ].map((top): [string, string, string] => [`a module's ${name}`, `if (E instanceof ${name}) this.n++;`, top]),
+  ),
   ["an error without options", 'const o = m.yes ? undefined : { cause: 1 }; new Error("x", o); if (!o) this.n++;'],
   ["an error without a cause", 'if (!new Error("x", m.yes ? undefined : { cause: 1 }).cause) this.n++;'],
   ["a list that shrinks during a search", "const l = [1, 2]; l.find((x) => { l.pop(); if (!x) this.n++; });"],
@@ -28,12 +34,7 @@ it.each<[name: string, statements: string, top?: string]>([
 });
 
 it.each<[reason: string, statements: string, top?: string]>([
-  ["several classes", "E.name;", 'const E = new ("a".length > 0 ? TypeError : RangeError)("x");'],
-  [
-    "several classes",
-    "E?.name;",
-    "function last() { let e; for (const C of [RangeError, TypeError]) e = new C(); return e; } const E = last();",
-  ],
+  ["several classes", 'let e; for (const _ of m.all) { e?.name; e = new (m.yes ? TypeError : RangeError)("x"); }'],
   ["applied to a primitive", 'Array.prototype.concat.call("ab", 1);'],
   ["a call of `Object`", "Object.assign(1, {});"],
   ["a pattern that runs code", "const s = new Set<unknown>([undefined]); const [a = s.add(2), b] = s;"],

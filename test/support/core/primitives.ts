@@ -47,6 +47,7 @@ export const PRIMITIVES: Readonly<Record<string, unknown>> = {
   },
   $holes: (length: number) => new Array<unknown>(length),
   $sort: (array: unknown[], compare: (a: unknown, b: unknown) => number) => array.sort(compare),
+  $assignAll: () => false,
   $assign: (target: Record<string, unknown>, _source: unknown, key: string, value: unknown) =>
     void (target[key] = value),
   $define: (object: object, key: PropertyKey, value: unknown) => defineOwn(object, key, value),

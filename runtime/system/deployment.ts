@@ -321,6 +321,10 @@ function deployRole(
   const { name, external } = roleOf(roleClass);
   const routes = table.roles[name] ?? fail(`There is no route to ${name}.`);
   const classes = external ? undefined : rewritten?.components[name];
+  const built = classes && rewritten?.schema?.roles[name]?.durable;
+  const unstored = built && describeDurable(roleClass).find((field) => !Object.hasOwn(built, field));
+  if (unstored !== undefined)
+    fail(`${name}.${unstored} was not @Durable() when the rewritten system was built. Build it again: riven build.`);
   const problem = findCoordinationProblem(routes);
   if (problem !== undefined) throw new Error(`The routing table of ${name} ${problem}. Build it again: riven build.`);
   const classOf = (component: string): NodeClass => {

@@ -23,7 +23,7 @@ interface Extras {
 
 function service(name: string, members: string, { durable, classes = "" }: Extras = {}) {
   const files = {
-    "protocol.ts": `import { Ask, Durable, On, OnRecover, peer, Role } from "riven";
+    "protocol.ts": `import { Ask, Durable, On, OnRecover, OnStart, peer, Role } from "riven";
 interface Room { id: string; seats: number }
 @Role({ external: true }) export abstract class Client {}
 ${classes}
@@ -326,6 +326,14 @@ it.each([
   ],
 ])("refuses a request that %s", (name, members, code) => {
   expect(checkFixture(service(name, TABLES + members)).errors.map((error) => error.code)).toEqual([code]);
+});
+
+it("recommends `@Every` for a sweep that a start handler repeats", () => {
+  const members = `private timer?: ReturnType<typeof setInterval>;
+  @OnStart() begin(): void { this.timer = setInterval(() => { for (const id of this.rooms.keys()) this.rooms.delete(id); }, 10); }
+  @Ask() count(): number { return this.rooms.size; }`;
+  const { errors } = checkFixture(service("repeats", members));
+  expect(errors.map(({ code, help }) => [code, help])).toEqual([["RVN338", expect.stringContaining("@Every")]]);
 });
 
 describe("a request that can run on every partition is not blamed", () => {

@@ -26,6 +26,7 @@ import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk, replyType } from "../syntax/riven/asks.ts";
+import { declaredName } from "../syntax/declarationOf.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
@@ -420,5 +421,7 @@ function emptyRegion(span: Span): Region {
 
 /** Lists the roles in `Ref<A | B>`. */
 export function rolesOf(type: Type): readonly string[] {
-  return targetTypes(type).flatMap((one) => one.getSymbol()?.getName() ?? []);
+  return targetTypes(type)
+    .flatMap((one) => one.getSymbol()?.compilerSymbol ?? [])
+    .map(declaredName);
 }

@@ -1,4 +1,9 @@
-import { Node, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
+import { Node, ts, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
+
+/** Returns the name in a symbol's declaration. The symbol of a default export is itself named `default`. */
+export function declaredName({ name, valueDeclaration }: ts.Symbol): string {
+  return (valueDeclaration && ts.isClassLike(valueDeclaration) ? valueDeclaration.name?.text : undefined) ?? name;
+}
 
 /** Resolves an identifier, following imports. In `{ x }` it resolves to the variable, not the property. */
 export function symbolOf(identifier: Identifier): MorphSymbol | undefined {

@@ -2,6 +2,7 @@
 import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type ts, type Type } from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
+import { declaredName } from "./declarationOf.ts";
 import { lineageOf } from "./lineage.ts";
 import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
@@ -103,7 +104,7 @@ function search(
   if (type.isTuple()) return first(type.getTupleElements(), (element) => inside(element, "[]"));
 
   const symbol = type.getSymbol();
-  const name = symbol?.getName() ?? "__type";
+  const name = symbol === undefined ? "__type" : declaredName(symbol.compilerSymbol);
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
+import { declaredName } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
@@ -214,9 +215,7 @@ export function createTypeDescriber(
               (property.flags & ts.SymbolFlags.Optional) !== 0,
             ),
       );
-    // The symbol of a default export has the name `default`.
-    const name = type.symbol.valueDeclaration && ts.getNameOfDeclaration(type.symbol.valueDeclaration)?.getText();
-    return { kind: "object", class: name ?? type.symbol.name, properties };
+    return { kind: "object", class: declaredName(type.symbol), properties };
   }
 
   function tupleOf(type: ts.TupleTypeReference): Schema {

@@ -212,13 +212,19 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   if (rest.kind === "refused") return undefined;
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
-  const divided: readonly DivisionBlocker[] = [
-    ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),
-    ...findStartingEntries(step.protocol, division),
-    ...findPlacementBlockers(step, division),
-  ];
+  const placed = findPlacementBlockers(step, division);
+  // A start handler can never run on every partition, so nothing else about it matters.
+  const starts = placed.filter(({ kind }) => kind === "start");
+  const divided: readonly DivisionBlocker[] =
+    starts.length > 0
+      ? starts
+      : [
+          ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),
+          ...findStartingEntries(step.protocol, division),
+          ...placed,
+        ];
   // Inexact code is reported once, and only if nothing more definite is wrong.
-  const blockers = checks.flatMap((one) => one.blockers);
+  const blockers = checks.flatMap((one) => (one.handler.trigger.kind === "start" ? [] : one.blockers));
   const definite = blockers.filter(({ reason }) => reason.kind !== "opaque");
   const refusals = [
     ...(definite.length > 0 ? definite : blockers.slice(0, 1)).map((blocker) =>

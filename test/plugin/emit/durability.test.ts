@@ -56,6 +56,18 @@ describe("the routing table", () => {
 describe("deployment", () => {
   afterAll(removeScratchFolder);
 
+  it("rejects components that were built before a field became durable", async () => {
+    const { system, rewritten } = await loadBoth(fixture, checked);
+    const roles = Object.entries(rewritten.schema?.roles ?? {}).map(
+      ([name, role]) => [name, { ...role, durable: {} }] as const,
+    );
+    const schema = { definitions: {}, roles: Object.fromEntries(roles) };
+    // Without a loader, an application has only the schema that was built.
+    expect(() => deploy({ ...system, schema }, { rewritten: { ...rewritten, schema } })).toThrow(
+      "Shop.pending was not @Durable()",
+    );
+  });
+
   it("rejects a routing table that omits a @Durable() field of a component", async () => {
     const { system, rewritten } = await loadBoth(fixture, checked);
     expect(() => deploy(system, { rewritten })).not.toThrow();

@@ -1,6 +1,7 @@
 import { Node, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
+import { declaredName } from "../../syntax/declarationOf.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
@@ -38,7 +39,8 @@ function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Che
     const held = analysis.role(role.node)?.classes.filter((one) => one.field === field.getName()) ?? [];
     const listed = (options?.getDescendants() ?? [])
       .filter(Node.isIdentifier)
-      .map((name) => name.getType().getSymbol()?.getName());
+      .flatMap((name) => name.getType().getSymbol()?.compilerSymbol ?? [])
+      .map(declaredName);
     const known = [...listed, ...held.filter(({ isInitial }) => isInitial).map(({ name }) => name)];
     const missing = [
       ...new Set(held.filter(({ name, isData }) => !isData && !known.includes(name)).map(({ name }) => name)),

@@ -374,7 +374,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
           whyEverywhere(step, division, name),
           `a partition could handle a message before the coordinator tells it to run \`${name}\`.`,
         ],
-        help: `set these values in the field initialisers, or keep \`${name}\` in an unpartitioned component.`,
+        help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}, or keep \`${name}\` in an unpartitioned component.`,
       };
     }
     case "ordered-send":

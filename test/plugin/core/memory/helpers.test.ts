@@ -184,3 +184,9 @@ describe("a helper that a closure has captured", () => {
   it("is not replicated if it is frozen, because the runtime then cannot undo a change to its parts", () =>
     expect(codesOf(members("Object.freeze(new Stats())"), BY_KEY, top)).toEqual(["RVN301"]));
 });
+
+it("finds a default export among the durable classes", () => {
+  const members = `@Durable({ classes: () => [Room] }) private readonly rooms = new Map<string, Room>();
+    @On() open(m: { k: string }): void { this.rooms.set(m.k, new Room()); }`;
+  expect(codesOf(members, BY_KEY, "export default class Room { n = 0; bump() { return ++this.n; } }")).toEqual([]);
+});

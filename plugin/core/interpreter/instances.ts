@@ -5,7 +5,7 @@ import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { capturedBy, localPrototypes, ownedBy } from "../memory/helpers.ts";
+import { capturedBy, localPrototypes } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
 import { latticeOf } from "./fields.ts";
 

@@ -6,8 +6,12 @@ afterAll(removeScratchFolder);
 
 function store(name: string, send: string, plan: string) {
   const files = {
-    "protocol.ts": `import { On, peer, Role, type Ref } from "riven";
+    "protocol.ts": `import { On, peer, pure, Role, type Ref } from "riven";
 interface Row { id: string; doc: unknown }
+type Tree = Tree[];
+const parseTree = pure((text: string): Tree => JSON.parse(text) as Tree);
+const reviveTree = pure((text: string): Tree => JSON.parse(text, (_, value: unknown) => value) as Tree);
+const reviveList = pure((text: string): number[] => JSON.parse(text, () => []) as number[]);
 @Role({ external: true }) export abstract class Client {
   abstract snapshot(m: { rows: Row[] }): void;
   abstract status(m: { epoch: number }): void;
@@ -59,4 +63,46 @@ it.each([
     expect(original.at(-1)).toEqual(["status", { epoch: 7 }]);
     expect(receivedBy(runScript(system, rewritten, script), "c")).toEqual(original);
   }
+});
+
+describe("a value whose depth only a text limits", () => {
+  const TEXT = '"[".repeat(300) + "]".repeat(300)';
+  const TO_EACH = "for (const id of this.rows.keys()) from.snapshot({ rows: [{ id, doc }] });";
+  const MOVED = '{ out: { moves: ["seal -> Client.snapshot"] } }';
+  const once = (doc: string): string => `from.snapshot({ rows: [{ id: "a", doc: ${doc} }] });`;
+
+  it.each([
+    ["parsed", `const doc: unknown = JSON.parse(${TEXT});`],
+    ["part", `const [doc] = JSON.parse(${TEXT}) as unknown[];`],
+    ["analysed", `const doc = parseTree(${TEXT});`],
+    ["unanalysed", `const doc = reviveTree(${TEXT});`],
+  ])("cannot be sent once for each entry (%s)", (name, declaration) => {
+    const { errors } = checkFixture(store(name, `${declaration} ${TO_EACH}`, PARTITIONED));
+    expect(errors.map(({ code }) => code)).toEqual(["RVN337"]);
+  });
+
+  it("cannot be built after a forward by a function that is not analysed", () => {
+    const { errors } = checkFixture(store("revived", once(`reviveTree(${TEXT})`), MOVED));
+    expect(errors.map(({ code }) => code)).toEqual(["RVN207"]);
+  });
+
+  it.each([
+    ["text", `const doc = String(JSON.parse("1")); ${TO_EACH}`, PARTITIONED],
+    ["flat", `const doc = reviveList("1"); ${TO_EACH}`, PARTITIONED],
+    ["moved-parsed", `const doc: unknown = JSON.parse(${TEXT}); ${once("doc")}`, MOVED],
+    ["moved-analysed", once(`parseTree(${TEXT})`), MOVED],
+    ["once", `const doc: unknown = JSON.parse(${TEXT}); ${once("doc")}`, PARTITIONED],
+  ])("leaves the rewrite equal to the original (%s)", async (name, send, plan) => {
+    const fixture = store(name, send, plan);
+    const checked = checkFixture(fixture);
+    expect(checked.errors).toEqual([]);
+    const { system, rewritten } = await loadBoth(fixture, checked);
+    const script: readonly ScriptedMessage[] = [
+      ["c", "Gateway.upload", { id: "a", json: "1" }],
+      ["c", "Store.seal", { epoch: 7 }],
+      ...["a", "b", "c", "d", "e"].map((id) => ["c", "Store.get", { id }] as const),
+    ];
+    const original = receivedBy(runScript(system, undefined, script), "c");
+    expect(receivedBy(runScript(system, rewritten, script), "c")).toEqual(original);
+  });
 });

@@ -80,6 +80,8 @@ export type Flag =
   | "named"
   /** An unanalysed `pure` function has returned it. It may be a constant, an argument, or another part of the result. */
   | "borrowed"
+  /** `JSON.parse` has created it, so only the text limits its depth. */
+  | "parsed"
   /** It is the cell of a stored function, and some caller uses the result. */
   | "used"
   /** It is a set that the factory of a `GrowMap` creates with members. */

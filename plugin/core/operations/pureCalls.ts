@@ -260,8 +260,11 @@ function typeOf(run: Activation, result: Result): Type {
       return pointerTo(run.site("bytes", "buffer", (object) => (object.prototype = "Buffer")));
     case "data":
       return run.heap.anyData(String(run.site("record", "data").id), run.phase);
-    case "json":
-      return run.heap.anyData(String(run.site("record", "json").id), run.phase, "json");
+    case "json": {
+      const type = run.heap.anyData(String(run.site("record", "json").id), run.phase, "json");
+      for (const object of type.objects) run.heap.flag(object, "parsed");
+      return type;
+    }
     case "record": {
       const objects = typeOf(run, "data").objects.filter(({ kind }) => kind === "record");
       // A clone keeps the cycles of its original, so a write to the record may also change a part of it.

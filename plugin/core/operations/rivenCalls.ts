@@ -73,21 +73,38 @@ export function encoded(run: Activation, value: Value): Term {
     return unanalysed(run, "a getter in a message or a journal, which the codec would run", [value]).term;
   const failure = encodingFailure(contents);
   if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
-  else
-    for (const span of nestedParts(run, value, run.span))
-      run.mayThrowAnyway("the value may be too deep to encode", span);
+  else {
+    const why = "the value may be too deep to encode";
+    for (const span of nestedParts(run, value, isRepeated, run.span)) run.mayThrowAnyway(why, span);
+    for (const span of nestedParts(run, value, isComputed, run.span)) run.mayThrow(why, undefined, span);
+  }
   return observe(run, value);
 }
 
+/** Tests whether a loop or a recursion has built an object, so that no term describes its depth. */
+function isRepeated({ origin, flags }: HeapObject): boolean {
+  return origin === "handler" && flags.has("copied");
+}
+
+/** Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth. */
+function isComputed({ flags }: HeapObject): boolean {
+  return flags.has("parsed") || flags.has("borrowed");
+}
+
 /**
- * Finds the parts of a value without cycles that a loop or a recursion has nested. The exception belongs to their expressions,
- * because a forward that carried one would throw it too.
+ * Finds the parts of a value without cycles in which the selected objects may be nested to any depth. The exception belongs to
+ * their expressions, because a forward that carried one would throw it too.
  */
-function nestedParts(run: Activation, value: Value, within: Span, seen = new Set<Local>()): readonly Span[] {
+function nestedParts(
+  run: Activation,
+  value: Value,
+  selects: (object: HeapObject) => boolean,
+  within: Span,
+  seen = new Set<Local>(),
+): readonly Span[] {
   const span = run.siteOf(value, within);
   const isNested = (object: HeapObject): boolean =>
-    object.origin === "handler" &&
-    object.flags.has("copied") &&
+    selects(object) &&
     reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
   return leavesOf(run.terms, value).flatMap((leaf) => {
     if (leaf.kind === "data") return [...reachable(leaf.objects)].some(isNested) ? [span] : [];
@@ -95,7 +112,7 @@ function nestedParts(run: Activation, value: Value, within: Span, seen = new Set
     seen.add(leaf.object);
     return leaf.object.log
       .flatMap((entry) => partsOf(run, entry))
-      .flatMap((part) => nestedParts(run, part, span, seen));
+      .flatMap((part) => nestedParts(run, part, selects, span, seen));
   });
 }
 

@@ -137,9 +137,9 @@ function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined 
   const prepared = preparedDivisions(step)[0]?.();
   if (prepared === undefined) return undefined;
   const problems = prepared.checks.flatMap(({ blockers }) => blockers.map(({ reason }) => reason));
-  // A division that replicates a collection is only a guess. The refusal of the keyed handlers also covers their `@Fifo` order.
-  const isGuess = [...prepared.division.replicas].some((field) => !isKeyless(step.role, field));
-  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : isGuess && one.kind !== "fifo")))
+  // The other rules report state that cannot be replicated. The refusal of the keyed handlers covers their own `@Fifo` order.
+  const hasReplicas = prepared.division.replicas.size > 0;
+  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : hasReplicas && one.kind !== "fifo")))
     return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },

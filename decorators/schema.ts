@@ -77,6 +77,8 @@ export interface RoleSchema {
   readonly rest?: NamedSchema;
   /** The optional arguments that the compiler has assumed to be omitted. A rewritten system refuses them. */
   readonly omitted?: Omitted;
+  /** The greatest number of intervals that the constructor starts, if no handler touches one. They run like `@Every()` methods. */
+  readonly intervals?: number;
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /** The message handlers. */

@@ -2,6 +2,7 @@
  * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and then
  * repeats the handlers until the heap stops changing.
  */
+import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
 import { omitting, type Definitions, type Omitted, type Schema } from "../../decorators/schema.ts";
 import { causeOf, type OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Variant } from "../model/protocol.ts";
@@ -12,12 +13,18 @@ import { Heap, reachable, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import { type Binding, type Data, type Value } from "./domain/values.ts";
-import { startedBy } from "./interpreter/asynchronous.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten, type Forget } from "./interpreter/forgetting.ts";
 import { constructRole, initializeModules, type Construction } from "./interpreter/initialHeap.ts";
+import {
+  arePeriodic,
+  findHiddenState,
+  fireTimers,
+  timerHandlers,
+  type TimerHandler,
+} from "./interpreter/initialTimers.ts";
 import { distrustLateChanges, type Imports, type Loading } from "./interpreter/loading.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
 import { reply } from "./interpreter/asynchronous.ts";
@@ -72,6 +79,8 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
   readonly forgets: readonly Forget[];
+  /** Set for a generated component: the names of its handlers. It runs no other timer of the constructor. */
+  readonly runs?: readonly string[];
   readonly omitted?: Omitted | undefined;
   /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
@@ -104,6 +113,8 @@ export interface HandlerDeclaration extends Message {
   readonly variants?: readonly HandlerDeclaration[];
   /** Fields that the plan moves. The handler also stays whole if its variants share a write to one. @defaultValue none */
   readonly moved?: readonly string[];
+  /** Set if the handler is no method, but a timer of the constructor. */
+  readonly timer?: TimerHandler;
 }
 
 /** The input that starts an activation. */
@@ -129,6 +140,8 @@ export interface AnalysedRole {
   readonly comparedConstants: readonly Span[];
   readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
+  /** The handlers that stand for the timers of the constructor. */
+  readonly timers: readonly Omit<TimerHandler, "timers">[];
   /** Those of the whole program. */
   readonly decorators: World["decorators"];
   /** The reasons why the role as a whole cannot be rewritten. */
@@ -403,8 +416,6 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   const written = [...heap.all()].flatMap((object) =>
     object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
   );
-  // Every component and partition runs the constructor, so each would start the timer.
-  const started = instance.starts === undefined ? [] : [{ why: startedBy("constructor"), span: instance.starts }];
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const untracked = construction.events.some(({ kind }) => kind === "input")
     ? construction.events.flatMap(({ kind, span }) =>
@@ -436,11 +447,15 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
 
   let declared = role.handlers.flatMap((handler) => handler.variants ?? handler);
 
+  let isPeriodic = role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS);
+
   function converge(): AnalysedRole {
+    const timers = timerHandlers(instance, isPeriodic).filter(({ name }) => role.runs?.includes(name) ?? true);
+    const all = [...declared, ...timers.map(declareTimer)];
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
     // The first round mostly discovers which fields are state, so it records no trace.
-    for (const handler of declared) activate(world, instance, role, handler, definitions, false);
-    for (let stale = declared, round = 0; stale.length > 0; round += 1) {
+    for (const handler of all) activate(world, instance, role, handler, definitions, false);
+    for (let stale: readonly HandlerDeclaration[] = all, round = 0; stale.length > 0; round += 1) {
       for (const handler of stale) {
         const { version } = heap;
         const run =
@@ -449,7 +464,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
             : abandon(world, instance, handler, "state whose description does not converge");
         runs.set(handler, { run, version });
       }
-      stale = round < MAX_ROUNDS ? declared.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
+      stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
     // A generated component keeps the branches that only other components take.
     if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
@@ -487,6 +502,17 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     const hasBecomeOpaque = isOpaque && instance.isOpaque !== true;
     instance.isOpaque ||= isOpaque;
     if (unlisted.length > 0 || hasBecomeOpaque) return converge();
+    // Every component and partition runs the constructor, so each would run a continuation that is no handler.
+    const started = instance.starts ?? findHiddenState(instance, durable);
+    if (
+      isPeriodic &&
+      timers.length > 0 &&
+      role.runs === undefined &&
+      !(started === undefined && arePeriodic(instance))
+    ) {
+      isPeriodic = false;
+      return converge();
+    }
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []
@@ -495,6 +521,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     return {
       fields,
       handlers,
+      timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
       ...(role.omitted && { omitted: role.omitted }),
       decorators: world.decorators,
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
@@ -503,7 +530,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       comparedConstants: comparedConstants(instance, durable),
       identities: identitiesIn(world, instance, isOpaque),
       opaque: [
-        ...started,
+        ...(started ? [started] : []),
         ...untracked,
         ...(instance.leaked ? [instance.leaked] : []),
         ...written,
@@ -546,6 +573,10 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
   }
 
   return converge;
+}
+
+function declareTimer(timer: TimerHandler): HandlerDeclaration {
+  return { name: timer.name, span: timer.span, input: undefined, senders: [], open: false, timer };
 }
 
 /** A lookup in a record by an arbitrary string also finds what the record inherits, such as `constructor`. */
@@ -600,19 +631,17 @@ function activate(
     return run;
   }
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });
-  const method = load(run, self, run.constant(handler.variant?.message ?? handler.name));
+  const { timer } = handler;
+  const method = timer ? run.undefined : load(run, self, run.constant(handler.variant?.message ?? handler.name));
+  run.isInitialTimer = timer !== undefined;
   run.variant = handler.variant;
   run.instruction = handler;
   run.storesFunctions = true;
   [run.traces, run.discards, run.awaits] = [traces, handler.replies !== true, true];
   try {
-    const result = call(
-      run,
-      inline,
-      method,
-      self,
-      receive(run, `${instance.key} ${handler.name}`, handler, definitions),
-    );
+    const result = timer
+      ? fireTimers(run, timer, (callee, receiver, args) => call(run, inline, callee, receiver, args))
+      : call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
     run.awaits = false;
     if (handler.replies === true) reply(run, result);
     [run.traces, run.discards] = [false, false];

@@ -96,6 +96,7 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
       return `on ${name}(${payload === undefined ? "" : `${payload.name}: ${payload.type}`})${sender}${order}`;
     }
     case "every":
+      if (trigger.milliseconds === undefined) return `on a timer ${name}()`;
       return `every ${String(trigger.milliseconds)} ms ${name}()`;
     case "after":
       return `after ${trigger.timer} ${name}(${trigger.key === undefined ? "" : `${trigger.key.name}: ${trigger.key.type}`})`;

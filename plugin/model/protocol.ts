@@ -68,7 +68,8 @@ export interface Field {
 export type HandlerTrigger =
   /** `replies` marks `@Ask`: the sender receives the result of the handler. */
   | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true }
-  | { readonly kind: "every"; readonly milliseconds: number }
+  /** The period of a constructor's timer may be unknown. */
+  | { readonly kind: "every"; readonly milliseconds: number | undefined }
   /** A one-shot timer. `key` is the parameter that receives the key with which the timer was armed. */
   | { readonly kind: "after"; readonly timer: string; readonly key: Parameter | undefined }
   | { readonly kind: "start" }

@@ -136,7 +136,7 @@ function effectsOn({ body }: Handler, field: string): readonly number[] {
     .map(({ id }) => id);
 }
 
-const SEND = /^([\w$]+(?::[\w$-]+)?)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
+const SEND = /^([\w$]+(?:[:#][\w$-]+)?)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
 
 function resolveSend(
   role: Role,

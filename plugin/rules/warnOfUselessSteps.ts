@@ -105,7 +105,7 @@ function warnOfFrequentRounds({
   return Object.keys(partitioning?.replication?.handlers ?? {}).flatMap((name) => {
     const handler = findHandler(role, name);
     const column = columns.find((path) => findColumn(handler, path) !== undefined && !isBound(handler, path));
-    const period = handler?.trigger.kind === "every" ? handler.trigger.milliseconds : Infinity;
+    const period = (handler?.trigger.kind === "every" ? handler.trigger.milliseconds : undefined) ?? Infinity;
     if (handler === undefined || (column === undefined && period >= MIN_PERIOD_MS)) return [];
     const message = headline(
       `each \`${name}\` pauses all partitions of \`${component}\``,

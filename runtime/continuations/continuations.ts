@@ -6,6 +6,7 @@ import { ambient } from "../../decorators/ambient.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { HeldState, Holder } from "./heldState.ts";
+import type { InitialTimers } from "./initialTimers.ts";
 import type { Inputs } from "./inputs.ts";
 import type { DrawTest } from "./drawnKeys.ts";
 
@@ -89,6 +90,8 @@ export class Continuations {
   readonly inputs: Inputs;
   /** Undefined during construction, and for a host without a membrane. */
   held: HeldState | undefined;
+  /** Defined only during construction. */
+  initial: InitialTimers | undefined;
   /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
   isUsed = false;
   /** True once any activation has. */
@@ -143,6 +146,8 @@ export class Continuations {
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
     const origin = new Origin(this.#start.message, this.#activation, this.#start.drawTest);
+    // The simulator does not record the names that a constructor draws.
+    if (this.initial !== undefined) origin.name = origin.handler;
     this.#noteRun(origin);
     return (this.#origin = origin);
   }

@@ -17,6 +17,8 @@ const LONGEST_DELAY = 2 ** 31 - 1;
 class Timeout {
   readonly #host: Continuations = running();
   readonly #alarm: Alarm;
+  /** True for a timer of the constructor that another instance fires, or that runs as a periodic handler. */
+  readonly #isIdle: boolean;
   #isCleared = false;
   #hasRef = true;
 
@@ -29,8 +31,13 @@ class Timeout {
       if (repeats) host.arm(this.#alarm);
       callback.call(this, ...args);
     };
-    this.#alarm = { handler: timerHandler(origin.handler), key: host.inputs.name(), origin, milliseconds, ring };
-    host.arm(this.#alarm);
+    const tick = (): unknown => this.#isCleared || callback.call(this, ...args);
+    const key = host.initial
+      ? host.initial.add(repeats ? { milliseconds, callback: tick } : undefined)
+      : host.inputs.name();
+    this.#isIdle = key === undefined;
+    this.#alarm = { handler: timerHandler(origin.handler), key: key ?? "", origin, milliseconds, ring };
+    if (!this.#isIdle) host.arm(this.#alarm);
     Object.freeze(this);
   }
 
@@ -38,13 +45,15 @@ class Timeout {
     const host = this.#requireHost();
     if (!this.#isCleared) host.onRollback(() => (this.#isCleared = false));
     this.#isCleared = true;
-    host.disarm(this.#alarm);
+    host.isUsed = true;
+    if (!this.#isIdle) host.disarm(this.#alarm);
     return this;
   }
 
   refresh(): this {
     if (this.#isCleared) return this.close();
-    this.#requireHost().arm(this.#alarm);
+    const host = this.#requireHost();
+    if (!this.#isIdle) host.arm(this.#alarm);
     return this;
   }
 

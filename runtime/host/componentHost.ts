@@ -2,7 +2,8 @@
  * Hosts one instance of a component: constructs its object and runs activations on it. The host uses no network and no
  * clock, so real processes and the simulator run the same code.
  */
-import { withBinding } from "../../decorators/binding.ts";
+import { withBinding, type RoleClass } from "../../decorators/binding.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/initialTimers.ts";
 import type { Trigger } from "../../decorators/markers.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { compiledReadsOf } from "../compiled/compiledClasses.ts";
@@ -46,6 +47,7 @@ import { messageOf } from "../routing/variants.ts";
 import { receiveReply } from "../continuations/asks.ts";
 import { Continuations } from "../continuations/continuations.ts";
 import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
+import { InitialTimers, type Interval } from "../continuations/initialTimers.ts";
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
 import { requireLoader } from "../continuations/requireLoader.ts";
 import { drawTestsOf } from "../continuations/drawnKeys.ts";
@@ -161,8 +163,9 @@ export class ComponentHost {
     if (!role.external) protectBuiltIns();
     const continues = !role.external && requireLoader(role.name, deployed.componentClass, deployed.continues);
 
-    const construct = (): object =>
-      constructComponent(deployed, role.configurations.get(instance.id) ?? [], role.external);
+    const configuration = role.configurations.get(instance.id) ?? [];
+    const initial = new InitialTimers(role, instance);
+    const construct = (): object => constructComponent(deployed, configuration, role.external);
     const object = withBinding(
       {
         selfId: instance.id,
@@ -180,13 +183,16 @@ export class ComponentHost {
           return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
         },
       },
-      () => this.#construct(construct),
+      () => this.#construct(construct, initial),
     );
     const startsContinuations = continuations.isUsed;
+    const here = triggers.filter((timer) => timer.component === instance.component);
+    const coordinated = role.components[deployed.coordinates ?? -1];
+    if (coordinated !== undefined && here.some(({ handler }) => isInitialTimer(handler)))
+      this.#learnPeriods(() => constructComponent(coordinated, configuration), initial);
     this.startTimers = continuations.postponeTimers();
     for (const error of continuations.commit()) throw error;
     this.#journals.nameAfterFields(object);
-    const here = triggers.filter((timer) => timer.component === instance.component);
     const handlersFor = (kind: Trigger["kind"]): readonly string[] =>
       here.filter(({ trigger }) => trigger.kind === kind).map(({ handler }) => handler);
     const oneShotHandlers = handlersFor("after");
@@ -212,9 +218,10 @@ export class ComponentHost {
         Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function") ||
         here.some(({ trigger: { kind } }) => kind === "after" || kind === "start" || kind === "recover"));
     const isFirst = instance.partition === 0;
-    this.timers = here.flatMap(({ handler, trigger }) =>
-      isFirst && trigger.kind === "every" ? [{ handler, milliseconds: trigger.milliseconds }] : [],
-    );
+    this.timers = here.flatMap(({ handler, trigger }) => {
+      const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
+      return isFirst && period ? [{ handler, milliseconds: period.milliseconds }] : [];
+    });
 
     const own = this.coordination?.own ?? [];
     const stores =
@@ -258,7 +265,16 @@ export class ComponentHost {
         : role.issuesOperations
           ? [...named, requestMethodOf(role.roleClass)]
           : named;
-    const methods = [...findMethods(object, instance, names, deployment.table), ...(this.coordination?.methods ?? [])];
+    const methods = [
+      ...findMethods(
+        object,
+        instance,
+        names.filter((name) => !isInitialTimer(name)),
+        deployment.table,
+      ),
+      ...names.filter(isInitialTimer).map((name) => [name, this.#methodOf(initial.intervals.get(name))] as const),
+      ...(this.coordination?.methods ?? []),
+    ];
     const drawTests = drawTestsOf(routes, instance);
     this.#handlers = new Map(
       methods.map(([name, method]) => {
@@ -449,21 +465,47 @@ export class ComponentHost {
   }
 
   /** Runs the constructor with its reactions. */
-  #construct(create: () => object): object {
+  #construct(create: () => object, initial: InitialTimers): object {
     const continuations = this.#continuations;
     const run = (): object => {
       const object = create();
       continuations.drain();
       return object;
     };
-    continuations.enter({ message: "constructor" });
+    continuations.enter({ message: ALL_INITIAL_TIMERS });
+    this.#ownership?.begin(this.#ownership.scopeOf(ALL_INITIAL_TIMERS), undefined, undefined);
+    continuations.initial = initial;
     try {
       const object = this.#options.guard?.(run) ?? run();
       continuations.conclude();
       return object;
     } finally {
+      continuations.initial = undefined;
       continuations.leave();
     }
+  }
+
+  /** A coordinator fires the intervals of its partitions. It constructs an object like theirs, and never uses it. */
+  #learnPeriods(create: () => object, initial: InitialTimers): void {
+    const binding = {
+      selfId: this.instance.id,
+      peers: (target: RoleClass) => this.#references.peers(target),
+      component: (name: string) => this.#references.component(name),
+      journal: () => new Journals().create(),
+      timers: () => ({}),
+    };
+    withBinding(binding, () => this.#construct(create, initial));
+  }
+
+  /** Like any callback of a timer, that of an interval keeps its writes if it throws. */
+  #methodOf(interval: Interval | undefined): Method {
+    return () => {
+      try {
+        interval?.callback();
+      } catch (error) {
+        this.#continuations.fail(error);
+      }
+    };
   }
 
   /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */

@@ -34,8 +34,8 @@ import { hasFixedProperty } from "../state/trackedRecord.ts";
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
-  /** Receives the tracker of the state that continuations hold. */
-  readonly continuations?: { held: HeldState | undefined } | undefined;
+  /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
+  readonly continuations?: { held: HeldState | undefined; readonly wasUsed?: boolean } | undefined;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -78,7 +78,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
-  const hasClosures = [...initial.values()].some(holdsFunction);
+  const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
   if (hasClosures) {

@@ -2,6 +2,7 @@
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
+import { initialInterval, isInitialTimer } from "../../decorators/initialTimers.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
@@ -358,7 +359,7 @@ function deployRole(
     issuesOperations: issuesOperations(roleClass),
     components,
     handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass)),
-    timers: deployTimers(name, routes, roleClass),
+    timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
@@ -458,12 +459,20 @@ function findChannelProblem(
   return undefined;
 }
 
-function deployTimers(role: string, routes: RoleRoutes, roleClass: RoleClass): DeployedRole["timers"] {
+/** Only the constructor knows the periods of its timers. */
+const INITIAL_TIMER: Trigger = { kind: "every", milliseconds: Infinity };
+
+/** @param intervals The number of the constructor's intervals, which the default routes lack. */
+function deployTimers(role: string, routes: RoleRoutes, roleClass: RoleClass, intervals = 0): DeployedRole["timers"] {
   const triggers = triggersOf(roleClass);
+  const [first = ""] = Object.keys(routes.components);
+  const initial = Array.from({ length: intervals }, (_, i) => [initialInterval(i + 1), { component: first }] as const);
+  const all: RoleRoutes["timers"] = { ...Object.fromEntries(initial), ...routes.timers };
   return new Map(
-    Object.entries(routes.timers).map(([name, { component, replicated }]) => {
-      const trigger =
-        triggers.get(name) ?? fail(`${role}.${name} is in the routing table as a timer, and has no marker.`);
+    Object.entries(all).map(([name, { component, replicated }]) => {
+      const trigger = isInitialTimer(name)
+        ? INITIAL_TIMER
+        : (triggers.get(name) ?? fail(`${role}.${name} is in the routing table as a timer, and has no marker.`));
       if (replicated !== undefined && trigger.kind === "after")
         throw new Error(`${role}.${name} is replicated, and fires on the partition that has set its timer.`);
       const coordinator = replicated === undefined ? undefined : routes.components[component]?.coordinator;

@@ -2,6 +2,7 @@
  * Names the runtime's own handlers: those of the barrier, and the events that resume continuations. These names cannot
  * collide with a protocol's handlers. A coordinated message uses its ordinary handler name.
  */
+import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
 
 /**
  * The control messages of the barrier.
@@ -60,5 +61,6 @@ export function describeHandler(name: string): string {
   const resumption = resumptionOf(name);
   if (resumption === undefined) return name;
   const { kind, handler } = resumption;
+  if (handler === ALL_INITIAL_TIMERS) return "a timer of the constructor";
   return kind === "timer" ? `a timer of ${handler}` : `the code after the ${kind} of its request ${handler}`;
 }

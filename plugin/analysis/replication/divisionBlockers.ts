@@ -18,7 +18,7 @@ export type DivisionBlocker =
   /** A recovery handler writes a replica, or has an effect that belongs to no entry. */
   | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
   | {
-      readonly kind: "forwards" | "one-shot" | "start" | "ordered-send";
+      readonly kind: "forwards" | "one-shot" | "start" | "initial-timers" | "ordered-send";
       readonly handler: Handler;
       readonly span: Span;
     };

@@ -132,6 +132,8 @@ export interface HeapObject {
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
   self?: Slot;
   callee?: Callee;
+  /** Set for `this`: the constructor's timers, with their callbacks and arguments. */
+  callbacks?: readonly HeapObject[];
   /** The module-level name of a function, as in terms. */
   name?: string;
   handle?: Handle;

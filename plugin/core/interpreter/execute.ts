@@ -35,6 +35,7 @@ import { binary, objectsOf, truth, unanalysed, unary } from "../operations/opera
 import { define, has, load, remove, store } from "../operations/properties.ts";
 import { mayBeUninitialised, snapshots } from "../operations/snapshots.ts";
 import { callAsync, resolvedAtOnce } from "./asynchronous.ts";
+import { noteConstructing } from "./initialTimers.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
@@ -92,7 +93,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
   const { created } = closure;
   if (created !== undefined && knowsMore(run.terms, run.guard, created.guard, created.terms))
     run.guardedBy = [...guardedBy, code.span];
-  if (run.phase === "constructor") (run.instance.constructing ??= new Set()).add(code.span);
+  if (run.phase === "constructor" || run.isInitialTimer) noteConstructing(run, code.span);
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
   const own: Frame = {
     code,

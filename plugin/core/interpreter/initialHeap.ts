@@ -15,11 +15,13 @@ import { escape, publish } from "../memory/publish.ts";
 import { finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
+import { startedBy } from "./asynchronous.ts";
 import { construct } from "./calls.ts";
 import { inline, runCode } from "./execute.ts";
+import { collectTimers, findUncounted } from "./initialTimers.ts";
 import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
 import { supervise } from "./supervise.ts";
-import { capturedBy, demote, findHelpers, heldWithoutPath, partsOfHelper } from "../memory/helpers.ts";
+import { capturedBy, demote, findHelpers, heldWithoutPath, partsOfHelper, usableFrom } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
 function untilStable<T>({ heap }: World, execute: () => T): T {
@@ -172,7 +174,8 @@ export function constructRole(
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
-    instance.starts ??= own.events.find(({ kind }) => kind === "continues")?.span;
+    const other = own.events.find((event) => event.kind === "continues" && event.timer === undefined);
+    instance.starts ??= other && { why: startedBy("constructor"), span: other.span };
     return { run: own, result: constructed };
   });
   const self = resolve(run, result);
@@ -184,6 +187,16 @@ export function constructRole(
     }),
   );
   const [root, other] = publish(run, result, undefined).objects;
+  const timers = collectTimers(run, (value, name) => {
+    const binding = run.binding(value);
+    settle(run, binding, name);
+    return binding.value ?? run.undefined;
+  });
+  const uncounted = findUncounted(run, timers);
+  const callbacks = timers.flatMap(({ operands }) => operands);
+  if (uncounted !== undefined) escape(run, callbacks, [], { ...uncounted, reported: false });
+  instance.starts ??= uncounted;
+  instance.timers = uncounted === undefined ? timers : [];
   for (const { site, scope, sealed } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
     if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");
@@ -191,6 +204,8 @@ export function constructRole(
   finish(run);
   if (root?.kind === "record" && root.origin === "constructor" && other === undefined) {
     instance.root = root;
+    const held = callbacks.flatMap((one) => (one.kind === "data" ? one.objects : []));
+    root.callbacks = [...timers.map(({ object }) => object), ...held];
     findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
   }
@@ -251,6 +266,12 @@ function findHomes(run: Activation, root: HeapObject): void {
     for (const [field, { objects }] of parts) for (const object of objects) visit(object, field, false);
   // A value that the constructor has stored under a computed key may be in any field.
   for (const field of root.properties.keys()) for (const object of root.elements.objects) visit(object, field, true);
+  // A timer reaches its objects without a path or a field.
+  for (const object of usableFrom(root.callbacks ?? [], [root, ...helpers.flatMap(([, objects]) => objects)]))
+    if (object !== root && object.origin === "constructor") {
+      if (object.kind !== "timeout") heap.flag(object, "shared");
+      seen.add(object);
+    }
   instance.initial = seen;
   // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
   const fields = new Map([

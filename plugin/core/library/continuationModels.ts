@@ -13,6 +13,7 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("", "$deferred Promise.withResolvers", { class: "continuation", primitive: "deferred" }),
   ...rows("", "$either", { class: "continuation", primitive: "either" }),
   ...rows("", "$timeout", { class: "continuation", primitive: "timeout" }),
+  ...rows("", "$initialTimer", { class: "continuation", primitive: "initialTimer" }),
   ...rows("", "$changeTimeout", { class: "continuation", primitive: "changeTimeout" }),
   ...rows("Timeout.prototype.", "ref unref refresh close", { class: "continuation", primitive: "changeTimeout" }),
   ...rows("", `${TIMERS} queueMicrotask $later riven#quorum`, MODEL),
@@ -26,6 +27,8 @@ export const CONTINUATION_ROWS: Entries = [
 function timers(module: string): string {
   const starting = (name: string): string => `
   "${module}${name}"(f: Function, delay: unknown, ...args: unknown[]) {
+    const initial = $initialTimer(delay, ${String(name === "setInterval")}, f, args);
+    if (initial !== undefined) return initial;
     const timer = $timeout(delay);
     $later(f, timer, args);
     return timer;
@@ -36,6 +39,8 @@ function timers(module: string): string {
   },`;
   return `${["setTimeout", "setInterval"].map(starting).join("")}
   "${module}setImmediate"(f: Function, ...args: unknown[]) {
+    const initial = $initialTimer(0, false, f, args);
+    if (initial !== undefined) return initial;
     const timer = $timeout(0);
     $later(f, timer, args);
     return timer;
@@ -47,6 +52,7 @@ export const CONTINUATION_MODELS: string = `
 declare function $deferred(): { promise: Promise<unknown>; resolve(value: unknown): void; reject(reason: unknown): void };
 declare function $either(): boolean;
 declare function $timeout(delay: unknown): object;
+declare function $initialTimer(delay: unknown, repeats: boolean, f: Function, args: unknown[]): object | undefined;
 declare function $changeTimeout(this: unknown): unknown;
 declare function $later(f: Function, thisArg: unknown, args: unknown[]): void;
 

@@ -219,7 +219,7 @@ export type RivenPrimitive =
  * `$deferred()` is `Promise.withResolvers()`, `$either()` is true or false, `$timeout(delay)` creates a timer, and
  * `$changeTimeout` stands for any method of one.
  */
-export type ContinuationPrimitive = "deferred" | "either" | "timeout" | "changeTimeout";
+export type ContinuationPrimitive = "deferred" | "either" | "timeout" | "initialTimer" | "changeTimeout";
 
 export type Row =
   | PureRow

@@ -77,8 +77,10 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
-  /** A timer or an `async` function of the constructor. Its objects escape, so a later pass may no longer reach it. */
-  starts?: Span | undefined;
+  /** A continuation of the constructor that is no handler. Its objects escape, so a later pass may no longer reach it. */
+  starts?: OpaqueConstruct | undefined;
+  /** The timers of the constructor, in the order in which it starts them. */
+  timers?: readonly InitialTimer[];
   /** A handler is opaque, and may change any object in the state. */
   isOpaque?: boolean;
   /** The roles to which the constructor has created references. */
@@ -92,7 +94,7 @@ export interface Instance {
   initial?: ReadonlySet<HeapObject>;
   /** Set if the constructor has given unanalysed code the means to send, to arm a timer or to append to a journal. */
   leaked?: OpaqueConstruct;
-  /** The functions that the constructor runs. */
+  /** The functions that the constructor and its timers run. */
   constructing?: Set<Span>;
   /** The fields whose writes may make an activation fail after its last statement, each with the reason. */
   failing?: Map<string, string>;
@@ -100,6 +102,19 @@ export interface Instance {
   readonly state: Set<string>;
   /** The objects of modules that the constructor has used, with the first use. */
   readonly moduleObjects: Map<HeapObject, Span>;
+}
+
+/** A timer that a constructor starts; see `initialTimers.ts`. */
+export interface InitialTimer {
+  readonly object: HeapObject;
+  /** The callback and its arguments. */
+  readonly operands: readonly Value[];
+  readonly delay: Term;
+  readonly repeats: boolean;
+  readonly guard: Guard;
+  /** Every node starts it. */
+  readonly isCertain: boolean;
+  readonly span: Span;
 }
 
 type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never;
@@ -145,7 +160,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, a request sent, or a function stored. */
-  | { readonly kind: "continues"; readonly stored?: StoredFunction }
+  | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
   /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
   | {
@@ -298,6 +313,8 @@ export class Activation {
   speculates = false;
   /** The execution will run the functions that it stores; see `runStoredFunctions`. */
   storesFunctions = false;
+  /** The activation runs the callback of a timer that the constructor has started. */
+  isInitialTimer = false;
   /** The execution records a trace. */
   traces = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */

@@ -104,7 +104,7 @@ function candidatesIn(
 }
 
 /** Lists the objects that properties, closures and classes lead to, without entering the objects in `skipped`. */
-function usableFrom(start: readonly HeapObject[], skipped: readonly HeapObject[]): ReadonlySet<HeapObject> {
+export function usableFrom(start: readonly HeapObject[], skipped: readonly HeapObject[]): ReadonlySet<HeapObject> {
   const found = reachable(start, (object) => !skipped.includes(object));
   const captured = [...found].flatMap(heldWithoutPath).filter(isInitial);
   return captured.every((object) => found.has(object)) ? found : usableFrom([...found, ...captured], skipped);
@@ -119,11 +119,12 @@ function prototypeOf({ prototype }: HeapObject): readonly HeapObject[] {
   return typeof prototype === "object" ? prototype.objects : [];
 }
 
-/** Lists the objects to which an object refers without a property: its prototype, and those that its code has captured. */
+/** Lists the objects to which an object refers without a property: its prototype, and those that its code or its timers have captured. */
 export function heldWithoutPath(object: HeapObject): readonly HeapObject[] {
   const inner = object.callee?.kind === "trusted" ? object.callee.inner : undefined;
   const values = [...capturedBy(object).map(({ value }) => value), inner];
-  return [...values.flatMap((value) => (value?.kind === "data" ? value.objects : [])), ...prototypeOf(object)];
+  const captured = values.flatMap((value) => (value?.kind === "data" ? value.objects : []));
+  return [...captured, ...prototypeOf(object), ...(object.callbacks ?? [])];
 }
 
 export function capturedBy({ callee }: HeapObject): readonly Binding[] {

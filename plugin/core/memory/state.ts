@@ -545,7 +545,10 @@ export function accountForUntracked(run: Activation): void {
     terms.span = event.span;
     run.stack = event.stack;
     // No cell would list the access to an initial object whose fields are unknown.
-    if (event.objects.some((one) => one.origin === "constructor" && one.homes.length === 0 && !isLost(one)))
+    // Only the one handler that runs the callbacks of timers can reach such a timer.
+    const isHomeless = ({ origin, homes, kind }: HeapObject): boolean =>
+      origin === "constructor" && homes.length === 0 && !(kind === "timeout" && run.isInitialTimer);
+    if (event.objects.some((one) => isHomeless(one) && !isLost(one)))
       run.giveUp("a mutable object that the constructor has created, and that no declared field holds");
     for (const path of paths) {
       const name = `${String(event.writes)} ${nameOf(path)}`;

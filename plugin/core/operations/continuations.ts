@@ -10,9 +10,12 @@ import type { ContinuationPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch } from "../memory/dispatch.ts";
+import { peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { held } from "../memory/sharing.ts";
 import { losePlaces, query, update, useEscaped } from "../memory/state.ts";
+import { argumentAt, type Given } from "./arguments.ts";
+import { knownElements } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { define, kindOf, load } from "./properties.ts";
@@ -85,16 +88,18 @@ export function changeCell(run: Activation, through: Data, objects: readonly Hea
   update(run, { ...through, objects }, { operation: "set", term });
 }
 
-export function callContinuation(run: Activation, method: ContinuationPrimitive, receiver: Value, first: Value): Value {
+export function callContinuation(run: Activation, method: ContinuationPrimitive, receiver: Value, args: Given): Value {
   switch (method) {
     case "deferred":
       return deferred(run);
     case "either":
       return run.data(run.terms.unknown("the order of events"), primitive(BOOLEAN));
     case "timeout":
-      operand(run, first);
+      operand(run, argumentAt(run, args, 0));
       suspend(run);
-      return run.data(run.terms.opaque("a timer", []), pointerTo(run.site("timeout")));
+      return handleOf(run, run.site("timeout"));
+    case "initialTimer":
+      return run.phase === "constructor" ? initialTimer(run, args) : run.undefined;
     case "changeTimeout":
       return dispatch(run, receiver, (one) => {
         if (one.kind === "data" && kindOf(one) === "timeout") {
@@ -104,6 +109,29 @@ export function callContinuation(run: Activation, method: ContinuationPrimitive,
         return one;
       });
   }
+}
+
+export function handleOf(run: Activation, timer: HeapObject): Data {
+  return run.data(run.terms.opaque("a timer", []), pointerTo(timer));
+}
+
+/** Starts a timer whose callback will be a handler of its own. Returns `undefined` if its arguments are not known. */
+function initialTimer(run: Activation, args: Given): Value {
+  const [callback, rest] = [argumentAt(run, args, 2), knownElements(run, argumentAt(run, args, 3))];
+  if (rest === undefined) return run.undefined;
+  const { guard, span } = run;
+  const object = run.site("timeout");
+  const timer = {
+    object,
+    operands: [callback, ...rest],
+    delay: operand(run, argumentAt(run, args, 0)).term,
+    repeats: run.decide(peek(run, argumentAt(run, args, 1))) === true,
+    guard,
+    isCertain: guard.conjuncts.length === 0,
+    span,
+  };
+  run.record({ kind: "continues", timer });
+  return handleOf(run, object);
 }
 
 /** Implements `Promise.withResolvers`. Each resolver reaches the promise, so that both count as one object. */

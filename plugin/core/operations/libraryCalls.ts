@@ -55,7 +55,7 @@ export function callLibrary(
     case "digest":
       return callDigest(run, name, row, receiver, args);
     case "continuation":
-      return callContinuation(run, row.primitive, receiver, argumentAt(run, args, 0));
+      return callContinuation(run, row.primitive, receiver, args);
     case "memory":
       return callPrimitive(run, name, row.primitive, receiver, args, prototype);
     case "input":

@@ -12,6 +12,7 @@ import {
 } from "@jridgewell/trace-mapping";
 import type { SourceMapSegment } from "@jridgewell/trace-mapping";
 import { ts } from "ts-morph";
+import { isInitialTimer } from "../../../decorators/initialTimers.ts";
 import { modulesReached, type ModuleReference } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { withTexts } from "../../frontend/project/withTexts.ts";
@@ -118,6 +119,8 @@ function findBlocker(role: Role): Blocker | undefined {
     return { what: "a comparison with a constant by identity", span: comparedConstant };
   const [continues] = handlers.flatMap(({ body }) => body?.continues ?? []);
   if (continues !== undefined) return { what: "a continuation", span: continues };
+  const timer = handlers.find(({ name }) => isInitialTimer(name));
+  if (timer !== undefined) return { what: "a timer of the constructor", span: timer.span };
   const [decorator] = foreignDecorators;
   return decorator && { what: "a decorator that is not Riven's", span: decorator };
 }

@@ -3,6 +3,7 @@
  * constructors and field initialisers that give these members their first values.
  */
 import { ts } from "ts-morph";
+import { isInitialTimer } from "../../../decorators/initialTimers.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
 import { isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
@@ -115,7 +116,11 @@ export function selectCode(
   const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);
   const isPassive = (name: string | undefined): boolean =>
     role.fields.some((field) => field.name === name && ["peers", "peer", "self"].includes(field.is.kind));
-  let members = new Set<Member>([...roots, ...helpers.map((name) => ({ name }))].flatMap(named));
+  // The timers of a constructor are known by their order, so a component that runs one keeps all initialisation.
+  const starting = component.handlers.some(isInitialTimer)
+    ? all.filter((member) => isField(member) || ts.isConstructorDeclaration(member))
+    : [];
+  let members = new Set<Member>([...[...roots, ...helpers.map((name) => ({ name }))].flatMap(named), ...starting]);
   for (let before = -1; before < members.size;) {
     before = members.size;
     // The arguments of a constructor may be one object, or parts of each other.

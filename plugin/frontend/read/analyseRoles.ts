@@ -62,8 +62,8 @@ export interface ProjectAnalysis {
   identitiesOf(node: ts.Node): Identities | undefined;
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
-  /** Completes the result for a handler with its regions. */
-  body(owner: ClassDeclaration, method: MethodDeclaration, result: Analysed): Omit<HandlerBody, "members">;
+  /** Completes the result for a method, or for the timer that starts at a span, with its regions. */
+  body(owner: ClassDeclaration, method: MethodDeclaration | Span, result: Analysed): Omit<HandlerBody, "members">;
   /** Analyses a function that the plan gives as a routing key. */
   key(node: ts.ArrowFunction | ts.FunctionExpression): AnalysedKey;
 }
@@ -181,7 +181,7 @@ export function analyseClasses(
       parameters: listed.map(({ symbol, declaration }) =>
         named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
       ),
-      ...(state && { state }),
+      ...(state && { state, runs: variants ?? [] }),
       hasRest: isOverload || listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {
         const type = memberType(node.compilerNode, field.getName());
@@ -271,12 +271,13 @@ export function analyseClasses(
 
   function body(
     owner: ClassDeclaration,
-    method: MethodDeclaration,
+    entry: MethodDeclaration | Span,
     { trace, ...rest }: Analysed & { readonly root?: Region },
   ): Omit<HandlerBody, "members"> {
     // A cached handler has its regions instead of a trace.
     if (rest.root !== undefined) return { ...rest, root: rest.root };
-    const [first] = method.compilerNode.parameters;
+    const method = "compilerNode" in entry ? entry : undefined;
+    const [first] = method?.compilerNode.parameters ?? [];
     const payload =
       first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
     const context = {
@@ -287,12 +288,21 @@ export function analyseClasses(
       root,
       payload,
     };
+    if (!("compilerNode" in entry)) {
+      const { reads, effects, throws } = rest;
+      const flat = { ...emptyRegion(entry), reads, throws, effects: effects.map(({ id }) => id) };
+      return {
+        ...rest,
+        root:
+          trace === undefined || (rest.sequence ?? rest).inexact.length > 0 ? flat : describeRegions(trace, context),
+      };
+    }
     // The trace of a wrapped handler begins in the wrapper.
     const isOwn =
-      trace !== undefined && (desugared.nodeOf(trace.span) === method.compilerNode || rest.inexact.length > 0);
+      trace !== undefined && (desugared.nodeOf(trace.span) === entry.compilerNode || rest.inexact.length > 0);
     return {
       ...rest,
-      root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(method.getBody() ?? method, root)),
+      root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(entry.getBody() ?? entry, root)),
     };
   }
 
@@ -305,12 +315,16 @@ export function analyseClasses(
   const results = subjects.map((subject, i) => {
     const [role, alone] = [analysis.roles[i], analysis.alone?.[i]];
     if (cache === undefined || role === undefined || alone === undefined) return role;
-    const handlers = subject.methods.flatMap(({ method }) =>
-      specialised(subject.node, method).flatMap(({ name }) => {
-        const result = role.handlers.get(name);
-        return result ? [[name, { ...body(subject.node, method, result), trace: undefined }] as const] : [];
-      }),
-    );
+    const entries = [
+      ...subject.methods.flatMap(({ method }) =>
+        specialised(subject.node, method).map(({ name }) => ({ name, entry: method })),
+      ),
+      ...role.timers.map(({ name, span }) => ({ name, entry: span })),
+    ];
+    const handlers = entries.flatMap(({ name, entry }) => {
+      const result = role.handlers.get(name);
+      return result ? [[name, { ...body(subject.node, entry, result), trace: undefined }] as const] : [];
+    });
     const complete = { ...role, handlers: new Map(handlers) };
     cache.keepRole(placeOf(subject), { role: complete, alone });
     return complete;

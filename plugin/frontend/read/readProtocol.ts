@@ -1,6 +1,7 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
 import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Node } from "ts-morph";
+import type { AnalysedRole } from "../../core/analyse.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -105,6 +106,20 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     };
   }
 
+  function readTimer({ name, span: at, milliseconds }: AnalysedRole["timers"][number]): Handler {
+    const result = analysed?.handlers.get(name);
+    return {
+      role: declaration.name,
+      name,
+      trigger: { kind: "every", milliseconds },
+      span: at,
+      nameSpan: at,
+      payload: undefined,
+      from: undefined,
+      body: result && { ...analysis.body(owner, at, result), members: [] },
+    };
+  }
+
   return {
     name: declaration.name,
     external: declaration.external,
@@ -113,9 +128,12 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
     fields: fieldDeclarations(owner).flatMap((field) => readFields(field)),
-    handlers: methods.flatMap((handler) =>
-      analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
-    ),
+    handlers: [
+      ...methods.flatMap((handler) =>
+        analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
+      ),
+      ...(analysed?.timers.map(readTimer) ?? []),
+    ],
     members,
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,

@@ -1,4 +1,5 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/initialTimers.ts";
 import { ts } from "ts-morph";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import type { Effect } from "../../model/effect.ts";
@@ -64,11 +65,13 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
     const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
+    const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     return {
       external: role.external,
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
+      ...(intervals > 0 && { intervals }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
     };

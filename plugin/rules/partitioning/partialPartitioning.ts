@@ -21,6 +21,9 @@
  * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
  *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a
  *   partition could handle one before it learns of the round.
+ * - An interval that the constructor starts is a periodic timer, if no handler touches it (core/interpreter/initialTimers.ts). Its
+ *   callback keeps its writes when it throws, so it is exact only if it cannot throw. Other timers of the constructor fire on the
+ *   first partition, and cannot be replicated.
  * - Recovery handlers may read R, and access K only as under co-hashing.
  * - Either all state is durable or none is.
  *
@@ -81,6 +84,7 @@
  * are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A component with volatile
  * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated.
  */
+import { ALL_INITIAL_TIMERS } from "../../../decorators/initialTimers.ts";
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
@@ -214,7 +218,8 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const placed = findPlacementBlockers(step, division);
   // A start handler can never run on every partition, so nothing else about it matters.
-  const starts = placed.filter(({ kind }) => kind === "start");
+  const timers = placed.filter(({ kind }) => kind === "initial-timers");
+  const starts = [...timers, ...placed.filter(({ kind }) => kind === "start")];
   const divided: readonly DivisionBlocker[] =
     starts.length > 0
       ? starts
@@ -224,7 +229,9 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
           ...placed,
         ];
   // Inexact code is reported once, and only if nothing more definite is wrong.
-  const blockers = checks.flatMap((one) => (one.handler.trigger.kind === "start" ? [] : one.blockers));
+  const blockers = checks.flatMap((one) =>
+    timers.length > 0 || one.handler.trigger.kind === "start" ? [] : one.blockers,
+  );
   const definite = blockers.filter(({ reason }) => reason.kind !== "opaque");
   const refusals = [
     ...(definite.length > 0 ? definite : blockers.slice(0, 1)).map((blocker) =>
@@ -315,11 +322,13 @@ function findPlacementBlockers(step: PartitioningStep, { replicated }: Division)
     const { name } = handler;
     const isFragment = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
+    const isUnderstood = inferFootprint(step.role, handler).opaque.length === 0;
     const ordered = orderedSends(step.protocol, step.role, name);
     return [
       ...(isFragment || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "after" ? [{ kind: "one-shot", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "start" ? [{ kind: "start", handler, span: handler.nameSpan } as const] : []),
+      ...(isUnderstood && name === ALL_INITIAL_TIMERS ? [{ kind: "initial-timers", handler, span: handler.nameSpan } as const] : []),
       ...ordered.map(({ span }) => ({ kind: "ordered-send", handler, span }) as const),
     ];
   });

@@ -1,5 +1,11 @@
 /** The recorded reads and writes of node state. */
-import type { CellAspect, DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
+import {
+  resumptionOf,
+  type CellAspect,
+  type DeployedInstance,
+  type DeployedNode,
+  type Deployment,
+} from "../../../runtime/index.ts";
 
 /**
  * A logical cell of a node's state. All replicas and partitions of it share one `Cell` object. Overwriting `parent`
@@ -45,9 +51,12 @@ export interface Access {
 export function sinksOf(
   { table }: Deployment,
   { role, component }: { readonly role: string; readonly component?: string },
-  handler: string,
+  event: string,
 ): { readonly sinks: readonly string[]; readonly logs: readonly string[] } {
   const routes = Object.entries(table.roles[role]?.components ?? {}).filter(([name]) => (component ?? name) === name);
+  // A timer runs the code of the handler that has started it.
+  const resumption = resumptionOf(event);
+  const handler = resumption?.kind === "timer" ? resumption.handler : event;
   const listed = (list: "sinks" | "logs"): readonly string[] =>
     routes.flatMap(([, { [list]: fields = {} }]) => (Object.hasOwn(fields, handler) ? (fields[handler] ?? []) : []));
   return { sinks: listed("sinks"), logs: listed("logs") };

@@ -377,6 +377,17 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}, or keep \`${name}\` in an unpartitioned component.`,
       };
     }
+    case "initial-timers":
+      return {
+        code: "RVN338",
+        summary: "a timer of the constructor needs all partitions",
+        label: "this timer fires on one partition only",
+        scenario: [
+          whyEverywhere(step, division, blocker.handler.name),
+          "the timers of a constructor can run on every partition only if all of them are intervals that no handler clears or refreshes.",
+        ],
+        help: "repeat the task with `setInterval`, and clear it in no handler. A node's timers end when the node stops.",
+      };
     case "ordered-send":
       return explainOrderedSend(blocker.handler.name);
   }

@@ -128,13 +128,13 @@ it("points at the statement that has put a collection into two fields", () => {
   ]);
 });
 
-it("reports only the timer of a constructor, although its objects then make other code opaque", () => {
+it("reports only the async function of a constructor, although its objects then make other code opaque", () => {
   const members = `private readonly c: Ticking;
-    constructor() { const options: { c?: Ticking } = Object.assign({}, {}); options.c = new Ticking(); options.c.start(); this.c = options.c; }`;
-  const top = `${CLASSES} export class Ticking extends Counts { start() { setInterval(() => this.hit(""), 1); } }`;
+    constructor() { const options: { c?: Ticking } = Object.assign({}, {}); options.c = new Ticking(); void options.c.start(); this.c = options.c; }`;
+  const top = `${CLASSES} export class Ticking extends Counts { async start() { await 0; this.hit(""); } }`;
   const { files } = serverFixture(members + HIT, BY_KEY, top);
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] ?? "" }));
-  expect(diagnostics.map(({ code, help }) => [code, help])).toEqual([["RVN185", expect.stringContaining("@Every")]]);
+  expect(diagnostics.map(({ code, help }) => [code, help])).toEqual([["RVN185", expect.stringContaining("@OnStart")]]);
 });
 
 describe("a helper that code without a visible function has captured", () => {

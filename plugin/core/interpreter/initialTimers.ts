@@ -1,0 +1,153 @@
+/**
+ * The timers that a role's constructor starts. Their callbacks become handlers of their own, so the rules treat them like any
+ * periodic timer, and only the component that has the handler runs them.
+ *
+ * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler `constructor#k`.
+ *   It can be exact, and so can run on every partition.
+ * - Otherwise one summary, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear, which keeps the
+ *   two in one component.
+ */
+import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/initialTimers.ts";
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import { memberOfField } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { dependsOnAnything } from "../../model/term.ts";
+import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import type { Value } from "../domain/values.ts";
+import type { Activation, Event, InitialTimer, Instance } from "../memory/activation.ts";
+import { branch } from "../memory/branches.ts";
+import { heldWithoutPath } from "../memory/helpers.ts";
+import { touch } from "../memory/state.ts";
+import { CONTINUATION, handleOf, suspend } from "../operations/continuations.ts";
+import { attempt } from "./attempt.ts";
+
+/** A handler that runs the callback of one of some timers. */
+export interface TimerHandler {
+  readonly name: string;
+  readonly span: Span;
+  /** Undefined unless the period is a constant. */
+  readonly milliseconds: number | undefined;
+  readonly timers: readonly InitialTimer[];
+}
+
+/**
+ * Lists the timers that a constructor has started.
+ *
+ * @param keep Describes a value by the heap alone.
+ */
+export function collectTimers(run: Activation, keep: (value: Value, name: string) => Value): readonly InitialTimer[] {
+  return run.events
+    .flatMap((event) => (event.kind === "continues" ? (event.timer ?? []) : []))
+    .map((timer, i) => ({
+      ...timer,
+      operands: timer.operands.map((value, j) => keep(value, `timer ${String(i)} ${String(j)}`)),
+    }));
+}
+
+/** Finds a timer that may stand for several, or that only some processes of a node start. The timers then have no numbers. */
+export function findUncounted({ events }: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
+  // One execution of a function stands for several calls.
+  const isRepeated = events.some((event) => event.kind === "inexact" && event.hidesAccesses === true);
+  const found = timers.find(
+    ({ guard }) =>
+      isRepeated || guard.conjuncts.some(({ term, iteration }) => iteration !== undefined || dependsOnAnything(term)),
+  );
+  const why =
+    "a timer that the constructor starts in a loop, in a recursion or by chance; instead, start it in an `@OnStart()` method";
+  return found && { why, span: found.span };
+}
+
+/** Tests whether the timers are intervals that no code changes once the constructor has returned. */
+export function arePeriodic({ timers = [], isOpaque }: Instance): boolean {
+  return isOpaque !== true && timers.every(({ repeats, object }) => repeats && !isWritten(object) && !object.escape);
+}
+
+export function timerHandlers({ timers = [] }: Instance, isPeriodic: boolean): readonly TimerHandler[] {
+  const [first] = timers;
+  if (first === undefined) return [];
+  if (!isPeriodic) return [{ name: ALL_INITIAL_TIMERS, span: first.span, milliseconds: undefined, timers }];
+  // A later timer takes the number of an earlier one that the arguments have disabled.
+  const certainBefore = (i: number): number => timers.slice(0, i).filter(({ isCertain }) => isCertain).length;
+  return timers.map(({ span, delay }, k) => ({
+    name: initialInterval(k + 1),
+    span,
+    milliseconds: delay.kind === "literal" && typeof delay.value === "number" ? delay.value : undefined,
+    timers: timers.filter((_, i) => i >= k && certainBefore(i) <= k),
+  }));
+}
+
+/** Executes a handler of `timerHandlers`. */
+export function fireTimers(
+  run: Activation,
+  { name, timers }: TimerHandler,
+  call: (callee: Value, receiver: Value, args: readonly Value[]) => void,
+): Value {
+  const fire = ({ object, operands: [callee = run.undefined, ...args] }: InitialTimer): void => {
+    [run.discards, run.awaits] = [true, true];
+    call(callee, handleOf(run, object), args);
+  };
+  const [only, other] = timers;
+  if (name !== ALL_INITIAL_TIMERS && only !== undefined && other === undefined) {
+    fire(only);
+    const thrown = run.events.find(({ kind }) => kind === "throw") ?? run.exits[0];
+    // The rules expect an exact handler to lose its writes when it throws.
+    if (thrown !== undefined) run.inexact("an exception in the callback of a timer, which undoes nothing", thrown.span);
+    if (!isOneCall(run.events)) run.inexact(CONTINUATION);
+    return run.undefined;
+  }
+  if (name === ALL_INITIAL_TIMERS) suspend(run);
+  const cleared = timers.map(({ object }) => object).filter((object) => isWritten(object));
+  if (cleared.length > 0) touch(run, cleared, false);
+  for (const timer of timers) {
+    const fireAlone = (): Value => {
+      attempt(
+        run,
+        () => fire(timer),
+        () => undefined,
+      );
+      return run.undefined;
+    };
+    branch(run, run.terms.unknown("the order of timers"), fireAlone, () => run.undefined);
+  }
+  return run.undefined;
+}
+
+/** Tests whether one call of the author's code contains all accesses, so that its regions describe them. */
+function isOneCall(events: readonly Event[]): boolean {
+  let [depth, outside] = [0, 0];
+  for (const { kind } of events) {
+    if (depth === 0 && (kind === "enter" || kind === "effect" || kind === "read")) outside += kind === "enter" ? 1 : 2;
+    depth += kind === "enter" ? 1 : kind === "leave" ? -1 : 0;
+  }
+  return outside <= 1;
+}
+
+/**
+ * Finds a timer that reaches mutable state without passing `this` or a helper, so that the runtime would not see its accesses. A
+ * restart replaces a durable helper, and the timer would keep the one that the constructor created.
+ */
+export function findHiddenState(instance: Instance, durable: readonly string[]): OpaqueConstruct | undefined {
+  const isInPlace = (object: HeapObject): boolean =>
+    object === instance.root || (object.helper !== undefined && !durable.includes(memberOfField(object.helper)));
+  const isState = (object: HeapObject): boolean =>
+    object.origin === "constructor" && object.kind !== "timeout" && (object.helper !== undefined || isWritten(object));
+  const found = instance.timers?.find(({ operands }) => {
+    const held = new Set(operands.flatMap((value) => (value.kind === "data" ? value.objects : [])));
+    for (const object of held) {
+      if (isInPlace(object) || object.origin === "module") continue;
+      if (isState(object)) return true;
+      for (const next of [...reachable([object], (one) => one === object), ...heldWithoutPath(object)]) held.add(next);
+    }
+    return false;
+  });
+  const why =
+    "a timer of the constructor that has captured an object that changes, or that a restart replaces; instead, start the timer in the role, and reach the object through `this`";
+  return found && { why, span: found.span };
+}
+
+/** Notes a function in which no forward can replace a statement. The handlers that have run it must learn of that. */
+export function noteConstructing({ instance, heap, phase }: Activation, code: Span): void {
+  const known = (instance.constructing ??= new Set());
+  if (phase === "handler" && !known.has(code)) heap.version += 1;
+  known.add(code);
+}

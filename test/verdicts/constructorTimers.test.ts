@@ -1,0 +1,160 @@
+/** The timers that a constructor starts, as handlers of their own. */
+import { checkFixture } from "../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
+
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
+const HITS = `private readonly hits = new Map<string, { n: number; at: number }>();
+  @Ask() hit(m: { key: string }): number {
+    const n = (this.hits.get(m.key)?.n ?? 0) + 1;
+    this.hits.set(m.key, { n, at: Date.now() });
+    return n;
+  }
+  private sweep(): void {
+    const now = Date.now();
+    for (const [key, { n, at }] of this.hits) if (at + 5 < now || n > 2) this.hits.delete(key);
+  }`;
+const SWEEP = "setInterval(() => this.sweep(), 5000)";
+const TELL = 'for (const client of this.clients) client.got({ text: "beat" });';
+const TIMER = "ReturnType<typeof setTimeout>";
+const CACHE = `export class Cache {
+  private readonly counts = new Map<string, number>();
+  private readonly timer: ${TIMER};
+  constructor(period: number) {
+    this.timer = setInterval(() => { for (const [key, n] of this.counts) if (n > 1) this.counts.delete(key); }, period);
+  }
+  hit(key: string): number { const n = (this.counts.get(key) ?? 0) + 1; this.counts.set(key, n); return n; }
+  stop(): void { clearInterval(this.timer); }
+}`;
+const CACHED = "@Ask() hit(m: { key: string }): number { return this.first.hit(m.key); }";
+const TWO_CACHES = `private readonly first = new Cache(5000); private readonly second = new Cache(7000); ${CACHED}
+  @Ask() other(m: { key: string }): number { return this.second.hit(m.key); }`;
+const ELECTION = `${HITS} private term = 0; private timer?: ${TIMER};
+  constructor() { this.reset(); }
+  private reset(): void {
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => { this.term++; this.reset(); }, 100 + Math.random() * 100);
+  }
+  @Ask() beat(): number { this.reset(); return this.term; }`;
+
+describe("a partitioned role", () => {
+  it.each([
+    ["a sweep with a configurable period", "constructor(ms = 5000) { setInterval(() => this.sweep(), ms); }"],
+    ["a sweep with a random period", "constructor() { setInterval(() => this.sweep(), 5000 + Math.random()); }"],
+    ["a bound method", "private readonly timer = setInterval(this.sweep.bind(this), 5000);"],
+    ["an async callback", "constructor() { setInterval(async () => { this.sweep(); }, 5000); }"],
+    ["two sweeps", `constructor() { ${SWEEP}; setInterval(() => this.hits.clear(), 9000); }`],
+    [
+      "an interval that only the application clears",
+      `private timer = ${SWEEP}; close() { clearInterval(this.timer); }`,
+    ],
+    ["an interval that an argument enables", `constructor(isOn = true) { if (isOn) ${SWEEP}; }`],
+    ["an interval that an argument disables", `constructor(isOn = false) { if (isOn) ${SWEEP}; }`],
+    ["an interval that the constructor clears", `constructor() { clearInterval(${SWEEP}); }`],
+    ["an interval that sends", `constructor() { setInterval(() => { ${TELL} }, 5000); }`],
+    ["a timeout that sends", `constructor() { setTimeout(() => { ${TELL} }, 5000); }`],
+    ["a timeout that logs", "constructor() { setTimeout(() => console.debug(this.hits.size), 5000); }"],
+    [
+      "an interval that clears itself",
+      `constructor() { const t = setInterval(() => { clearInterval(t); ${TELL} }, 9); }`,
+    ],
+    [
+      "an interval that a handler clears",
+      `private t = setInterval(() => { ${TELL} }, 9); @On() stop(): void { clearInterval(this.t); }`,
+    ],
+  ])("may start %s", async (_, members) => {
+    const log = jest.spyOn(console, "debug").mockImplementation(() => undefined);
+    await expectVerified(HITS + members, BY_KEY).finally(() => log.mockRestore());
+  });
+
+  it("may sweep a durable collection", () => expectVerified(`@Durable() ${HITS} constructor() { ${SWEEP}; }`, BY_KEY));
+
+  it.each([
+    ["creates", "private readonly first = new Cache(5000);"],
+    ["takes as a default", "constructor(private readonly first = new Cache(5000)) {}"],
+  ])("may use a helper with an interval that it %s", (_, members) => expectVerified(members + CACHED, BY_KEY, CACHE));
+
+  it.each([
+    ["a sweep that a handler stops", `private t = ${SWEEP}; @On() stop(): void { clearInterval(this.t); }`, "RVN338"],
+    ["a sweep that fires once", "constructor() { setTimeout(() => this.sweep(), 5000); }", "RVN338"],
+    [
+      "a sweep that may throw",
+      'constructor(bad = false) { setInterval(() => { this.sweep(); if (bad) throw new Error("no"); }, 5000); }',
+      "RVN302",
+    ],
+    [
+      "a captured collection",
+      "constructor() { const { hits } = this; setInterval(() => hits.clear(), 5000); }",
+      "RVN315",
+    ],
+    [
+      "a captured counter",
+      "constructor() { let i = 0; setInterval(() => { if (i++ > 1) this.hits.clear(); }, 5000); }",
+      "RVN315",
+    ],
+    [
+      "a captured draw",
+      "constructor() { const r = Math.random(); setInterval(() => { if (r < 0.5) this.hits.clear(); }, 5000); }",
+      "RVN315",
+    ],
+    ["intervals from a loop", `constructor() { for (const _ of [1, 2]) ${SWEEP}; }`, "RVN315"],
+    [
+      "intervals from a recursion",
+      `constructor() { this.begin(2); } private begin(n: number): void { ${SWEEP}; if (n > 0) this.begin(n - 1); }`,
+      "RVN315",
+    ],
+    ["an interval that starts by chance", `constructor() { if (Math.random() < 0.5) ${SWEEP}; }`, "RVN315"],
+    [
+      "an interval that is cleared by chance",
+      `constructor() { const t = ${SWEEP}; if (Math.random() < 0.5) clearInterval(t); }`,
+      "RVN315",
+    ],
+  ])("is refused for %s", (_, members, code) => {
+    expect(codesOf(HITS + members, BY_KEY)).toEqual([code]);
+  });
+});
+
+describe("a decoupled role", () => {
+  it("runs each interval beside its helper", () =>
+    expectVerified(
+      TWO_CACHES,
+      '{ rest: { moves: ["second"], by: "key", into: 2 }, main: { by: "key", into: 3 } }',
+      CACHE,
+    ));
+
+  it("lets the plan name an interval", () =>
+    expectVerified(TWO_CACHES, '{ rest: { moves: ["other", "constructor#2"] } }', CACHE));
+
+  it.each(['["hits"]', '["timer", "term"]'])("runs an election timer once if %s moves", (moves) =>
+    expectVerified(ELECTION, `{ rest: { moves: ${moves} } }`),
+  );
+
+  it("keeps an interval with the state that it sweeps", () => {
+    expect(codesOf(TWO_CACHES, '{ rest: { moves: ["other"] } }', CACHE)).toEqual(["RVN203"]);
+  });
+
+  it("keeps a timer with the handler that clears it", () => {
+    const members = `private t = setInterval(() => { ${TELL} }, 9); @On() stop(): void { clearInterval(this.t); }`;
+    expect(codesOf(members, '{ rest: { moves: ["stop"] } }')).toEqual(["RVN203"]);
+  });
+
+  it.each(["go", "constructor#1"])("moves no statement of %s that a callback runs", (handler) => {
+    const members = `private n = 0; constructor() { setInterval(() => this.tell(), 5000); } @On() go(): void { this.tell(); }
+      private tell(): void { const n = ++this.n; for (const client of this.clients) client.got({ text: String(n) }); }`;
+    expect(codesOf(members, `{ rest: { moves: ["${handler} -> Client.got"] } }`)).toEqual(["RVN209"]);
+  });
+});
+
+it("lets an interval stand for a later one if an argument can disable it", () => {
+  const members = `private a = 0; private b = 0; @Ask() read(): number { return this.a + this.b; }
+    constructor(isOn = true) { if (isOn) setInterval(() => this.a++, 9); setInterval(() => this.b++, 9); }`;
+  const server = checkFixture(serverFixture(members, "{}")).protocol.roles.find(({ name }) => name === "Server");
+  const written = server?.handlers.map(({ name, body }) => [
+    name,
+    body?.effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : [])),
+  ]);
+  expect(written).toEqual([
+    ["read", []],
+    ["constructor#1", ["a", "b"]],
+    ["constructor#2", ["b"]],
+  ]);
+});

@@ -68,6 +68,7 @@ declare function $ownEntries(object: unknown): Iterable<[string, unknown]>;
 declare function $allKeys(object: unknown): Iterable<string>;
 declare function $map(): Map<unknown, unknown>;
 declare function $set(): Set<unknown>;
+declare function $mayHaveHoles(x: unknown[]): boolean;
 declare function $isIterable(value: unknown): value is Iterable<unknown>;
 declare function $requireObject(value: unknown): void;
 declare function $requireEntry(value: unknown): void;
@@ -305,6 +306,9 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
 
   "$list"(x: Iterable<unknown>) {
     return Array.isArray(x) ? x : [...x];
+  },
+  "$dense"(x: unknown[]) {
+    return $mayHaveHoles(x) ? [...x] : x;
   },
   "$forIn"(x: unknown) {
     return x === undefined || x === null ? [] : $allKeys(x);

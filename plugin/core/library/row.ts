@@ -201,6 +201,8 @@ export type Primitive =
   | ("create" | "freeze" | "hasOwn" | "isArray")
   /** `$isIterable(value)`, and `$isMapOrSet(value)`, which holds for a map or a set. */
   | ("isIterable" | "isMapOrSet")
+  /** `$mayHaveHoles(array)` is false only if the array has no holes. */
+  | "mayHaveHoles"
   /** The constructors of `Error` and its standard subclasses, with or without `new`. */
   | "error"
   /** `Object.setPrototypeOf`, if the object already has that prototype. Error classes call it for the sake of ES5. */

@@ -50,7 +50,7 @@ const MEMORY: Entries = [
     "assign",
     "assignAll",
   ),
-  ...primitives("$", "ownKeys", "ownValues", "ownEntries", "allKeys", "isIterable", "isMapOrSet"),
+  ...primitives("$", "ownKeys", "ownValues", "ownEntries", "allKeys", "isIterable", "isMapOrSet", "mayHaveHoles"),
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),
   ...rows("", ERRORS, { class: "memory", primitive: "error" }),
@@ -86,7 +86,7 @@ const MODELLED: Entries = [
   ...rows("Function.prototype.", "apply bind", MODEL),
   ...rows(
     "$",
-    "list forIn requireObject requireEntry index flatten arrayLike likeBytes replace replaceAll replaceMatches",
+    "list dense forIn requireObject requireEntry index flatten arrayLike likeBytes replace replaceAll replaceMatches",
     MODEL,
   ),
 ];

@@ -1,12 +1,12 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
-import { NULL, OBJECT, STRING, UNDEFINED } from "../domain/types.ts";
+import { ABSENT, NULL, OBJECT, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { nameOf } from "../memory/locals.ts";
+import { mayHaveHoles, nameOf } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
@@ -204,6 +204,14 @@ function callPrimitive(
       checkKnown(run, arg(0));
       return dispatch(run, arg(0), (one) =>
         run.constant(operation === "isIterable" ? isIterable(one) : kindOf(one) === "map" || kindOf(one) === "set"),
+      );
+    case "mayHaveHoles":
+      return run.constant(
+        leavesOf(run.terms, run.refine(arg(0))).some((leaf) =>
+          leaf.kind === "local"
+            ? mayHaveHoles(leaf.object.log) || run.refine(leaf.object.stored.value ?? leaf) !== leaf
+            : leaf.objects.some(({ elements, escape }) => (elements.bits & ABSENT) !== 0 || escape !== undefined),
+        ),
       );
     case "error": {
       // The own properties below stand for the inherited defaults too, so they would hide those of a subclass.

@@ -103,8 +103,10 @@ function destructureArray(b: Builder, node: ts.ArrayBindingPattern | ts.ArrayLit
     const { target, fallback, isRest } = ts.isBindingElement(element) ? bindingElement(element) : item(element);
     assign(b, target, target, () => {
       if (isRest !== true) return withDefault(b, target, b.load(target, list, index), fallback);
-      const callee = b.load(target, list, "slice");
-      return b.compute(target, { op: "call", callee, receiver: list, args: [b.constant(target, index)] });
+      // Unlike `slice`, a rest element fills the holes of its source.
+      const dense = b.callLibrary(target, "$dense", list);
+      const callee = b.load(target, dense, "slice");
+      return b.compute(target, { op: "call", callee, receiver: dense, args: [b.constant(target, index)] });
     });
   });
 }

@@ -22,6 +22,8 @@ const REGRESSIONS: Readonly<Record<string, string>> = {
     "const x = new Date(0), y = new Date(0); from.reply({ site: 1, value: (m.n > 0 ? x : y) === x });",
   "a constant property of an initial object that has lost its place":
     "const x = m.entries.reduce<Entry[]>((y) => [...y, this.fallback], []); void [x[0]?.name]; --this.fallback.count;",
+  "the holes that a rest element fills":
+    "const [, ...x] = Array<number>(2); x.forEach((y) => from.reply({ site: 1, value: y }));",
   "a constructor that needs several passes":
     'this.made.get(m.k)!.count++; @@member private made = new Map(["a", "b"].map((name) => [name, newEntry(name)]));',
 };

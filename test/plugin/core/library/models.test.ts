@@ -117,6 +117,7 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
   $replace: [2, ...replacing],
   $replaceAll: [2, ...replacing],
   $list: [1, nothing, iterable],
+  $dense: [1, nothing, anyOf("[]", "[1, 2]", "[, 1, ,]")],
   $forIn: [1, nothing, record],
   $requireObject: [1, nothing, record],
 };
@@ -126,6 +127,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   $replace: "String.prototype.replace",
   $replaceAll: "String.prototype.replaceAll",
   $list: "(x) => { const [...all] = x; return Array.isArray(x) ? x : all; }",
+  $dense: "([...all]) => all",
   $forIn: "(x) => { const keys = []; for (const key in x) keys.push(key); return keys; }",
   $requireObject: "(x) => { const {} = x; return x; }",
 };

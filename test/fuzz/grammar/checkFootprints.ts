@@ -1,4 +1,5 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
+import { ALL_INITIAL_TIMERS } from "../../../decorators/initialTimers.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";
@@ -8,7 +9,7 @@ import { dependsOnAnything, termsWithin, type Term } from "../../../plugin/model
 import { printGraph } from "../../support/printGraph.ts";
 import { evaluateGuard, evaluatePath, evaluateTerm, iterationsOf, UNKNOWN, type Activation } from "./evaluateTerm.ts";
 import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
-import { printMessage, type FuzzedProgram } from "./printProgram.ts";
+import { INTERVAL, printMessage, type FuzzedProgram } from "./printProgram.ts";
 import { isRead, Recorder, type Path, type Recorded } from "./recorder.ts";
 import type { Count, Fault } from "./report.ts";
 import { memberOf, partOf } from "../../../runtime/routing/fieldPaths.ts";
@@ -52,7 +53,9 @@ export function checkFootprints(
       return undefined;
     }
     const after = printFields();
-    const body = findHandler(role, message.handler)?.body;
+    // If the role is opaque, one summary stands for all timers of its constructor.
+    const body = (findHandler(role, message.handler) ?? findHandler(role, ALL_INITIAL_TIMERS))?.body;
+    if (message.handler === INTERVAL && body?.opaque.length === 0) count("intervals checked");
     hasRunOpaque ||= body !== undefined && body.opaque.length > 0;
     if (body === undefined || body.opaque.length > 0) continue;
     const written = recorder.accesses

@@ -56,6 +56,13 @@ export function compileWithContinuations(parameters: readonly string[], body: st
   return runInContext(`(function (${parameters.join()}) { "use strict"; ${body} })`, context) as Callback;
 }
 
+/** Removes the timer that a constructor has started, if any, and returns its callback. */
+export function takeInterval(): (() => void) | undefined {
+  const [timer] = pending;
+  pending.clear();
+  return timer?.callback;
+}
+
 /** Runs all reactions, and the timers in the order of their delays. An exception ends only its own callback. */
 export function runContinuations(): void {
   for (let fired = 0; fired < 50; fired++) {

@@ -6,8 +6,8 @@ import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from 
 import type { Program } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
 import { printGraph } from "../../support/printGraph.ts";
-import { compileWithContinuations, continues, runContinuations } from "./continuations.ts";
-import { CLIENTS, fileOf, type FuzzedProgram, type Message } from "./printProgram.ts";
+import { compileWithContinuations, continues, runContinuations, takeInterval } from "./continuations.ts";
+import { CLIENTS, fileOf, INTERVAL, type FuzzedProgram, type Message } from "./printProgram.ts";
 import type { Recorder } from "./recorder.ts";
 
 export type Fields = Record<string, unknown>;
@@ -150,6 +150,7 @@ export class Instance {
   readonly #committed: Message[] = [];
   #recorder: Recorder | undefined;
   #needsRollback = false;
+  #interval: (() => void) | undefined;
 
   constructor(engine: Engine, { name, source }: FuzzedProgram) {
     this.#continues = continues(source);
@@ -174,7 +175,8 @@ export class Instance {
     const step = this.#activate(message);
     recorder?.detach();
     this.#recorder = undefined;
-    if (step.thrown === undefined) this.#committed.push(message);
+    // The callback of a timer keeps its writes when it throws.
+    if (step.thrown === undefined || message.handler === INTERVAL) this.#committed.push(message);
     else this.#needsRollback = true;
     return step;
   }
@@ -200,13 +202,16 @@ export class Instance {
     const console = new Proxy({}, { get: () => this.#recorder?.forgetReads() ?? (() => undefined) });
     this.declaration = this.#engine(riven, console);
     this.role = new (this.declaration(`Server${this.#name}`) as new () => Fields)();
+    this.#interval = takeInterval();
   }
 
   #activate(message: Message): Step {
     let thrown: string | undefined;
     refuel();
     try {
-      (this.role[message.handler] as (...args: unknown[]) => void)(
+      const method = message.handler === INTERVAL ? this.#interval : this.role[message.handler];
+      (method as (...args: unknown[]) => void).call(
+        this.role,
         payloadOf(message),
         new Client(message.from, this.#sends),
       );

@@ -1,4 +1,5 @@
 /** Turns a derivation into a module with one role, and the messages for it. */
+import { initialInterval } from "../../../decorators/initialTimers.ts";
 import { COLUMNS, MEMBERS, MODULE, OBSERVATIONS } from "./declarations.ts";
 import {
   enter,
@@ -29,6 +30,9 @@ export interface FuzzedProgram {
 const RIVEN_NAMES =
   /\b(After|Counter|GrowMap|GrowSet|MaxReg|On|Once|Role|Tally|injective|journal|peers|pure|quorum|self|sink|timers)\b/g;
 
+/** The handler of a message that stands for a firing of the constructor's interval. */
+export const INTERVAL = initialInterval(1);
+
 export const CLIENTS = ["a", "b"];
 
 /** @param name Distinguishes the roles of programs that are compiled together. */
@@ -54,17 +58,28 @@ export function printProgram({ handlers, variant, isObserved, messages }: Sketch
     if (place === "member" || place === "module") hoisted[place].push(declaration);
     return tree.sort === "S" || production.isTight || isDelimited ? text : `(${text})`;
   };
-  const methods = handlers.map(
-    (tree, i) => `@On() on${i}(m: Message, from: Ref<Client>): void { ${print(tree, HANDLER_SCOPE, false, true)} }`,
-  );
+  // In some programs, an interval of the constructor runs the last method, always on the same message.
+  const timed = variant % 6 === 5 && handlers.length > 1 ? handlers.length - 1 : undefined;
+  const methods = handlers.map((tree, i) => {
+    const body = print(tree, HANDLER_SCOPE, false, true);
+    return `${i === timed ? "private" : "@On()"} on${i}(m: Message, from: Ref<Client>): void { ${body} }`;
+  });
   const own = [...methods, ...hoisted.member];
-  const fields = mentioned(MEMBERS, own, variant);
+  const fields = mentioned(MEMBERS, [...own, ...(timed === undefined ? [] : ["this.clients"])], variant);
   const observed = mentioned(OBSERVATIONS, [...fields, ...own], 0).join(", ");
   const observer = `@On() look(m: Message, from: Ref<Client>): void { from.reply({ site: 0, value: [${observed}] }); }`;
   const members = [...fields, ...own, ...(isObserved ? [observer] : [])];
   const columns = Object.entries(COLUMNS).filter(
     ([column]) => column === "k" || new RegExp(`m\\.${column}\\b|\\b${column}: `).test(own.join()),
   );
+  const payloadOf = (seed: number): string => {
+    const properties = columns.flatMap(([column, [, ...values]]) => {
+      const value = choose(values, seed, column);
+      return value === "undefined" ? [] : [`${column}: ${value}`];
+    });
+    return `{ ${properties.join(", ")} }`;
+  };
+  const tick = `this.on${timed}(${payloadOf(variant)}, this.clients.at("a"))`;
   const rest = [
     ...hoisted.module,
     `interface Message { ${columns.map(([, [type]]) => type).join("; ")} }`,
@@ -73,6 +88,7 @@ export function printProgram({ handlers, variant, isObserved, messages }: Sketch
     "}",
     "@Role() export class Server {",
     ...members,
+    ...(timed === undefined ? [] : [`private readonly ticker = void setInterval(() => ${tick}, 5000);`]),
     "}",
   ];
   const declarations = mentioned(MODULE, rest, variant);
@@ -85,14 +101,11 @@ export function printProgram({ handlers, variant, isObserved, messages }: Sketch
     name,
     source: lines.join("\n").replace(/\b(Client|Server)\b/g, `$1${name}`),
     messages: [...messages, ...(isObserved ? messages.slice(0, 4) : [])].map((seed, i) => {
-      const properties = columns.flatMap(([column, [, ...values]]) => {
-        const value = choose(values, seed, column);
-        return value === "undefined" ? [] : [`${column}: ${value}`];
-      });
+      const number = seed % handlers.length;
       return {
-        handler: i < messages.length ? `on${seed % handlers.length}` : "look",
+        handler: i >= messages.length ? "look" : number === timed ? INTERVAL : `on${number}`,
         from: choose(CLIENTS, seed + i, "from"),
-        payload: `{ ${properties.join(", ")} }`,
+        payload: payloadOf(seed),
       };
     }),
   };

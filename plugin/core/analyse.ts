@@ -503,7 +503,8 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     instance.isOpaque ||= isOpaque;
     if (unlisted.length > 0 || hasBecomeOpaque) return converge();
     // Every component and partition runs the constructor, so each would run a continuation that is no handler.
-    const started = instance.starts ?? findHiddenState(instance, durable);
+    // An opaque handler keeps all state in one component anyway, and has turned the helpers into ordinary objects.
+    const started = instance.starts ?? (isOpaque ? undefined : findHiddenState(instance, durable));
     if (
       isPeriodic &&
       timers.length > 0 &&

@@ -47,6 +47,7 @@ import {
   heldClasses,
   identitiesLostByRecovery,
   objectsByField,
+  undeclaredFields,
   unstorableIn,
   type HeldClass,
 } from "./interpreter/instances.ts";
@@ -537,6 +538,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
         ...written,
         ...used,
         ...identitiesLostByRecovery(instance, durable),
+        ...undeclaredFields(instance, fields, handlers, role.span),
       ]
         .slice(0, 1)
         .map(({ why, span }) => ({ why, span })),

@@ -1,5 +1,5 @@
 /** Reports on the instances and closures in a role's state, once the heap is complete. */
-import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
@@ -75,6 +75,27 @@ export function identitiesLostByRecovery(instance: Instance, durable: readonly s
         : [],
     ),
   );
+}
+
+/** Finds the properties of a role that hold state or a part of the runtime, and that no component could own for lack of a field. */
+export function undeclaredFields(
+  { root }: Instance,
+  fields: ReadonlyMap<string, unknown>,
+  handlers: ReadonlyMap<string, Pick<HandlerBody, "effects">>,
+  role: Span,
+): readonly OpaqueConstruct[] {
+  const writes = [...handlers.values()]
+    .flatMap(({ effects }) => effects)
+    .flatMap((effect) => (effect.kind === "write" ? [{ name: effect.cell.field, span: effect.span }] : []));
+  const handles = [...(root?.properties ?? [])].flatMap(([name, { objects }]) =>
+    objects.some(({ kind }) => kind === "handle") ? [{ name, span: role }] : [],
+  );
+  return [...writes, ...handles]
+    .filter(({ name }) => !fields.has(name))
+    .map(({ name, span }) => ({
+      why: `the property \`${name}\`, which is not a declared field; instead, declare it in the class under an identifier`,
+      span,
+    }));
 }
 
 /** The kinds of object of which a handler may receive a view instead of the object itself. */

@@ -284,11 +284,8 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   if (first?.handle?.kind === "peers" && view === undefined) return peersSource(run, first);
   const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
   if (view?.mode !== "own" && !isIterable) {
-    if (kind !== undefined || view !== undefined) {
-      const prototype = one.kind === "local" ? one.object.prototype : first?.prototype;
-      if (view !== undefined || (prototype !== "Object" && prototype !== "Date"))
-        return unknownSource(run, unanalysed(run, "a loop over something that is not a collection", [one]));
-    }
+    if (view !== undefined || (kind !== undefined && !lacksIterator(one)))
+      return unknownSource(run, unanalysed(run, "a loop over something that is not a collection", [one]));
     run.fail("the value may not be iterable, and then this throws");
     return undefined;
   }
@@ -299,6 +296,12 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
     mode: view?.mode ?? "iterable",
   } as const;
   return one.kind === "local" ? localSource(run, one.object, settled, span) : heapSource(run, one, settled, span);
+}
+
+/** Tests whether a loop over an object certainly throws. */
+export function lacksIterator(one: Case): boolean {
+  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+  return prototype === "Object" || prototype === "Date";
 }
 
 function unknownSource(run: Activation, unknown: Data): Source {

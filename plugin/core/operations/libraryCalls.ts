@@ -14,7 +14,7 @@ import { callDigest, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
-import { cursorOf, iterator } from "./iteration.ts";
+import { cursorOf, iterator, lacksIterator } from "./iteration.ts";
 import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
 import {
@@ -263,7 +263,8 @@ function isOwnMethod(name: string, one: Case): boolean {
 }
 
 function isIterable(one: Case): boolean {
-  return isPrimitive(one) ? (bitsOf(one) & STRING) !== 0 : kindOf(one) !== "record" && kindOf(one) !== "function";
+  if (isPrimitive(one)) return (bitsOf(one) & STRING) !== 0;
+  return kindOf(one) !== "record" && kindOf(one) !== "function" && !lacksIterator(one);
 }
 
 function freeze(run: Activation, value: Value): Value {

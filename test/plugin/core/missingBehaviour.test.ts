@@ -1,5 +1,6 @@
 /** Values and exceptions that the analysis once lacked, and the check that guards against further missing values. */
 import { checkFixture } from "../../support/fixtures.ts";
+import { codesOf } from "../../support/serverFixture.ts";
 import { bodyOf } from "./analysed.ts";
 
 const members = (statements: string): string => `
@@ -147,4 +148,14 @@ it.each([
       export default plan(Server, { other: { moves: ["go -> Log.note"] } });`,
   };
   expect(checkFixture({ files }).errors.map(({ code }) => code)).toEqual(codes);
+});
+
+it("continues after `Array.from` of a date, which is an empty list", () => {
+  const members = `private readonly counts = new Map<string, number>();
+    @On() put(m: { key: string; all: boolean }): void {
+      if (m.all) { Array.from(new Date(0) as unknown as string[]); this.counts.set("all", 0); }
+      this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1);
+    }
+    @Ask() count(m: { key: string }): number { return this.counts.get(m.key) ?? 0; }`;
+  expect(codesOf(members, '{ main: { by: "key", into: 2 } }')).not.toEqual([]);
 });

@@ -34,9 +34,9 @@ export function checkNames(
   const origins = map.sources.map((path) =>
     program.getSourceFile(posix.join(posix.dirname(file.fileName), path ?? "")),
   );
-  const identifiers = new Map(
+  const names = new Map(
     origins.map((origin) => {
-      const all = origin === undefined ? [] : findNodes([rangeOf(origin)], ts.isIdentifier);
+      const all = origin === undefined ? [] : findNodes([rangeOf(origin)], isName);
       return [origin, new Map(all.map((one) => [one.getStart(), one]))];
     }),
   );
@@ -48,9 +48,9 @@ export function checkNames(
     const origin = origins[segment[1]];
     return origin && { file: origin, start: origin.getPositionOfLineAndCharacter(segment[2], segment[3]) };
   };
-  const originalOf = (node: ts.Node): ts.Identifier | undefined => {
+  const originalOf = (node: ts.Node): Name | undefined => {
     const place = placeOf(node);
-    return place && identifiers.get(place.file)?.get(place.start);
+    return place && names.get(place.file)?.get(place.start);
   };
   const declarationsOf = (identifier: ts.Identifier): readonly ts.Declaration[] => {
     const symbol = referencedSymbol(identifier, checker);
@@ -73,7 +73,8 @@ export function checkNames(
       placeOf(ts.getNameOfDeclaration(one) ?? one) === undefined;
     const hoisted = forward?.hoisted.find(({ operand }) => isAt(operand.span, placeOf(identifier)));
     if (hoisted !== undefined) return identifier.text === hoisted.name && found.some(isForwarded);
-    const original = originalOf(identifier);
+    const copied = originalOf(identifier);
+    const original = copied !== undefined && ts.isIdentifier(copied) ? copied : undefined;
     const isBase = ts.isExpressionWithTypeArguments(identifier.parent);
     const wanted =
       original === undefined ? [] : declarationsOf((isBase ? baseNamedBy(original) : undefined) ?? original);
@@ -96,6 +97,13 @@ export function checkNames(
       identifier,
       message: `\`${identifier.text}\` refers to another declaration than in the source`,
     }));
+}
+
+/** A member may be declared under a quoted name. */
+type Name = ts.Identifier | ts.StringLiteral;
+
+function isName(node: ts.Node): node is Name {
+  return ts.isIdentifier(node) || ts.isStringLiteral(node);
 }
 
 /** Returns the last name of a base class such as `api.Store`, given its first. The name of a copied base replaces the whole expression. */

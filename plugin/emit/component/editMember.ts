@@ -9,7 +9,7 @@ import type { Sources } from "../source/sources.ts";
 import { needsSemicolon, withComments } from "../text/layout.ts";
 import { insertAt, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
-import { parameterEdits } from "./parameterEdits.ts";
+import { isReceiver, parameterEdits } from "./parameterEdits.ts";
 import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
 import { remainingRanges, slicesIn } from "./slices.ts";
 import { methodsOf } from "../../model/variants.ts";
@@ -48,7 +48,21 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
     ? node.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, node))
     : [node];
   const visibility = members.flatMap((member) => visibilityEdits(member, context.selected));
-  return { node, edits: [...removals, ...parameters, ...visibility], remaining: without(code, parameters) };
+  const receiver = receiverEdits(node, context);
+  return {
+    node,
+    edits: [...removals, ...parameters, ...visibility, ...receiver],
+    remaining: without(code, parameters).flatMap((range) => subtract(range, receiver)),
+  };
+}
+
+/** Turns `this: Server` into `this: this`, because the method now belongs to another class. */
+function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }: MemberContext): readonly Edit[] {
+  const type = ts.isMethodDeclaration(node) ? node.parameters.find(isReceiver)?.type : undefined;
+  const named = type && checker.getTypeAtLocation(type).getSymbol()?.valueDeclaration;
+  return type !== undefined && selected.classes.some((one) => one === named)
+    ? [{ ...rangeOf(type), text: "this" }]
+    : [];
 }
 
 /**

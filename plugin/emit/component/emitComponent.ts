@@ -219,6 +219,9 @@ function escapingSelves(
     // Only a class with private or protected members is nominal. `bind` and `call` take `this` as it is.
     const expected = checker.getContextualType(self);
     if (expected === undefined || (expected.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) !== 0) return [];
+    // The type `this` denotes the component's own class.
+    const parts = expected.isUnion() ? expected.types : [expected];
+    if (parts.some((part) => part.isTypeParameter() && part.getSymbol() === symbol)) return [];
     if (ts.isCallExpression(self.parent) && sources.libraryName(self.parent.expression) !== undefined) return [];
     return [{ self, use: { symbol, asValue: false }, typeArguments: typeArgumentsOf(owner) }];
   });

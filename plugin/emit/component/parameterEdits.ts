@@ -20,7 +20,7 @@ export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUs
     : parameters.findLastIndex((one) => boundNames(one.name).some(use.isUsed) || !isRemovable(one)) + 1;
   const taken = new Set(findNodes([rangeOf(method)], ts.isIdentifier).map(({ text }) => text));
   const edits = parameters.slice(0, retained).flatMap((parameter) => {
-    if (use.isField(parameter)) return [];
+    if (use.isField(parameter) || isReceiver(parameter)) return [];
     const modifiers = (ts.getModifiers(parameter) ?? []).map((modifier) => removeWithSpace(rangeOf(modifier)));
     return [...modifiers, ...dropUnused(parameter.name, use, taken)];
   });
@@ -28,6 +28,11 @@ export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUs
   const start = parameters[retained - 1]?.end ?? parameters.pos;
   const close = method.getChildren().find(({ kind }) => kind === ts.SyntaxKind.CloseParenToken);
   return [...edits, { file: method.getSourceFile(), start, end: close?.getStart() ?? parameters.end, text: "" }];
+}
+
+/** Tests for TypeScript's `this` parameter, which takes no argument. */
+export function isReceiver({ name }: ts.ParameterDeclaration): boolean {
+  return ts.isIdentifier(name) && ts.identifierToKeywordKind(name) === ts.SyntaxKind.ThisKeyword;
 }
 
 /** A default value, a decorator or a nested pattern is evaluated, and may throw or have effects. */

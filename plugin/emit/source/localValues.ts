@@ -1,8 +1,9 @@
-/** Moved code lies outside its handler, so its types cannot name the handler's variables or enumerations. */
+/** Moved code lies outside its handler, so its types cannot name the values that the handler declares. */
 import { ts } from "ts-morph";
 import { FORMAT } from "../../frontend/regions/types.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
+import { withoutComputedNames } from "./computedNames.ts";
 import type { Sources } from "./sources.ts";
 
 /**
@@ -17,13 +18,18 @@ export function expandLocalValues(text: string, at: ts.Node, sources: Sources, o
     if (type.isUnion() && type.flags & ts.TypeFlags.EnumLike) return type.types.map(structureOf).join(" | ");
     if (type.isStringLiteral() || type.isNumberLiteral()) return JSON.stringify(type.value);
     if (type.flags & ts.TypeFlags.Enum) return "number";
-    if (((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Enum) === 0) return checker.typeToString(type, at, FORMAT);
-    const members = type
-      .getProperties()
-      .map((member) => `${JSON.stringify(member.name)}: ${structureOf(checker.getTypeOfSymbol(member))}`);
+    const symbol = type.getSymbol();
+    const isLocalClass = type.isClass() && localValueOf(symbol) !== undefined;
+    if (!isLocalClass && ((symbol?.flags ?? 0) & ts.SymbolFlags.Enum) === 0)
+      return checker.typeToString(type, at, FORMAT);
+    const members = type.getProperties().map((member) => {
+      const own = checker.getTypeOfSymbol(member);
+      const label = JSON.stringify(member.name) + (member.flags & ts.SymbolFlags.Optional ? "?" : "");
+      return `${label}: ${isLocalClass ? checker.typeToString(own, at, FORMAT) : structureOf(own)}`;
+    });
     return `{ ${members.join("; ")} }`;
   };
-  return rewriteType(text, (node) => {
+  return rewriteType(withoutComputedNames(text, at, checker), (node) => {
     const isOriginal = ts.isTypeQueryNode(at) && ts.isTypeQueryNode(node) && node.getText() === at.getText();
     const type = isOriginal
       ? checker.getTypeAtLocation(at)
@@ -60,9 +66,11 @@ function nameIn(node: NamedType): ts.EntityName {
   return ts.isTypeQueryNode(node) ? node.exprName : node.typeName;
 }
 
-/** Returns the declaration of a variable or an enumeration that is declared inside a function. */
+const VALUES = ts.SymbolFlags.Variable | ts.SymbolFlags.Enum | ts.SymbolFlags.Function | ts.SymbolFlags.Class;
+
+/** Returns the declaration of a value that is declared inside a function. */
 function localValueOf(symbol: ts.Symbol | undefined): ts.Node | undefined {
-  const isValue = ((symbol?.flags ?? 0) & (ts.SymbolFlags.Variable | ts.SymbolFlags.Enum)) !== 0;
+  const isValue = ((symbol?.flags ?? 0) & VALUES) !== 0;
   const declaration = isValue ? symbol?.valueDeclaration : undefined;
   return ts.findAncestor(declaration, ts.isFunctionLike) && declaration;
 }

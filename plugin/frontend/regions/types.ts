@@ -70,8 +70,7 @@ export class TypeQueries {
   ofVariable(identifier: ts.Identifier, declaration: ts.Node): string {
     const type = this.at(identifier);
     const written = ts.isParameter(declaration) || ts.isVariableDeclaration(declaration) ? declaration.type : undefined;
-    // `this` is another class in the component that receives the value.
-    if (written === undefined || mentionsThis(written) || typeScopeOf(written) !== typeScopeOf(identifier))
+    if (written === undefined || isBoundToPlace(written) || typeScopeOf(written) !== typeScopeOf(identifier))
       return this.print(type, identifier);
     const declared = this.at(written);
     const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
@@ -132,9 +131,13 @@ function typeScopeOf(node: ts.Node): ts.Node {
   return ts.findAncestor(node, (one) => ts.isBlock(one) && one.statements.some(isType)) ?? node.getSourceFile();
 }
 
-function mentionsThis(node: ts.Node): boolean {
+/** `this` is another class in the component that receives a value, and the emitter cannot expand `typeof f<T>`. */
+function isBoundToPlace(node: ts.Node): boolean {
   const isThis = ts.isIdentifier(node) && ts.identifierToKeywordKind(node) === ts.SyntaxKind.ThisKeyword;
-  return isThis || node.kind === ts.SyntaxKind.ThisType || node.forEachChild(mentionsThis) === true;
+  const isInstantiation = ts.isTypeQueryNode(node) && node.typeArguments !== undefined;
+  return (
+    isThis || isInstantiation || node.kind === ts.SyntaxKind.ThisType || node.forEachChild(isBoundToPlace) === true
+  );
 }
 
 export function isScalar(type: ts.Type): boolean {

@@ -65,3 +65,21 @@ it.each(["Pick", "NonNullable"])("emits a forward although the author declares a
   const top = `export interface ${name} { sku: string; bin?: { id: string } }`;
   expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', top)).toEqual([]);
 });
+
+it.each([
+  ["const x = { [m.key]: this.n };", "x[m.note]?.toFixed()"],
+  ['const x = { [m.key]: this.n, [m.note]: "", total: [1] };', "x.total.length + JSON.stringify(x)"],
+  ['const x = [{ [m.index]: this.n, label: "" }];', "x[0]?.[1]?.toFixed()"],
+  ["const x = { inner: { [m.key]: { [m.note]: this.n } } };", "JSON.stringify(x)"],
+  ["const x = { [SETTINGS.name]: this.n };", "JSON.stringify(x)"],
+  ['const name = "z"; const x: { [name]: number } = { z: this.n };', "x.z + JSON.stringify(x)"],
+  ["function wrap(n: number) { return { n }; } const x: ReturnType<typeof wrap>[] = [wrap(this.n)];", "x[0]?.n"],
+  ["const wrap = <T,>(n: T) => ({ n }); const x: ReturnType<typeof wrap<number>>[] = [wrap(this.n)];", "x[0]?.n"],
+  ['class Row { n = 0; note?: string } const x: Pick<Row, "n" | "note">[] = [{ n: this.n }];', "x[0]?.n"],
+])("forwards a value whose type names a value: `%s`", (statements, value) => {
+  const members = `private n = 0; @On() put(m: { key: string; note: string; index: number }, from: Ref<Client>): void {
+    ${statements} this.n++; from.got({ text: String(${value}) });
+  }`;
+  const top = 'const SETTINGS = { name: "total" };';
+  expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', top)).toEqual([]);
+});

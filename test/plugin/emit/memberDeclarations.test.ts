@@ -1,0 +1,35 @@
+/** The less usual ways to declare the members of a role. */
+import { removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+
+const MOVE_REPLY = '{ out: { moves: ["put -> Client.got"] } }';
+const reply = (value: string): string => `from.got({ text: String(${value}) });`;
+const role = (members: string, statements: string): string =>
+  `private n = 0; ${members} @On() put(m: { key: string }, from: Ref<Client>): void { this.n++; ${statements} }`;
+
+afterAll(removeScratchFolder);
+
+describe("a property that is no field under its own name", () => {
+  it.each([
+    ['private "retry-count" = 0;', '++this["retry-count"]'],
+    ['private "total" = 0;', "++this.total"],
+    ["private [NAME] = 0;", "++this[NAME]"],
+    ["[name: string]: unknown;", '(this["total"] = Number(this["total"] ?? 0) + 1)'],
+    ['private readonly "all" = peers(() => Client);', 'this["all"].size'],
+  ])("is refused, because no component would own it: %s", (members, value) =>
+    expect(codesOf(role(members, reply(value)), MOVE_REPLY, 'const NAME = "total";')).toEqual(["RVN212"]),
+  );
+
+  it("may hold a constant", () =>
+    expectVerified(role('private readonly "prefix" = "p";', reply("this.prefix + m.key")), MOVE_REPLY));
+});
+
+it.each([
+  ['private "format"(text: string) { return text + "!"; }', reply("this.format(m.key)")],
+  ['private get "next"() { return ++this.n; }', reply("this.next")],
+  ['private format(this: Server, text: string) { return text + "!"; }', reply("this.format(m.key)")],
+  ["private step(this: Server) { this.n++; }", `this.step(); ${reply("this.n")}`],
+  ["private step(): this { this.n++; return this; }", `this.step().step(); ${reply("this.n")}`],
+  [`private answer(this: Server, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
+  [`private answer(this: this, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
+])("builds and verifies `%s`", (members, statements) => expectVerified(role(members, statements), MOVE_REPLY));

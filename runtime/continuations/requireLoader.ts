@@ -7,7 +7,7 @@ import { clone, plainView } from "../state/plainView.ts";
 /** Matches comments and literals, whose text is not code. */
 const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 const NATIVE =
-  /(?<![.\w$])(?:await |async (?!\()|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
+  /(?<![.\w$])(?:await |async (?!(?:in|of|instanceof)\b)(?=[\w$*#["])|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
 /** Matches the functions that would misread the state; see runtime/state/plainView.ts. */
 const READS_INTERNALS =
   /\b(?:structuredClone|(?:d|isD|notD)eep(?:Strict)?Equal|Object\.is(?:Frozen|Sealed|Extensible))\b/;

@@ -6,7 +6,14 @@
 export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./campaign/verifySystem.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";
-export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
+export {
+  generateWorkload,
+  skipsInvariants,
+  WORKLOADS,
+  workloadsOf,
+  type Workload,
+  type WorkloadName,
+} from "./campaign/workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,

@@ -3,6 +3,7 @@ import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import {
+  skipsInvariants,
   SCHEDULERS,
   mergeReach,
   shrinkViolation,
@@ -23,6 +24,7 @@ import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
+import { SKIPPED_INVARIANTS } from "../verify/renderReach.ts";
 import { renderUnstableRoute, renderVerification } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
 import { reportCounterexample, type Report } from "../verify/reportCounterexample.ts";
@@ -197,6 +199,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
       (caveat, i, all) =>
         all.findIndex(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler) === i,
     );
+  const isUnchecked = verdict === "refines" && options.workload === undefined && skipsInvariants(workloads);
   const command = commandFor(displayPath(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
   const further = verified.slice(1);
   return {
@@ -210,7 +213,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
             command,
             colours,
             report?.text,
-          )
+          ) + (isUnchecked ? `\n${SKIPPED_INVARIANTS}` : "")
         : renderUnstableRoute(unstable, colours),
     result: {
       verdict: unstable === undefined ? verdict : "counterexample",

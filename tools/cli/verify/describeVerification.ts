@@ -2,7 +2,7 @@ import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { Context } from "../context.ts";
-import { hasGaps, renderReach } from "./renderReach.ts";
+import { hasGaps, renderReach, SKIPPED_INVARIANTS } from "./renderReach.ts";
 
 /**
  * Returns the text and JSON that `riven build` prints about its verification, except for diagnostics.
@@ -41,6 +41,7 @@ export function describeVerification(
     ...(report.endedEarly === true
       ? ["  Slow or runaway activations ended the runs before the budget was spent."]
       : []),
+    ...(report.skipsInvariants === true ? [SKIPPED_INVARIANTS] : []),
     // The other caveats are diagnostics.
     ...renderReach(
       reach,

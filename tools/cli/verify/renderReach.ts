@@ -6,6 +6,8 @@ import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 /** More names than this are counted, not listed; `--json` has all of them. */
 const MAX_NAMES = 8;
 
+export const SKIPPED_INVARIANTS = "  The invariants were not checked, because that needs a driver in run.ts.";
+
 /** Tests whether a handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
 export function hasGaps({
   unreachedHandlers,

@@ -1,6 +1,6 @@
 /** The sets of clients that a rewrite is verified with. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
-import { deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import { allInvariants, deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
 import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
 
@@ -71,4 +71,12 @@ export function findStartFailure(system: SystemDefinition, rewritten: RewrittenS
 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Tests whether a system has invariants that no workload checks. Only the author's own clients are known to respect them. */
+export function skipsInvariants(workloads: readonly Workload[]): boolean {
+  return (
+    workloads.every(({ name }) => name !== "declared") &&
+    workloads.some(({ system }) => allInvariants(system).length > 0)
+  );
 }

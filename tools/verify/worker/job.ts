@@ -33,6 +33,8 @@ export interface VerificationReport {
   readonly unfinishedRuns: number;
   /** Present when slow or runaway activations left some of the budget unspent. */
   readonly endedEarly?: true;
+  /** Present when the system has invariants, but no driver with which to check them. */
+  readonly skipsInvariants?: true;
   /** Absent when no run was made. */
   readonly reach?: Reach;
   readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];

@@ -5,7 +5,7 @@ import { explainCounterexample, shrinkViolation, type Counterexample } from "../
 import { mergeReach } from "../reach.ts";
 import type { Violation } from "../verdict.ts";
 import { verifySystem, type VerifyOptions } from "../campaign/verifySystem.ts";
-import { findStartFailure, type Workload } from "../campaign/workloads.ts";
+import { findStartFailure, skipsInvariants, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
 
 /** The budget is shared in these proportions. Faults make runs long, and few wrong rewrites need them. */
@@ -32,6 +32,7 @@ export function verifyWithinBudget(
     unfinishedRuns: 0,
     caveats: [],
     skipped: [],
+    ...(skipsInvariants(workloads) && { skipsInvariants: true }),
   };
   const total = workloads.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
   for (const workload of workloads) {

@@ -1,5 +1,6 @@
 /** The timers that a constructor starts, as handlers of their own. */
 import { checkFixture } from "../support/fixtures.ts";
+import { verifyGenerated } from "../support/generatedClients.ts";
 import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
 
 const BY_KEY = '{ main: { by: "key", into: 3 } }';
@@ -66,6 +67,15 @@ describe("a partitioned role", () => {
     await expectVerified(HITS + members, BY_KEY).finally(() => log.mockRestore());
   });
 
+  it("may also be a singleton of its module", () => {
+    const { files } = serverFixture(`${HITS} constructor() { this.begin(); } private begin() { ${SWEEP}; }`, BY_KEY);
+    const protocol = `${files["protocol.ts"] ?? ""} export const server = new Server();`.replace(
+      /private readonly clients.*?;/,
+      "",
+    );
+    expect(checkFixture({ files: { ...files, "protocol.ts": protocol } }).errors).toEqual([]);
+  });
+
   it("may sweep a durable collection", () => expectVerified(`@Durable() ${HITS} constructor() { ${SWEEP}; }`, BY_KEY));
 
   it.each([
@@ -127,6 +137,12 @@ describe("a decoupled role", () => {
   it.each(['["hits"]', '["timer", "term"]'])("runs an election timer once if %s moves", (moves) =>
     expectVerified(ELECTION, `{ rest: { moves: ${moves} } }`),
   );
+
+  it("counts the timers as reached, and may keep one in a field of any type", async () => {
+    const fixture = serverFixture(ELECTION.replace(`timer?: ${TIMER}`, "timer: any"), '{ rest: { moves: ["hits"] } }');
+    const { reach } = await verifyGenerated(fixture, checkFixture(fixture), 1500);
+    expect(reach?.unreachedHandlers).toEqual(["Client.got"]);
+  });
 
   it("keeps an interval with the state that it sweeps", () => {
     expect(codesOf(TWO_CACHES, '{ rest: { moves: ["other"] } }', CACHE)).toEqual(["RVN203"]);

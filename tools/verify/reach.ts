@@ -1,6 +1,7 @@
 /** Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise. */
+import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
 import { inspect } from "node:util";
-import { coordinationKind, type Deployment, printInstance } from "../../runtime/index.ts";
+import { coordinationKind, timerHandler, type Deployment, printInstance } from "../../runtime/index.ts";
 import type { SimulatedRun } from "../simulator/index.ts";
 import { describeActivation } from "./describe.ts";
 
@@ -62,6 +63,7 @@ export class ReachCounter {
       const count = this.#handlers.get(name) ?? { activations: 0, failures: 0 };
       this.#handlers.set(name, count);
       this.#ran.add(name);
+      if (handler === timerHandler(ALL_INITIAL_TIMERS)) this.#ran.add(`${node.role}.${ALL_INITIAL_TIMERS}`);
       count.activations++;
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {

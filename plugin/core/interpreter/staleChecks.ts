@@ -13,7 +13,7 @@ export interface StaleCheck {
 }
 
 /**
- * A handler that writes the field before it waits has claimed it, and one that tests it again has noticed. Neither counts, nor
+ * A handler that writes the field before it waits has claimed it, and one that tests it again, as a loop does, has noticed. Neither counts, nor
  * does one that tests the cell that it has just written, or that has first waited for its turn at a lock.
  */
 export function findStaleCheck({ events, terms }: Activation): StaleCheck | undefined {
@@ -32,6 +32,9 @@ export function findStaleCheck({ events, terms }: Activation): StaleCheck | unde
       (event) =>
         event.kind === "wait" &&
         write.id < (event.until ?? Infinity) &&
+        !event.guard.conjuncts.some(
+          ({ ofLoop, term }) => ofLoop && cellsRead(term).some((one) => one.field === field),
+        ) &&
         event.guard.conjuncts.every((one) => holds(terms, write.guard, one) !== false),
     );
     const [read] = between;

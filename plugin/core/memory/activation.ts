@@ -334,6 +334,8 @@ export class Activation {
   reply: Omit<Reply, "reads"> | undefined;
   #inexactAt = 0;
   /** The heap objects that initialisation has stored so far. */
+  /** The time of `World.clock` at which the activation began. */
+  readonly startedAt: number;
   readonly published = new Set<HeapObject>();
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */
   readonly uses = new Map<Span, Set<Span>>();
@@ -351,6 +353,7 @@ export class Activation {
     span: Span,
   ) {
     this.heap = world.heap;
+    this.startedAt = world.clock;
     this.terms = world.terms;
     this.terms.scope = undefined;
     this.terms.operands = undefined;

@@ -164,7 +164,10 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   }
   if (isDescribed(walk, object)) return type;
   seen.set(object, [...(seen.get(object) ?? []), run.guard]);
-  if (object.closure !== undefined) {
+  // A closure that only an earlier pass of initialisation has created may still lead to that pass's copy of a function.
+  if (run.phase !== "handler" && object.born <= run.startedAt && object.closure !== undefined)
+    site.callee ??= { kind: "closure", closure: object.closure };
+  else if (object.closure !== undefined) {
     // One heap object cannot stand for closures with different bindings.
     const isAnother =
       run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;

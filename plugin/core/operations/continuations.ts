@@ -105,7 +105,9 @@ export function callContinuation(run: Activation, method: ContinuationPrimitive,
         if (one.kind === "data" && kindOf(one) === "timeout") {
           run.inexact(CONTINUATION, run.span, "timer");
           update(run, one, { operation: "set", term: run.terms.opaque(CONTINUATION, []) });
-        } else if (!isPrimitive(one)) return unanalysed(run, "a value that is used as a timer", [one]);
+        } else if (kindOf(one) === "foreign") return unanalysed(run, "a value that is used as a timer", [one]);
+        // The `clear` functions ignore any other object, and a borrowed method of a timer rejects it.
+        else if (!isPrimitive(one)) run.mayThrow("the value may not be a timer");
         return one;
       });
   }

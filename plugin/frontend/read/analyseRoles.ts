@@ -312,6 +312,34 @@ export function analyseClasses(
     return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
   };
 
+  /** The message type of a key function merges the parameters of all public methods, and does not say which columns may be missing. */
+  function describeMessage(type: ts.Type): Schema {
+    const inputs = declared.flatMap(({ handlers }) => handlers.flatMap((one) => one.variants ?? one));
+    const columns = inputs.flatMap(({ input }) =>
+      typeof input === "object" && input.kind === "object" ? input.properties : [],
+    );
+    const merged = describe(type);
+    const isMerged =
+      (type.flags & ts.TypeFlags.Object) !== 0 && ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped) !== 0;
+    if (merged.kind === "reference" || (merged.kind !== "object" && !isMerged)) return merged;
+    // The members of an array or an instance that some other method takes are no columns.
+    const properties =
+      merged.kind === "object"
+        ? merged.properties
+        : type
+            .getProperties()
+            .filter((symbol) => columns.some(({ name }) => name === symbol.name))
+            .map((symbol) => named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), false));
+    const isOptional = (name: string): boolean =>
+      columns.some((column) => column.name === name && column.optional === true);
+    return {
+      ...(merged.kind === "object" ? merged : { kind: "object" }),
+      properties: properties.map(({ name, schema, optional }) =>
+        named(name, schema, optional === true || isOptional(name)),
+      ),
+    };
+  }
+
   const results = subjects.map((subject, i) => {
     const [role, alone] = [analysis.roles[i], analysis.alone?.[i]];
     if (cache === undefined || role === undefined || alone === undefined) return role;
@@ -347,7 +375,7 @@ export function analyseClasses(
     body,
     key: (node) => {
       const [message] = node.parameters;
-      const input = message && withOptionalColumns(describe(checker.getTypeAtLocation(message)), declared);
+      const input = message && describeMessage(checker.getTypeAtLocation(message));
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };
@@ -385,25 +413,6 @@ function exportsOf(files: readonly ts.Node[], checker: ts.TypeChecker): readonly
     }
   }
   return exported;
-}
-
-/** The message type of a key function merges those of all handlers, and does not say which columns may be missing. */
-function withOptionalColumns(message: Schema, roles: readonly RoleDeclaration[]): Schema {
-  if (message.kind !== "object") return message;
-  const inputs = roles.flatMap(({ handlers }) =>
-    handlers.flatMap((one) => one.variants ?? one).map(({ input }) => input),
-  );
-  const columns = inputs.flatMap((input) =>
-    typeof input === "object" && input.kind === "object" ? input.properties : [],
-  );
-  const isOptional = (name: string): boolean =>
-    columns.some((column) => column.name === name && column.optional === true);
-  return {
-    ...message,
-    properties: message.properties.map(({ name, schema, optional }) =>
-      named(name, schema, optional === true || isOptional(name)),
-    ),
-  };
 }
 
 /** The region of a handler that could not be entered, and of which nothing can be sliced. */

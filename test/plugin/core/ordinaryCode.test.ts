@@ -66,6 +66,12 @@ it.each<[idiom: string, accepted: string, twin: string, code: string]>([
     "RVN172",
   ],
   [
+    "a test that a loop repeats",
+    "while (a.audits > 0) await sleep(1); a.audits = 1; return 0;",
+    "if (a.audits > 0) return 0; await sleep(1); a.audits = 1; return 1;",
+    "RVN172",
+  ],
+  [
     "a comparison with a constant",
     "a.status = Status.PAID; return a.status.name === Status.OPEN.name;",
     "const was = a.status; a.status = Status.PAID; return was === Status.OPEN;",

@@ -69,3 +69,8 @@ it.each([
 ])("does not trust `%s` after its function has been replaced", (test, top) =>
   expect(codesOf(counter("string", "false", `${test} ? "" : m.user`), PLAN, top)).toEqual(["RVN315"]),
 );
+
+it("ignores the parameters of public methods that are no handlers in the message of a key function", () => {
+  const members = `${counter("string", "false", "m.user.toUpperCase()")} total(list: number[]): number { return list.length; }`;
+  expect(codesOf(members, "{ main: { by: (m) => m.user.toUpperCase(), into: 3 } }")).toEqual([]);
+});

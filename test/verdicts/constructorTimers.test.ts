@@ -15,6 +15,7 @@ const HITS = `private readonly hits = new Map<string, { n: number; at: number }>
     for (const [key, { n, at }] of this.hits) if (at + 5 < now || n > 2) this.hits.delete(key);
   }`;
 const SWEEP = "setInterval(() => this.sweep(), 5000)";
+const IDLE = "setInterval(() => undefined, 9)";
 const TELL = 'for (const client of this.clients) client.got({ text: "beat" });';
 const TIMER = "ReturnType<typeof setTimeout>";
 const CACHE = `export class Cache {
@@ -121,6 +122,44 @@ describe("a partitioned role", () => {
   ])("is refused for %s", (_, members, code) => {
     expect(codesOf(HITS + members, BY_KEY)).toEqual([code]);
   });
+
+  it.each([
+    ["an exception skips", `try { "x".repeat(Math.random() - 1.5); ${SWEEP}; } catch {}`],
+    ["an exception starts", `try { if (Math.random() < 0.5) throw new Error("no"); } catch { ${SWEEP}; }`],
+    ["a return in `try` skips", `(() => { try { "x".repeat(Math.random() - 1.5); return; } catch {} ${SWEEP}; })();`],
+    ["a callback decides on", `if ([1].some(() => Math.random() < 0.5)) ${SWEEP};`],
+    ["a callback delays", "[1, 2].forEach((n) => setInterval(() => this.sweep(), n + Math.random()));"],
+  ])("is refused for an interval that %s by chance", (_, body) => {
+    expect(codesOf(`${HITS} constructor() { ${body} }`, BY_KEY)).toEqual(["RVN315"]);
+  });
+
+  it.each([
+    ["a generator", "void [...steps()];", `function* steps() { ${IDLE}; yield 1; }`],
+    ["a reviver", `JSON.parse("1", () => ${IDLE});`, ""],
+    ["a tag", "tag`x`;", `function tag(_: TemplateStringsArray) { ${IDLE}; }`],
+    ["a getter", `Object.assign({}, { get x() { return ${IDLE}; } });`, ""],
+    ["a proxy of the module", "void LAZY.x;", `const LAZY = new Proxy({ x: 1 }, { get: () => ${IDLE} });`],
+    ["reflection", "Reflect.apply(setInterval, undefined, [() => undefined, 9]);", ""],
+  ])("is refused if %s starts a timer that shifts the numbers", (_, first, top) => {
+    expect(codesOf(`${HITS} constructor() { ${first} ${SWEEP}; }`, BY_KEY, top)).toEqual(["RVN315"]);
+  });
+
+  it.each([
+    ["inside `try`", `try { ${SWEEP}; } catch {}`, ""],
+    ["after unanalysed code without timers", `void [...steps()]; ${SWEEP};`, "function* steps() { yield 1; }"],
+    [
+      "through an exported function, with a period from outside",
+      "every(() => this.sweep(), Number(process.env.PERIOD));",
+      `declare const process: { env: { PERIOD?: string } };
+       export function every(task: () => void, period: number) { setInterval(task, period); }`,
+    ],
+  ])("may start a sweep %s", (_, body, top) => expectVerified(`${HITS} constructor() { ${body} }`, BY_KEY, top));
+
+  it.each(["String(this.t)", "[this.t].join()"])("is refused for %s, which differs between partitions", (text) => {
+    const members = `private t = setTimeout(() => { ${TELL} }, 9);
+      @Ask() show(m: { key: string }): string { return ${text} + String(this.hits.has(m.key)); }`;
+    expect(codesOf(HITS + members, BY_KEY)).toEqual(["RVN338"]);
+  });
 });
 
 describe("a decoupled role", () => {
@@ -173,4 +212,10 @@ it("lets an interval stand for a later one if an argument can disable it", () =>
     ["constructor#1", ["a", "b"]],
     ["constructor#2", ["b"]],
   ]);
+});
+
+it("counts the timers of a constructor as reached once one has fired", async () => {
+  const fixture = serverFixture(`${HITS} constructor() { setTimeout(() => { ${TELL} }, 9); }`, BY_KEY);
+  const { reach } = await verifyGenerated(fixture, checkFixture(fixture), 1500);
+  expect(reach?.unreachedHandlers).toEqual([]);
 });

@@ -1,7 +1,6 @@
 /** Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise. */
-import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
 import { inspect } from "node:util";
-import { coordinationKind, timerHandler, type Deployment, printInstance } from "../../runtime/index.ts";
+import { coordinationKind, type Deployment, printInstance, resumptionOf } from "../../runtime/index.ts";
 import type { SimulatedRun } from "../simulator/index.ts";
 import { describeActivation } from "./describe.ts";
 
@@ -63,7 +62,9 @@ export class ReachCounter {
       const count = this.#handlers.get(name) ?? { activations: 0, failures: 0 };
       this.#handlers.set(name, count);
       this.#ran.add(name);
-      if (handler === timerHandler(ALL_INITIAL_TIMERS)) this.#ran.add(`${node.role}.${ALL_INITIAL_TIMERS}`);
+      // The handler for the timers of a constructor runs only in this form.
+      const resumption = resumptionOf(handler);
+      if (resumption?.kind === "timer") this.#ran.add(`${node.role}.${resumption.handler}`);
       count.activations++;
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {

@@ -26,6 +26,7 @@ import { factsOf, peek } from "../memory/observe.ts";
 import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
+import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
@@ -394,6 +395,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
       escape(run, instruction.values.map(value), bindings, cause);
+      noteUnanalysed(run, [instruction]);
       // A function that is opaque as a whole is reported where it is called.
       const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;
       return run.giveUp(instruction.why, isWhole ? run.stack.at(-1) : run.span);

@@ -14,10 +14,12 @@ import type { Span } from "../../model/span.ts";
 import { dependsOnAnything } from "../../model/term.ts";
 import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import type { Value } from "../domain/values.ts";
+import { startsTimer } from "../library/continuationModels.ts";
 import type { Activation, Event, InitialTimer, Instance } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { heldWithoutPath } from "../memory/helpers.ts";
 import { touch } from "../memory/state.ts";
+import { unanalysedCodeUses } from "../memory/unanalysedCode.ts";
 import { CONTINUATION, handleOf, suspend } from "../operations/continuations.ts";
 import { attempt } from "./attempt.ts";
 
@@ -44,13 +46,22 @@ export function collectTimers(run: Activation, keep: (value: Value, name: string
     }));
 }
 
-/** Finds a timer that may stand for several, or that only some processes of a node start. The timers then have no numbers. */
-export function findUncounted({ events }: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
+/** Finds a timer that may stand for several, that only some processes of a node start, or that unanalysed code may start. The timers then have no numbers. */
+export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
+  const { events } = run;
+  const unknown = timers.length > 0 ? events.find(({ kind }) => kind === "opaque") : undefined;
+  if (unknown !== undefined && unanalysedCodeUses(run, startsTimer)) {
+    const why =
+      "a constructor that starts a timer, and runs unanalysed code that may start another; instead, start the timer in an `@OnStart()` method";
+    return { why, span: unknown.span };
+  }
   // One execution of a function stands for several calls.
   const isRepeated = events.some((event) => event.kind === "inexact" && event.hidesAccesses === true);
   const found = timers.find(
-    ({ guard }) =>
-      isRepeated || guard.conjuncts.some(({ term, iteration }) => iteration !== undefined || dependsOnAnything(term)),
+    ({ guard, isByChance }) =>
+      isRepeated ||
+      isByChance === true ||
+      guard.conjuncts.some(({ term, iteration }) => iteration !== undefined || dependsOnAnything(term)),
   );
   const why =
     "a timer that the constructor starts in a loop, in a recursion or by chance; instead, start it in an `@OnStart()` method";

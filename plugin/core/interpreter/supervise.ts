@@ -5,6 +5,7 @@
  */
 import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
+import { beyond } from "../domain/guard.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
@@ -169,6 +170,8 @@ function distrusted(run: Activation, value: Value, unknowns: readonly Term[]): V
 function distrustChanges(run: Activation, mark: Mark, unknowns: readonly Term[]): void {
   const done = new Set<object>();
   for (const event of run.since(mark)) {
+    const timer = event.kind === "continues" ? event.timer : undefined;
+    if (timer !== undefined && beyond(run.terms, timer.guard, mark.guard).length > 0) timer.isByChance = true;
     if ("object" in event && event.object.born > mark.born) continue;
     if (event.kind === "mutate" && event.entry.kind === "put" && hasAlways(event.object, nameOf(event.entry.key))) {
       const { key } = event.entry;

@@ -151,6 +151,8 @@ type Call =
       readonly why: string;
       readonly values: readonly Temp[];
       readonly mentions: readonly Slot[];
+      /** The members of the library that the construct names. @defaultValue none */
+      readonly libraries?: readonly string[];
     };
 
 type Control =

@@ -13,6 +13,14 @@ export function instructionsOf({ body }: Region): readonly Instruction[] {
   return body.flatMap((one) => [one, ...regionsOf(one).flatMap(instructionsOf)]);
 }
 
+/** Lists the members of the library that a region names, also in its functions. */
+export function librariesOf(region: Region): readonly string[] {
+  return instructionsOf(region).flatMap((one) => {
+    if (one.op === "closure") return librariesOf(one.code().region);
+    return one.op === "library" ? [one.name] : one.op === "opaque" ? (one.libraries ?? []) : [];
+  });
+}
+
 /** Lists the variables that an instruction itself names. */
 export function slotsOf(instruction: Instruction): readonly Slot[] {
   if (instruction.op === "closure") return instruction.code().mentions;

@@ -24,6 +24,11 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("timers/promises#", "setTimeout", MODEL),
 ];
 
+/** Tests whether a member of the library, given by its canonical name, starts a timer or leads to a member that does. */
+export function startsTimer(name: string): boolean {
+  return /^(?:timers(?:\/promises)?#(?!clear).*|set(?:Timeout|Interval|Immediate))$/.test(name);
+}
+
 function timers(module: string): string {
   const starting = (name: string): string => `
   "${module}${name}"(f: Function, delay: unknown, ...args: unknown[]) {

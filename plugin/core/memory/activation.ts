@@ -114,6 +114,8 @@ export interface InitialTimer {
   readonly guard: Guard;
   /** Every node starts it. */
   readonly isCertain: boolean;
+  /** Set if an unknown value may decide whether it starts, whatever the terms of its guard list. */
+  isByChance?: true;
   readonly span: Span;
 }
 

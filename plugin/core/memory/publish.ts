@@ -23,6 +23,7 @@ import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, store
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, UNSTABLE } from "./state.ts";
 import { demote } from "./helpers.ts";
+import { noteUnanalysed } from "./unanalysedCode.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -466,6 +467,10 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     for (const object of classes) heap.markEscaped(object, cause);
   }
   for (const binding of bindings) exposeBinding(binding, false);
+  noteUnanalysed(
+    run,
+    [...called].filter((object) => !isRole(object)),
+  );
   // An instance of a role leads to all that its constructor and its methods mention.
   if (![...called].some(isRole) || ![...called].some(mayCreateRole)) return;
   for (const { callee, properties } of called) {

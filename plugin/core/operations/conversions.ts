@@ -32,6 +32,9 @@ export function runConversions(
   names: readonly string[],
   skipsFunctions = false,
 ): Conversion {
+  // A timer converts to its number, which differs between processes, and by which any code could clear it.
+  if (!skipsFunctions && [...contents.objects].some(({ kind }) => kind === "timeout"))
+    return { converts: false, code: "a timer" };
   const code = codeWithin(contents);
   if (code === undefined) return { converts: false };
   const all = [...contents.locals, ...contents.objects];

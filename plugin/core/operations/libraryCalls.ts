@@ -1,7 +1,7 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
-import { ABSENT, NULL, OBJECT, STRING, UNDEFINED } from "../domain/types.ts";
+import { ABSENT, NULL, NUMBER, OBJECT, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -144,7 +144,8 @@ function callPrimitive(
       return arg(0);
     }
     case "position":
-      return cursorOf(arg(0))?.position?.() ?? run.never;
+      // Initialisation may have distrusted the iterator, which then has no cursor.
+      return cursorOf(arg(0))?.position?.() ?? run.data(run.terms.unknown("an index"), primitive(NUMBER));
     case "align":
       if (cursorOf(arg(1))?.skipped !== true) return run.undefined;
       return on(["array"], true, (array) => moveElements(run, array, [], holes(run)), arg(0));

@@ -79,10 +79,7 @@ export function operand(run: Activation, given: Value): Data {
   const value = run.refine(given);
   if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
   const contents = contentsOf(run, value);
-  // A timer converts to its number, by which any code could clear it.
-  const { code, converts } = [...contents.objects].some(({ kind }) => kind === "timeout")
-    ? { code: "a timer", converts: false }
-    : runConversions(run, contents, TO_PRIMITIVE);
+  const { code, converts } = runConversions(run, contents, TO_PRIMITIVE);
   const term =
     code === undefined ? operandTerm(run, value, true) : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.

@@ -155,7 +155,8 @@ export class Builder {
   }
 
   opaque(node: ts.Node, why: string, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
-    return this.compute(node, { op: "opaque", why, values, mentions });
+    const libraries = this.unit.mentions.libraries(node);
+    return this.compute(node, { op: "opaque", why, values, mentions, ...(libraries.length > 0 && { libraries }) });
   }
 
   branch(node: ts.Node, test: Temp, then: () => Built, otherwise: () => Built = () => undefined): Temp {

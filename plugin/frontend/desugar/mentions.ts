@@ -27,6 +27,19 @@ export class Mentions {
     return slots;
   }
 
+  /** Lists the members of the library that occur in a node. */
+  libraries(node: ts.Node): readonly string[] {
+    const found = new Set<string>();
+    const visit = (one: ts.Node): void => {
+      const binding =
+        ts.isIdentifier(one) || ts.isPropertyAccessExpression(one) ? this.bindings.ofPath(one) : undefined;
+      if (binding === undefined) forEachOperand(one, visit);
+      else if (binding.kind === "library") found.add(binding.name);
+    };
+    visit(node);
+    return [...found];
+  }
+
   isRivenDecorator({ expression }: ts.Decorator): boolean {
     const binding = this.bindings.ofPath(ts.isCallExpression(expression) ? expression.expression : expression);
     const [module, name = ""] = binding?.kind === "library" ? binding.name.split("#") : [];

@@ -70,6 +70,9 @@ function wrap(target: unknown, receiver: unknown): unknown {
     // The object may share a compiled function with the handlers, whose writes no rollback may undo here.
     const { tracker } = runningLog;
     runningLog.tracker = undefined;
+    // Its timers, promises and inputs are not the node's.
+    const { scope } = ambient;
+    ambient.scope = globalThis;
     try {
       const result = use(target as object);
       // No caller can await the result, so its rejection would be unhandled.
@@ -79,6 +82,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
       return undefined;
     } finally {
       runningLog.tracker = tracker;
+      ambient.scope = scope;
     }
   };
   const apply = (args: readonly unknown[]): unknown =>

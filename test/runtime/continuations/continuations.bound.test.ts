@@ -2,7 +2,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
-import { quorum } from "../../../decorators/index.ts";
+import { quorum, sink } from "../../../decorators/index.ts";
 import { Inputs } from "../../../runtime/continuations/inputs.ts";
 import { describeFailure } from "../../../runtime/host/nodeRuntime.ts";
 import { partitionOf, type RoleRoutes } from "../../../runtime/index.ts";
@@ -126,6 +126,15 @@ describe("timers", () => {
     stage.ring();
     stage.act((node) => void node.timer?.close().refresh());
     expect([stage.said, stage.clock.pending]).toEqual([["rang", "rang"], []]);
+  });
+
+  it("of a sink are not the node's", () => {
+    const started: NodeJS.Timeout[] = [];
+    const log = sink({ info: () => started.push(setTimeout(() => undefined, 10)) });
+    const stage = new Stage();
+    stage.act(() => void log.info());
+    started.forEach((timer) => clearTimeout(timer));
+    expect([started.length, stage.clock.pending]).toEqual([1, []]);
   });
 
   it("of a constructor begin when the node starts", () => {

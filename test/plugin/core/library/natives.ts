@@ -88,6 +88,7 @@ const HELPERS = {
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),
+  $mayHaveHoles: (array: unknown[]) => Object.keys(array).length !== array.length,
   $onceAdd(this: Set<unknown>, key: unknown) {
     this.add(key);
   },

@@ -112,6 +112,14 @@ function narrowKeyArguments(
     });
 }
 
+function isHidden(name: ts.MemberName, checker: ts.TypeChecker): boolean {
+  const declaration = checker.getSymbolAtLocation(name)?.valueDeclaration;
+  return (
+    declaration !== undefined &&
+    (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0
+  );
+}
+
 /** Finds the narrowed references in the members that contain the errors. */
 function findInsertions(
   program: ts.Program,
@@ -123,6 +131,13 @@ function findInsertions(
   const visit = (node: ts.Node): readonly Insertion[] => {
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
+    // A value that has the type of the role is `this`, but the component is another class, and may not see the role's members.
+    if (ts.isPropertyAccessExpression(node) && errors.includes(node.name.getStart()) && isHidden(node.name, checker))
+      return [
+        insert(file, node.getStart(), "("),
+        ...visit(node.expression),
+        insert(file, node.expression.end, " as any)"),
+      ];
     if (errors.includes(node.getStart())) {
       // A callback of a value that has become `any` has no types to infer.
       if (

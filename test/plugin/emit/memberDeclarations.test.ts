@@ -30,6 +30,8 @@ it.each([
   ['private format(this: Server, text: string) { return text + "!"; }', reply("this.format(m.key)")],
   ["private step(this: Server) { this.n++; }", `this.step(); ${reply("this.n")}`],
   ["private step(): this { this.n++; return this; }", `this.step().step(); ${reply("this.n")}`],
+  ["private step(): Server { this.n++; return this; }", `this.step().step().step(); ${reply("this.n")}`],
+  ["", `const self: Server = this; self.n++; ${reply("this.n")}`],
   [`private answer(this: Server, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
   [`private answer(this: this, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
 ])("builds and verifies `%s`", (members, statements) => expectVerified(role(members, statements), MOVE_REPLY));

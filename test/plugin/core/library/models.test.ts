@@ -127,7 +127,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   $replace: "String.prototype.replace",
   $replaceAll: "String.prototype.replaceAll",
   $list: "(x) => { const [...all] = x; return Array.isArray(x) ? x : all; }",
-  $dense: "([...all]) => all",
+  $dense: "(x) => { const [...all] = x; return Object.keys(x).length === x.length ? x : all; }",
   $forIn: "(x) => { const keys = []; for (const key in x) keys.push(key); return keys; }",
   $requireObject: "(x) => { const {} = x; return x; }",
 };

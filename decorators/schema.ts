@@ -139,3 +139,15 @@ export function omitting(omitted: Omitted | undefined, all: readonly NamedSchema
     return { ...one, schema: isOmitted ? { kind: "undefined" } : schema };
   });
 }
+
+/** Names the handler that runs all timers of a constructor, unless they are all periodic. No method can have such a name. */
+export const ALL_INITIAL_TIMERS = "constructor#timers";
+
+/** Names the n-th interval that a constructor starts, counting from 1. */
+export function initialInterval(n: number): string {
+  return `constructor#${String(n)}`;
+}
+
+export function isInitialTimer(handler: string): boolean {
+  return handler.startsWith("constructor#");
+}

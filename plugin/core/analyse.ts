@@ -2,8 +2,7 @@
  * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and then
  * repeats the handlers until the heap stops changing.
  */
-import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
-import { omitting, type Definitions, type Omitted, type Schema } from "../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS, omitting, type Definitions, type Omitted, type Schema } from "../../decorators/schema.ts";
 import { causeOf, type OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";

@@ -2,7 +2,7 @@
  * Decides what becomes of the timers that a constructor starts. Every instance of a node runs the constructor, but only the one to
  * which the routing table assigns a timer may fire it.
  */
-import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../decorators/initialTimers.ts";
+import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../decorators/schema.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 

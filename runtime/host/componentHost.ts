@@ -3,7 +3,7 @@
  * clock, so real processes and the simulator run the same code.
  */
 import { withBinding, type RoleClass } from "../../decorators/binding.ts";
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/initialTimers.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/schema.ts";
 import type { Trigger } from "../../decorators/markers.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { compiledReadsOf } from "../compiled/compiledClasses.ts";

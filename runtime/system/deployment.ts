@@ -2,10 +2,9 @@
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
-import { initialInterval, isInitialTimer } from "../../decorators/initialTimers.ts";
+import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
-import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
   coordinationHandlers,

@@ -2,7 +2,7 @@
  * Names the runtime's own handlers: those of the barrier, and the events that resume continuations. These names cannot
  * collide with a protocol's handlers. A coordinated message uses its ordinary handler name.
  */
-import { ALL_INITIAL_TIMERS } from "../../decorators/initialTimers.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/schema.ts";
 
 /**
  * The control messages of the barrier.

@@ -1,12 +1,15 @@
 /** The reasons to refuse a division as a whole. replicatedHandler.ts checks individual handlers. */
+import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { findStateField, findTimer, startsEmpty, type Handler, type Protocol } from "../../model/protocol.ts";
-import type { Span } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
+import { shapeOf } from "./partitionedState.ts";
+import { isKeyed } from "./replicatedHandler.ts";
 
 export type DivisionBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
@@ -18,7 +21,7 @@ export type DivisionBlocker =
   /** A recovery handler writes a replica, or has an effect that belongs to no entry. */
   | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
   | {
-      readonly kind: "forwards" | "one-shot" | "start" | "initial-timers" | "ordered-send";
+      readonly kind: "forwards" | "one-shot" | "start" | "timer" | "ordered-send";
       readonly handler: Handler;
       readonly span: Span;
     };
@@ -36,6 +39,21 @@ export function findDivisionBlockers(
 ): readonly DivisionBlocker[] {
   const keys = deeperKeys(division, positions, areTogether);
   return [...mixedDurability(division), ...keys, ...recovering(division)].slice(0, 1);
+}
+
+/** Finds a timer that fires on one partition, although its callback needs all of them. A start handler has a blocker of its own. */
+export function findSweepingTimer(handler: Handler, state: Division["state"]): Span | undefined {
+  const { accesses, opaque } = inferFootprint(state.role, handler);
+  if (opaque.length > 0 || handler.trigger.kind === "start") return undefined;
+  if (handler.name === ALL_INITIAL_TIMERS) return handler.nameSpan;
+  const sweeps = accesses.filter(
+    ({ cell, write }) =>
+      write !== undefined &&
+      state.fields.has(cell.field) &&
+      shapeOf(state.role, cell.field)?.kind !== "opaque" &&
+      !isKeyed(cell, state),
+  );
+  return handler.body?.timedWrites?.find(({ write }) => sweeps.some(({ span }) => contains(write, span)))?.timer;
 }
 
 function mixedDurability({ replicas, state: { role, fields } }: Division): readonly DivisionBlocker[] {

@@ -7,7 +7,7 @@
  * - Otherwise one summary, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear, which keeps the
  *   two in one component.
  */
-import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/initialTimers.ts";
+import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";

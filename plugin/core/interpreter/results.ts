@@ -16,8 +16,8 @@ import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Action, type Activation, type Event, type Sequential } from "../memory/activation.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
-import { findStaleCheck, type StaleCheck } from "./staleChecks.ts";
-import { findUndoneWrite, type UndoneWrite } from "./undoneWrites.ts";
+import { findStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
+import { findUndoneWrite, type UndoneWrite } from "./warnings/undoneWrites.ts";
 import { reachable } from "../domain/heap.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */

@@ -12,7 +12,7 @@ import {
 } from "@jridgewell/trace-mapping";
 import type { SourceMapSegment } from "@jridgewell/trace-mapping";
 import { ts } from "ts-morph";
-import { isInitialTimer } from "../../../decorators/initialTimers.ts";
+import { isInitialTimer } from "../../../decorators/schema.ts";
 import { modulesReached, type ModuleReference } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { withTexts } from "../../frontend/project/withTexts.ts";

@@ -3,7 +3,7 @@
  * constructors and field initialisers that give these members their first values.
  */
 import { ts } from "ts-morph";
-import { isInitialTimer } from "../../../decorators/initialTimers.ts";
+import { isInitialTimer } from "../../../decorators/schema.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
 import { isAssigned, isWrapper } from "../../frontend/syntax/references.ts";

@@ -1,7 +1,13 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/initialTimers.ts";
+import {
+  ALL_INITIAL_TIMERS,
+  isInitialTimer,
+  type HandlerSchema,
+  type NamedSchema,
+  type ProtocolSchema,
+  type RoleSchema,
+} from "../../../decorators/schema.ts";
 import { ts } from "ts-morph";
-import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import type { Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { omitsNull } from "../config/compilerOptions.ts";

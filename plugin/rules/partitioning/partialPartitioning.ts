@@ -84,7 +84,6 @@
  * are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A component with volatile
  * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated.
  */
-import { ALL_INITIAL_TIMERS } from "../../../decorators/initialTimers.ts";
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
@@ -94,6 +93,7 @@ import { checkReplicated, type ReplicationCheck } from "../../analysis/replicati
 import {
   findStartingEntries,
   findDivisionBlockers,
+  findSweepingTimer,
   type DivisionBlocker,
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -217,8 +217,8 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const placed = findPlacementBlockers(step, division);
-  // A start handler can never run on every partition, so nothing else about it matters.
-  const timers = placed.filter(({ kind }) => kind === "initial-timers");
+  // A start handler or the callback of a timer can never run on every partition, so nothing else about it matters.
+  const timers = placed.filter(({ kind }) => kind === "timer");
   const starts = [...timers, ...placed.filter(({ kind }) => kind === "start")];
   const divided: readonly DivisionBlocker[] =
     starts.length > 0
@@ -317,18 +317,18 @@ function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boole
 /**
  * Finds replicated handlers that are split across components, have an unsuitable trigger, or send to `@Fifo` handlers.
  */
-function findPlacementBlockers(step: PartitioningStep, { replicated }: Division): readonly DivisionBlocker[] {
+function findPlacementBlockers(step: PartitioningStep, { replicated, state }: Division): readonly DivisionBlocker[] {
   return replicated.flatMap((handler): readonly DivisionBlocker[] => {
     const { name } = handler;
     const isFragment = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
-    const isUnderstood = inferFootprint(step.role, handler).opaque.length === 0;
+    const timer = findSweepingTimer(handler, state);
     const ordered = orderedSends(step.protocol, step.role, name);
     return [
       ...(isFragment || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "after" ? [{ kind: "one-shot", handler, span: handler.nameSpan } as const] : []),
       ...(handler.trigger.kind === "start" ? [{ kind: "start", handler, span: handler.nameSpan } as const] : []),
-      ...(isUnderstood && name === ALL_INITIAL_TIMERS ? [{ kind: "initial-timers", handler, span: handler.nameSpan } as const] : []),
+      ...(timer === undefined ? [] : [{ kind: "timer", handler, span: timer } as const]),
       ...ordered.map(({ span }) => ({ kind: "ordered-send", handler, span }) as const),
     ];
   });

@@ -1,5 +1,5 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
-import { ALL_INITIAL_TIMERS } from "../../../decorators/initialTimers.ts";
+import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";

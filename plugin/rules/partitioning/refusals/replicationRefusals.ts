@@ -1,8 +1,9 @@
 /** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
-import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { printTerm } from "../../../model/term.ts";
+import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
@@ -29,11 +30,16 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
 function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);
-  const accesses = division.replicated
+  const all = division.replicated
     .flatMap((one) => inferFootprint(role, one).accesses)
     .filter(({ cell }) => cell.keys.length === 0);
-  const access =
-    accesses.find(({ cell, write }) => write !== undefined && division.replicas.has(cell.field)) ?? accesses[0];
+  const writesReplica = ({ cell, write }: StateAccess): boolean =>
+    write !== undefined && division.replicas.has(cell.field);
+  // The inexact handler is at fault if it has a reason of its own to run on every partition.
+  const own = all.filter(
+    (one) => one.handler === unclear.handler && (writesReplica(one) || !division.replicas.has(one.cell.field)),
+  );
+  const access = own.find(writesReplica) ?? own[0] ?? all.find(writesReplica) ?? all[0];
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   const { field } = access.cell;
@@ -377,16 +383,16 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}, or keep \`${name}\` in an unpartitioned component.`,
       };
     }
-    case "initial-timers":
+    case "timer":
       return {
         code: "RVN338",
-        summary: "a timer of the constructor needs all partitions",
+        summary: `${blocker.handler.name === ALL_INITIAL_TIMERS ? "a timer of the constructor" : `a timer of \`${blocker.handler.name}\``} needs all partitions`,
         label: "this timer fires on one partition only",
         scenario: [
           whyEverywhere(step, division, blocker.handler.name),
-          "the timers of a constructor can run on every partition only if all of them are intervals that no handler clears or refreshes.",
+          "a callback can run on every partition only if the constructor starts it, and starts only intervals that no handler clears or refreshes.",
         ],
-        help: "repeat the task with `setInterval`, and clear it in no handler. A node's timers end when the node stops.",
+        help: "start the task in the constructor with `setInterval`, and clear it in no handler. A node's timers end when the node stops.",
       };
     case "ordered-send":
       return explainOrderedSend(blocker.handler.name);

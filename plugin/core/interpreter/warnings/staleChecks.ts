@@ -1,8 +1,8 @@
 /** Finds a test of the state that other messages can invalidate before the handler acts on it. */
-import type { Span } from "../../model/span.ts";
-import { cellsRead, type Cell } from "../../model/term.ts";
-import { holds } from "../domain/guard.ts";
-import type { Activation, Event } from "../memory/activation.ts";
+import type { Span } from "../../../model/span.ts";
+import { cellsRead, type Cell } from "../../../model/term.ts";
+import { holds } from "../../domain/guard.ts";
+import type { Activation, Event } from "../../memory/activation.ts";
 
 /** A read of a field, a later `await`, and a write to the same field whose guard depends on that read. */
 export interface StaleCheck {

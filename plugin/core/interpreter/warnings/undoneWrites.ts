@@ -1,8 +1,8 @@
 /** Finds a write that the class would keep without Riven, but that the rollback of a rejected request undoes. */
-import type { Span } from "../../model/span.ts";
-import { assume, beyond, holds, type Conjunct, type Guard } from "../domain/guard.ts";
-import type { Terms } from "../domain/terms.ts";
-import type { Activation } from "../memory/activation.ts";
+import type { Span } from "../../../model/span.ts";
+import { assume, beyond, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
+import type { Terms } from "../../domain/terms.ts";
+import type { Activation } from "../../memory/activation.ts";
 
 /** A write, and a `throw` statement that no execution reaches without it or another write. */
 export interface UndoneWrite {

@@ -1,7 +1,7 @@
 /** The timers that a constructor starts, as handlers of their own. */
-import { checkFixture } from "../support/fixtures.ts";
-import { verifyGenerated } from "../support/generatedClients.ts";
-import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
+import { checkFixture } from "../../../support/fixtures.ts";
+import { verifyGenerated } from "../../../support/generatedClients.ts";
+import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 const BY_KEY = '{ main: { by: "key", into: 3 } }';
 const HITS = `private readonly hits = new Map<string, { n: number; at: number }>();
@@ -86,6 +86,11 @@ describe("a partitioned role", () => {
 
   it.each([
     ["a sweep that a handler stops", `private t = ${SWEEP}; @On() stop(): void { clearInterval(this.t); }`, "RVN338"],
+    [
+      "a sweep that a handler starts",
+      `private t?: ${TIMER}; @On() go(): void { this.t = ${SWEEP}; } @On() stop(): void { clearInterval(this.t); }`,
+      "RVN338",
+    ],
     ["a sweep that fires once", "constructor() { setTimeout(() => this.sweep(), 5000); }", "RVN338"],
     [
       "a sweep that may throw",

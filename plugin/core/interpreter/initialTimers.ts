@@ -49,10 +49,11 @@ export function collectTimers(run: Activation, keep: (value: Value, name: string
 /** Finds a timer that may stand for several, that only some processes of a node start, or that unanalysed code may start. The timers then have no numbers. */
 export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
   const { events } = run;
-  const unknown = timers.length > 0 ? events.find(({ kind }) => kind === "opaque") : undefined;
-  if (unknown !== undefined && unanalysedCodeUses(run, startsTimer)) {
+  const unknown = events.find(({ kind }) => kind === "opaque");
+  // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after all.
+  if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
     const why =
-      "a constructor that starts a timer, and runs unanalysed code that may start another; instead, start the timer in an `@OnStart()` method";
+      "a constructor that runs unanalysed code that may start a timer; instead, start the timer in an `@OnStart()` method";
     return { why, span: unknown.span };
   }
   // One execution of a function stands for several calls.

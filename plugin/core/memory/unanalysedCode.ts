@@ -17,13 +17,17 @@ export function noteUnanalysed({ phase, heap, instance }: Activation, code: Iter
   for (const one of code) known.add(one);
 }
 
-/** Tests whether the unanalysed code of the modules or of the running constructor names a matching member of the library. */
-export function unanalysedCodeUses({ heap, instance }: Activation, matches: (name: string) => boolean): boolean {
+/** Tests whether the unanalysed code of the running constructor, or also that of the modules, names a matching member of the library. */
+export function unanalysedCodeUses(
+  { heap, instance }: Activation,
+  matches: (name: string) => boolean,
+  includesModules: boolean,
+): boolean {
   const namesIn = (one: HeapObject | Instruction): readonly string[] => {
     if ("op" in one) return librariesOf({ body: [one] });
     if (one.callee?.kind === "library") return [one.callee.name];
     return one.callee?.kind === "closure" ? librariesOf(one.callee.closure.code().region) : [];
   };
-  const all = [heap, instance].flatMap((owner) => [...(noted.get(owner) ?? [])]);
+  const all = (includesModules ? [heap, instance] : [instance]).flatMap((owner) => [...(noted.get(owner) ?? [])]);
   return all.some((one) => namesIn(one).map(canonicalName).some(matches));
 }

@@ -76,6 +76,15 @@ export class Bindings {
     return { kind: "library", name: owner.name + node.name.text };
   }
 
+  /** Returns the name in `globalThis["name"]`. It is not translated, but a loader binds it like `globalThis.name`. */
+  quotedGlobal(node: ts.Node): string | undefined {
+    if (!ts.isElementAccessExpression(node)) return undefined;
+    const [owner, key] = [this.ofPath(node.expression), unwrap(node.argumentExpression)];
+    return owner?.kind === "library" && owner.name === "globalThis" && ts.isStringLiteralLike(key)
+      ? key.text
+      : undefined;
+  }
+
   ofSymbol(symbol: ts.Symbol, seen = new Set<ts.Symbol>()): Binding {
     const declarations = symbol.declarations ?? [];
     const declaration = declarations.find((node) => declaresVariable(node) && !isAmbient(node));

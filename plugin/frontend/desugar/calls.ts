@@ -46,6 +46,7 @@ function link(b: Builder, node: Link, exit: Exit | undefined): Reference {
   if (ts.isCallExpression(node)) return { value: call(b, node, exit) };
   const binding = b.bindings.ofPath(node);
   if (binding !== undefined) return { value: readBinding(b, node, binding) };
+  if (b.bindings.quotedGlobal(node) !== undefined) return { value: b.opaque(node, "a quoted member of `globalThis`") };
   if (isSuper(node.expression)) return loadSuper(b, node);
   const receiver = operand(b, node, exit).value;
   return { value: loadProperty(b, node, receiver, accessKey(b, node)), receiver };

@@ -33,7 +33,9 @@ export class Mentions {
     const visit = (one: ts.Node): void => {
       const binding =
         ts.isIdentifier(one) || ts.isPropertyAccessExpression(one) ? this.bindings.ofPath(one) : undefined;
-      if (binding === undefined) forEachOperand(one, visit);
+      const quoted = this.bindings.quotedGlobal(one);
+      if (quoted !== undefined) found.add(quoted);
+      else if (binding === undefined) forEachOperand(one, visit);
       else if (binding.kind === "library") found.add(binding.name);
     };
     visit(node);

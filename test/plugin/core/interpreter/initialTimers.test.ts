@@ -145,8 +145,23 @@ describe("a partitioned role", () => {
     ["a getter", `Object.assign({}, { get x() { return ${IDLE}; } });`, ""],
     ["a proxy of the module", "void LAZY.x;", `const LAZY = new Proxy({ x: 1 }, { get: () => ${IDLE} });`],
     ["reflection", "Reflect.apply(setInterval, undefined, [() => undefined, 9]);", ""],
+    ["a computed member of the global object", 'globalThis["setInterval"](() => undefined, 9);', ""],
   ])("is refused if %s starts a timer that shifts the numbers", (_, first, top) => {
     expect(codesOf(`${HITS} constructor() { ${first} ${SWEEP}; }`, BY_KEY, top)).toEqual(["RVN315"]);
+  });
+
+  it.each([
+    ["a generator", "void [...steps()];", `function* steps() { ${IDLE}; yield 1; }`],
+    ["a reviver", `JSON.parse("1", () => ${IDLE});`, ""],
+    ["a computed member of the global object", 'globalThis["setInterval"](() => undefined, 9);', ""],
+  ])("is refused if %s starts its only timer", (_, body, top) => {
+    expect(codesOf(`${HITS} constructor() { ${body} }`, BY_KEY, top)).toEqual(["RVN315"]);
+  });
+
+  it("may run unanalysed code beside a module's sink that has timers", () => {
+    const top = `import { sink } from "riven"; function* steps() { yield 1; }
+      export const log = sink({ flush() { setTimeout(() => undefined, 9); } });`;
+    expect(codesOf(`${HITS} constructor() { void [...steps()]; }`, BY_KEY, top)).toEqual([]);
   });
 
   it.each([

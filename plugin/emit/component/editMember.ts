@@ -12,6 +12,7 @@ import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
 import { isReceiver, parameterEdits } from "./parameterEdits.ts";
 import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
 import { remainingRanges, slicesIn } from "./slices.ts";
+import { requiresRole } from "./wholeRole.ts";
 import { methodsOf } from "../../model/variants.ts";
 
 export interface MemberContext {
@@ -56,13 +57,20 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
   };
 }
 
-/** Turns `this: Server` into `this: this`, because the method now belongs to another class. */
+/** Turns the role into `this` in the type of a receiver, as in `this: Server`, because the method now belongs to another class. */
 function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }: MemberContext): readonly Edit[] {
-  const type = ts.isMethodDeclaration(node) ? node.parameters.find(isReceiver)?.type : undefined;
-  const named = type && checker.getTypeAtLocation(type).getSymbol()?.valueDeclaration;
-  return type !== undefined && selected.classes.some((one) => one === named)
-    ? [{ ...rangeOf(type), text: "this" }]
-    : [];
+  const editsIn = (written: ts.TypeNode | undefined): readonly Edit[] => {
+    if (written === undefined || ts.isThisTypeNode(written)) return [];
+    if (ts.isUnionTypeNode(written) || ts.isIntersectionTypeNode(written)) return written.types.flatMap(editsIn);
+    if (ts.isParenthesizedTypeNode(written)) return editsIn(written.type);
+    const type = checker.getTypeAtLocation(written);
+    const [declaration] = type.getSymbol()?.declarations ?? [];
+    if (declaration?.parent === node && ts.isTypeParameterDeclaration(declaration))
+      return editsIn(declaration.constraint);
+    const isRole = selected.classes.some((one) => one === type.getSymbol()?.valueDeclaration);
+    return isRole || requiresRole(type, selected) ? [{ ...rangeOf(written), text: "this" }] : [];
+  };
+  return ts.isMethodDeclaration(node) ? editsIn(node.parameters.find(isReceiver)?.type) : [];
 }
 
 /**

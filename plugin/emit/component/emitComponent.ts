@@ -33,6 +33,7 @@ import { editMember, type EditedMember, type MemberContext } from "./editMember.
 import { callEdits, hoistEdits, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
 import { classOf, isField, selvesIn } from "./selectCode.ts";
 import { incomingRanges, slicesIn, type MovedText } from "./slices.ts";
+import { boundsOf, requiresRole } from "./wholeRole.ts";
 
 export interface ComponentToEmit extends MemberContext, Omit<ScopeContext, "files"> {
   readonly viaPackage: ViaPackage;
@@ -216,6 +217,8 @@ function escapingSelves(
     const symbol = owner?.name && checker.getSymbolAtLocation(owner.name);
     if (symbol === undefined || !ts.isExpression(self) || self.kind !== ts.SyntaxKind.ThisKeyword) return [];
     if (ts.isVariableDeclaration(self.parent) && self.parent.type === undefined) return [];
+    const cast = { self, use: { symbol, asValue: false }, typeArguments: typeArgumentsOf(owner) };
+    if (boundsOf(self, selected, checker).some((bound) => requiresRole(bound, selected))) return [cast];
     // Only a class with private or protected members is nominal. `bind` and `call` take `this` as it is.
     const expected = checker.getContextualType(self);
     if (expected === undefined || (expected.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) !== 0) return [];
@@ -223,7 +226,7 @@ function escapingSelves(
     const parts = expected.isUnion() ? expected.types : [expected];
     if (parts.some((part) => part.isTypeParameter() && part.getSymbol() === symbol)) return [];
     if (ts.isCallExpression(self.parent) && sources.libraryName(self.parent.expression) !== undefined) return [];
-    return [{ self, use: { symbol, asValue: false }, typeArguments: typeArgumentsOf(owner) }];
+    return [cast];
   });
 }
 

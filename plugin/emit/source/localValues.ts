@@ -30,6 +30,8 @@ export function expandLocalValues(text: string, at: ts.Node, sources: Sources, o
     return `{ ${members.join("; ")} }`;
   };
   return rewriteType(withoutComputedNames(text, at, checker), (node) => {
+    // The type `this` is invalid inside the object type of a forward, and would denote the receiving component.
+    if (ts.isThisTypeNode(node) && ts.isIndexedAccessTypeNode(node.parent)) return classAround(at, checker);
     const isOriginal = ts.isTypeQueryNode(at) && ts.isTypeQueryNode(node) && node.getText() === at.getText();
     const type = isOriginal
       ? checker.getTypeAtLocation(at)
@@ -94,4 +96,11 @@ function localTypeAt(node: NamedType, at: ts.Node, { checker }: Sources): ts.Typ
 export function isLocalType(node: ts.Node): node is ts.InterfaceDeclaration | ts.TypeAliasDeclaration {
   const isType = ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);
   return isType && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
+}
+
+/** Prints the type of the instances of the innermost class around a node. */
+function classAround(at: ts.Node, checker: ts.TypeChecker): string | undefined {
+  const name = ts.findAncestor(at, ts.isClassLike)?.name;
+  const symbol = name && checker.getSymbolAtLocation(name);
+  return symbol && checker.typeToString(checker.getDeclaredTypeOfSymbol(symbol), at, FORMAT);
 }

@@ -35,3 +35,30 @@ it.each([
   [`private answer(this: Server, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
   [`private answer(this: this, from: Ref<Client>) { this.n++; ${reply("this.n")} }`, "this.answer(from);"],
 ])("builds and verifies `%s`", (members, statements) => expectVerified(role(members, statements), MOVE_REPLY));
+
+it.each(["Readonly<Server>", "Server | undefined", "Server & { extra?: 1 }", 'Pick<Server, "prefix" | "put">', "T"])(
+  "builds a method whose receiver has the type `%s`",
+  (type) => {
+    const members = `readonly prefix = "p";
+      format<T extends Server>(this: ${type}, text: string, _?: T[]) { return String(this?.prefix) + text; }`;
+    expect(codesOf(role(members, reply("this.format(m.key)")), MOVE_REPLY)).toEqual([]);
+  },
+);
+
+it.each([
+  ["function format(this: Server, text: string) { return this.prefix + text; }", "format.call(this, m.key)"],
+  ["function format(this: Server, text: string) { return this.prefix + text; }", "format.bind(this)(m.key)"],
+  [
+    "function format<T extends Server>(server: T, text: string) { return server.prefix + text; }",
+    "format(this, m.key)",
+  ],
+  ["function same<T extends { prefix: string }>(value: T) { return value; }", "same(this).suffix"],
+])("passes the node to `%s` in `%s`", (top, value) =>
+  expectVerified(role('readonly prefix = "p"; private readonly suffix = "s";', reply(value)), MOVE_REPLY, top),
+);
+
+it("forwards a variable whose type is a property of `this`", () =>
+  expectVerified(
+    role("count = 0;", `this.count++; const count: this["count"] = this.count; ${reply("count")}`),
+    MOVE_REPLY,
+  ));

@@ -36,10 +36,11 @@ export function refusalsOf(...args: Parameters<typeof serverFixture>): readonly 
   return errors.map((error) => describeDiagnostic(protocol, error));
 }
 
-/** Expects the plan to be accepted, and the verifier to find no counterexample. */
+/** Expects the plan to be accepted, its output to start, and the verifier to find no counterexample. */
 export async function expectVerified(...args: Parameters<typeof serverFixture>): Promise<void> {
   const fixture = serverFixture(...args);
   const checked = checkFixture(fixture);
   expect(checked.errors).toEqual([]);
-  expect((await verifyGenerated(fixture, checked, 1500)).counterexample).toBeUndefined();
+  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 1500);
+  expect(counterexample ?? brokenOutput).toBeUndefined();
 }

@@ -1,5 +1,6 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
+import { types } from "node:util";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";
@@ -34,7 +35,7 @@ export function checkFootprints(
   const isDivided = (value: unknown): boolean =>
     value === instance.role || divided.some(({ name }) => valueOf(name) === value);
   const partsOf = (value: unknown): readonly unknown[] =>
-    value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(Object(value) as object);
+    types.isMap(value) || types.isSet(value) ? [...value.values()] : Object.values(Object(value) as object);
   const refersToDivided = (value: unknown, depth = 2): boolean =>
     isDivided(value) || (depth > 0 && partsOf(value).some((part) => refersToDivided(part, depth - 1)));
   const configuration = role.fields

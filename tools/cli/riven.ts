@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { Console } from "node:console";
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
@@ -21,6 +22,8 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
       if (error.code !== "EPIPE") throw error;
     });
   }
+  // The author's modules may log while they load, and standard output must hold only the result.
+  if (argv.includes("--json")) Object.assign(console, new Console(process.stderr));
   process.exitCode = await runCommand();
 }
 

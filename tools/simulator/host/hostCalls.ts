@@ -132,17 +132,17 @@ function createTraps(): readonly Trap[] {
     ...traps,
     { holder: globalThis, name: "Date", descriptor: constant(trapDate()) },
     ...trapFormats(),
-    ...exemptConsole(),
+    ...muteConsole(),
     ...exemptStackTraces(),
     ...muteNestLoggers(),
   ];
 }
 
-/** Printing changes no state, but Node's streams call trapped functions such as `process.nextTick` to do it. */
-function exemptConsole(): Trap[] {
+/** The console is a sink, and a handler that logs would do so in each of thousands of runs. */
+function muteConsole(): Trap[] {
   return Object.entries(console)
-    .filter((entry): entry is [string, HostCode] => typeof entry[1] === "function" && /^[a-z]/.test(entry[0]))
-    .map(([name, print]) => exempt(console, name, print));
+    .filter(([name, member]) => typeof member === "function" && /^[a-z]/.test(name))
+    .map(([name]) => mute(console, name));
 }
 
 /** Tools such as Jest read source maps when a stack is formatted, as that of a failed assertion always is. */
@@ -176,7 +176,7 @@ function mute(holder: object, name: string): Trap {
     apply: (target, self, args: unknown[]): unknown =>
       refuse === undefined ? Reflect.apply(target, self, args) : undefined,
   });
-  return { holder, name, descriptor: constant(muted) };
+  return { holder, name, descriptor: { ...constant(muted), enumerable: holder === console } };
 }
 
 function exempt(holder: object, name: string, original: HostCode): Trap {

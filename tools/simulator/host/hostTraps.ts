@@ -2,7 +2,7 @@
  * Lists the host functions that simulated code must not call: those that are nondeterministic or have external effects.
  *
  * `process.env` and `process.argv` are allowed. They are constant during a run, many libraries read them, and a trap
- * could not distinguish a library from a protocol. The console is allowed because no state depends on it.
+ * could not distinguish a library from a protocol. The console is allowed, and prints nothing.
  */
 
 import type * as net from "node:net";

@@ -63,10 +63,7 @@ describe("a partitioned role", () => {
       "an interval that a handler clears",
       `private t = setInterval(() => { ${TELL} }, 9); @On() stop(): void { clearInterval(this.t); }`,
     ],
-  ])("may start %s", async (_, members) => {
-    const log = jest.spyOn(console, "debug").mockImplementation(() => undefined);
-    await expectVerified(HITS + members, BY_KEY).finally(() => log.mockRestore());
-  });
+  ])("may start %s", (_, members) => expectVerified(HITS + members, BY_KEY));
 
   it("may also be a singleton of its module", () => {
     const { files } = serverFixture(`${HITS} constructor() { this.begin(); } private begin() { ${SWEEP}; }`, BY_KEY);

@@ -131,3 +131,11 @@ it("reports the first of several calls", () => {
   };
   expect(() => withoutHostCalls(several)).toThrow("Math.random()");
 });
+
+it("discards the console output of a simulation, and only that", () => {
+  const log = jest.spyOn(console, "debug").mockImplementation(() => undefined);
+  withoutHostCalls(() => console.debug("inside"));
+  console.debug("outside");
+  expect(log.mock.calls).toEqual([["outside"]]);
+  log.mockRestore();
+});

@@ -10,6 +10,7 @@ import {
   writeToScratchFolder,
 } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
+import { serverFixture } from "../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -409,4 +410,15 @@ it("gives an application one merged reply over TLS", async () => {
   } finally {
     await cluster.close();
   }
+});
+
+it("marks the access to one entry that keeps a loop from running on every partition", () => {
+  const members = `private readonly a = new Map<string, number>(); private readonly b = new Map<string, number>();
+    @Ask() put({ id }: { id: string }): boolean { this.a.set(id, 1); this.b.set(id, 1); return this.a.has(id); }
+    @Ask() purge({ id }: { id: string }): void {
+      this.a.delete(id);
+      for (const [key] of this.b) if (key.startsWith(id)) this.b.delete(key);
+    }`;
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("split `purge`")]);
 });

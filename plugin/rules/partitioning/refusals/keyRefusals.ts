@@ -1,6 +1,6 @@
 /** Refusals for state accesses that do not use the routing key. */
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
-import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
@@ -225,8 +225,17 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
       help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
     };
   }
-  const fix =
-    access.write === "set"
+  // Such a handler could run on every partition, but for its access to one entry.
+  const handler = findHandler(role, access.handler);
+  const single = (handler && inferFootprint(role, handler).accesses)?.find(
+    ({ cell }) => cell.field !== field && cell.keys[0]?.kind === "payload",
+  );
+  const isLoop =
+    handler?.body?.effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0) === true;
+  const tie = isLoop ? single : undefined;
+  const fix = tie
+    ? `split \`${access.handler}\` into one handler for the loop and one for the single entry`
+    : access.write === "set"
       ? `change single entries instead of assigning \`${field}\``
       : `access one entry of \`${field}\` by its key`;
   return {
@@ -234,7 +243,10 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     summary: `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
     span: access.span,
     label: "this involves the entries of every partition",
-    related: [{ message: `\`${keyed.handler}\` accesses \`${field}\` by key here`, span: keyed.span }],
+    related: [
+      { message: `\`${keyed.handler}\` accesses \`${field}\` by key here`, span: keyed.span },
+      ...(tie ? [{ message: `this access ties \`${access.handler}\` to one partition`, span: tie.span }] : []),
+    ],
     scenario: [
       `each partition would hold only some entries of \`${field}\`. On partition 0, \`${access.handler}\` would miss the entries on partition 1.`,
     ],

@@ -156,6 +156,8 @@ export interface Identities {
   readonly compared: readonly Span[];
   /** The creators of the prototypes that the arguments of the constructor may have. */
   readonly received: readonly Span[];
+  /** The creators of the classes and functions whose `name` some code may read. */
+  readonly named: readonly Span[];
   /** The fields of the role that never hold an object, whatever their declared types say. */
   readonly primitives: readonly string[];
   /** Unanalysed code or a `pure` function may make further comparisons. */
@@ -289,6 +291,7 @@ function identitiesIn(world: World, { root }: Instance, isOpaque: boolean): Iden
   return {
     compared: creators(({ comparedAt, flags }) => comparedAt !== undefined || flags.has("tested")),
     received: creators(({ flags }) => flags.has("received")),
+    named: creators(({ flags }) => flags.has("nameRead")),
     primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),
     isIncomplete: isOpaque || [...world.heap.all()].some(({ callee }) => callee?.kind === "trusted"),
   };

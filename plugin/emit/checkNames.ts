@@ -83,6 +83,13 @@ export function checkNames(
       if (declaration.getSourceFile() !== file) return wanted.includes(declaration);
       const source = originalOf(ts.getNameOfDeclaration(declaration) ?? declaration);
       if (source !== undefined) return wanted.some((one) => ts.getNameOfDeclaration(one) === source);
+      // The copy of an anonymous class has a generated name.
+      if (ts.isClassDeclaration(declaration)) {
+        const place = placeOf(keywordOf(declaration));
+        return wanted
+          .filter(ts.isClassDeclaration)
+          .some((one) => one.getSourceFile() === place?.file && keywordOf(one).getStart() === place.start);
+      }
       // A forward declares the variables that its statements capture, and nothing else.
       const isCaptured = (one: ts.Declaration): boolean =>
         forward !== undefined &&
@@ -111,6 +118,10 @@ function baseNamedBy(first: ts.Identifier): ts.Identifier | undefined {
   const around = ts.findAncestor(first.parent, (node) => !ts.isPropertyAccessExpression(node));
   const base = around !== undefined && ts.isExpressionWithTypeArguments(around) ? around.expression : first;
   return ts.isPropertyAccessExpression(base) && ts.isIdentifier(base.name) ? base.name : undefined;
+}
+
+function keywordOf(node: ts.ClassDeclaration): ts.Node {
+  return node.getChildren().find(({ kind }) => kind === ts.SyntaxKind.ClassKeyword) ?? node;
 }
 
 function isMemberOfNode(identifier: ts.Identifier): boolean {

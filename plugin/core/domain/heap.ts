@@ -70,6 +70,8 @@ export type Flag =
   | "exotic"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"
+  /** It is a class or a function whose `name` some code may read, or the prototype of such a class. */
+  | "nameRead"
   /** It is a prototype that an argument of a role's constructor may have. */
   | "received"
   /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */

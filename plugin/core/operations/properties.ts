@@ -265,8 +265,10 @@ function find(run: Activation, one: Case, key: Data): Value {
     !first.properties.has(name) &&
     first.origin === "module" &&
     first.escape === undefined
-  )
+  ) {
+    first.flags.add("nameRead");
     return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
+  }
   const hasElements =
     first.kind === "array" || first.kind === "bytes" || (first.kind === "instance" && first.elements !== NOTHING);
   if (hasElements && name === "length")

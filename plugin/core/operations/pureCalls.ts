@@ -72,7 +72,11 @@ export function callPure(
     return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
   if (readsByName) {
     for (const object of contents.flatMap((one) => [...one.locals, ...one.objects]))
-      for (const prototype of prototypesOf(object) ?? []) run.heap.flag(prototype, "tested");
+      for (const prototype of prototypesOf(object) ?? []) {
+        run.heap.flag(prototype, "tested");
+        // `inspect`, for example, prints the name of the class.
+        prototype.flags.add("nameRead");
+      }
   }
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const stateful = patterns.filter(

@@ -49,6 +49,8 @@ export class FileScope {
     );
     for (const name of generated) this.owners.set(name, undefined);
     for (const { symbol } of this.slice.uses) if (this.isGlobal(symbol)) this.owners.set(symbol.name, symbol);
+    // Code can tell if one of these is renamed, so they choose first.
+    for (const use of this.slice.uses) if (this.showsName(use.symbol)) this.bind(use);
     for (const use of this.slice.uses) this.bind(use);
   }
 
@@ -66,23 +68,34 @@ export class FileScope {
 
   private isCopied(symbol: ts.Symbol): boolean {
     const items = [...this.context.graph.itemsOf(symbol), ...(symbol.declarations ?? [])];
-    return items.some((item) => this.slice.copied.has(item));
+    return !isImport(symbol) && items.some((item) => this.slice.copied.has(item));
+  }
+
+  /** Tests for a copied class or function whose `name` some code may read. Unanalysed code obtains a class from any instance. */
+  private showsName(symbol: ts.Symbol): boolean {
+    const { graph, identities } = this.context;
+    const { named = [], isIncomplete = true } = identities ?? {};
+    const isShown = (item: Item): boolean =>
+      named.some((span) => graph.itemAt(span) === item) ||
+      (isIncomplete && findNodes([rangeOf(item)], ts.isClassLike).length > 0);
+    return this.isCopied(symbol) && graph.itemsOf(symbol).some(isShown);
   }
 
   private bind({ symbol, asValue }: Use): void {
     const { sources, graph, folder, ending } = this.context;
-    const [declaration] = symbol.declarations ?? [];
+    const [first] = symbol.declarations ?? [];
+    const declaration = symbol.declarations?.find((one) => ts.findAncestor(one, ts.isImportDeclaration)) ?? first;
     if (declaration === undefined || this.isGlobal(symbol)) return;
     const isCopied = this.isCopied(symbol);
     if (!isCopied && !isImport(symbol) && graph.itemsOf(symbol).length === 0) return; // a local name
-    const local = this.names.get(declaration) ?? this.claim(symbol, declaration, isCopied);
-    this.names.set(declaration, local);
+    const local = this.names.get(first) ?? this.claim(symbol, declaration, isCopied);
+    this.names.set(first, local);
     if (isCopied) return;
     const file = declaration.getSourceFile();
     const path = sources.pathOf(file);
     const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
     if (statement === undefined) {
-      const name = sources.exportName(symbol, file) ?? local;
+      const name = sources.exportName(symbol, file, asValue) ?? local;
       this.imports.push({ specifier: specifierOf(path, folder, ending), name, local, typeOnly: !asValue });
     } else {
       const specifier = rebaseSpecifier(specifierText(statement), path, folder);
@@ -103,7 +116,14 @@ export class FileScope {
     const meaning = isCopied ? undefined : this.context.sources.target(symbol);
     const isSame =
       meaning !== undefined && this.owners.get(name) === meaning && this.isImportedAlike(name, declaration);
-    if (this.owners.has(name) && !isSame) return this.fresh(name);
+    if (this.owners.has(name) && !isSame) {
+      if (!this.showsName(symbol)) return this.fresh(name);
+      const span = this.context.sources.spanOf(ts.getNameOfDeclaration(declaration) ?? declaration);
+      throw new EmissionError(`a component cannot rename its copy of \`${name}\``, span, {
+        label: "code may read the `name` of this, and the component needs that name for something else",
+        help: `export \`${name}\`, or rename it.`,
+      });
+    }
     this.owners.set(name, meaning);
     return name;
   }

@@ -234,6 +234,15 @@ function isModuleLevel(declaration: ts.Declaration): boolean {
   return isVar && ts.findAncestor(root, (node) => ts.isFunctionLike(node) || ts.isCatchClause(node)) === undefined;
 }
 
+/** Tests whether an item declares a `var` of its module. */
+export function declaresHoisted(item: Item): boolean {
+  const isHoisted = (node: ts.Node): boolean =>
+    ts.isVariableDeclaration(node) && (ts.getCombinedNodeFlags(node) & ts.NodeFlags.BlockScoped) === 0
+      ? isModuleLevel(node)
+      : ts.forEachChild(node, isHoisted) === true;
+  return isHoisted(item);
+}
+
 /** Tests whether an identifier is erased, together with the type that it is in. */
 export function isInType(identifier: ts.Identifier): boolean {
   const isErased = (node: ts.Node): boolean =>

@@ -10,7 +10,7 @@ import type { Span } from "../../model/span.ts";
 import { EmissionError } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { isConstant, isInert } from "./exposure.ts";
-import { isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
+import { declaresHoisted, isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
 import type { Sources } from "./sources.ts";
 
 /** A name that generated code uses. */
@@ -58,12 +58,15 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
     const uses = [...own, ...usesIn([...copied].map(rangeOf), sources)];
     const before = copied.size;
     const imported: Edge[] = [];
-    for (const { symbol, identifier } of uses) {
+    for (const { symbol, asValue, identifier } of uses) {
       const items = isImport(symbol) ? [] : graph.itemsOf(symbol);
+      // A type of this module may share its name with an imported value.
+      if (isImport(symbol) && !asValue) for (const item of graph.itemsOf(symbol).filter(isType)) copied.add(item);
       const [first] = items;
       const isCopied =
         first !== undefined &&
-        (items.some((item) => copied.has(item)) || sources.exportName(symbol, first.getSourceFile()) === undefined);
+        (items.some((item) => copied.has(item)) ||
+          sources.exportName(symbol, first.getSourceFile(), asValue) === undefined);
       if (isCopied && graph.roleClasses.has(first)) throw notExported(first, sources);
       if (isCopied) for (const item of items) copied.add(item);
       else if (identifier !== undefined) imported.push(...graph.edgesAt(identifier));
@@ -74,6 +77,10 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
     for (const item of copied) assertNoSink(item, scope);
     return { copied, uses, loadsOriginal: isFilledElsewhere(imported, graph) };
   }
+}
+
+function isType(item: Item): boolean {
+  return ts.isTypeAliasDeclaration(item) || ts.isInterfaceDeclaration(item);
 }
 
 export function isImport({ flags, declarations = [] }: ts.Symbol): boolean {
@@ -120,8 +127,11 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
   for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {
     const read = graph.readBy(item);
-    const conflicting = graph.items.filter((target) =>
-      graph.changersOf(target).some((other) => other === item || (read.has(target) && graph.precedes(item, other))),
+    const conflicting = graph.items.filter(
+      (target) =>
+        graph.changersOf(target).some((other) => other === item || (read.has(target) && graph.precedes(item, other))) ||
+        // A hoisted variable exists before its declaration, which then changes it.
+        (read.has(target) && graph.precedes(item, target) && declaresHoisted(target)),
     );
     // Imported code would lead to the original of such an object, even if the object is copied.
     for (const one of new Set([...conflicting, ...read]))

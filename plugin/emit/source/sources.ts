@@ -50,16 +50,25 @@ export class Sources {
 
   /** Follows imports and re-exports. */
   target(symbol: ts.Symbol): ts.Symbol {
-    const isAlias = (symbol.flags & ts.SymbolFlags.Alias) !== 0;
-    return isAlias ? this.checker.getAliasedSymbol(symbol) : this.checker.getExportSymbolOfSymbol(symbol);
+    return isAlias(symbol) ? this.checker.getAliasedSymbol(symbol) : this.checker.getExportSymbolOfSymbol(symbol);
   }
 
-  /** Returns the name under which a module exports one of its own declarations. */
-  exportName(symbol: ts.Symbol, file: ts.SourceFile): string | undefined {
+  /**
+   * Returns the name under which a module exports one of its own symbols with all of its declarations.
+   *
+   * @param asValue An `export type` does not count.
+   */
+  exportName(symbol: ts.Symbol, file: ts.SourceFile, asValue = true): string | undefined {
     const module = this.checker.getSymbolAtLocation(file);
-    const names = (module === undefined ? [] : this.checker.getExportsOfModule(module))
-      .filter((one) => this.target(one) === this.target(symbol))
-      .map(({ name }) => name);
+    const target = this.target(symbol);
+    // A type and a value may share a name, although only one of them is exported.
+    if (!isAlias(symbol) && symbol.declarations?.some((one) => !target.declarations?.includes(one)) === true)
+      return undefined;
+    const all = (module === undefined ? [] : this.checker.getExportsOfModule(module)).filter(
+      (one) => this.target(one) === target,
+    );
+    const values = all.filter(({ declarations = [] }) => !declarations.some(ts.isTypeOnlyExportDeclaration));
+    const names = (asValue || values.length > 0 ? values : all).map(({ name }) => name);
     return names.includes(symbol.name) ? symbol.name : names[0];
   }
 
@@ -70,4 +79,8 @@ export class Sources {
     const isOwn = target?.declarations?.some((one) => this.modules.has(one.getSourceFile())) ?? true;
     return isOwn ? undefined : target?.name;
   }
+}
+
+function isAlias({ flags }: ts.Symbol): boolean {
+  return (flags & ts.SymbolFlags.Alias) !== 0;
 }

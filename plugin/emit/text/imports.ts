@@ -49,7 +49,8 @@ function printNamed(names: readonly ImportedName[], from: string): string {
     .filter((name) => name !== main)
     .sort((a, b) => compareBy([a.local.toLowerCase(), a.local], [b.local.toLowerCase(), b.local]))
     .map(({ name, local, typeOnly }) => {
-      const renamed = name === local ? name : `${name} as ${local}`;
+      const exported = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name) ? name : JSON.stringify(name);
+      const renamed = name === local ? name : `${exported} as ${local}`;
       return typeOnly && !allTypes ? `type ${renamed}` : renamed;
     });
   const start = `import ${allTypes ? "type " : ""}${main?.local ?? ""}`;

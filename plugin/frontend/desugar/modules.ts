@@ -72,5 +72,7 @@ function usedImports(checker: ts.TypeChecker, file: ts.SourceFile): ReadonlySet<
 /** Looks a name up in the scopes around it. Unlike `getSymbolAtLocation`, it finds the variable in `{ id }`. */
 export function variableSymbol(checker: ts.TypeChecker, name: ts.ModuleExportName): ts.Symbol | undefined {
   const symbol = checker.resolveName(name.text, name, ts.SymbolFlags.Value | ts.SymbolFlags.ExportValue, false);
-  return symbol && checker.getExportSymbolOfSymbol(symbol);
+  const exported = symbol && checker.getExportSymbolOfSymbol(symbol);
+  // A module may export only the type that shares its name with a variable.
+  return ((exported?.flags ?? 0) & (ts.SymbolFlags.Value | ts.SymbolFlags.Alias)) === 0 ? symbol : exported;
 }

@@ -1,5 +1,6 @@
 /** Code that could tell a component's copies of classes and of declarations from the originals. */
 import { checkFixture } from "../../support/fixtures.ts";
+import { verifyGenerated } from "../../support/generatedClients.ts";
 import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
 const MOVE = '{ out: { moves: ["put -> Client.got"] } }';
@@ -59,4 +60,73 @@ it("keeps the attributes of an import", () => {
   const { files } = serverFixture(asking("data.limit"), MOVE, line("./data.json"));
   const emitted = checkFixture({ files: { ...files, "data.json": '{ "limit": 3 }' } }).files;
   expect(emitted.find(({ path }) => path.endsWith("main.ts"))?.text).toContain(line("../data.json"));
+});
+
+const replying = (value: string): string => `private count = 0;
+  @On() put(m: { text: string }, from: Ref<Client>): void {
+    const count = this.count++;
+    from.got({ text: m.text + count + ${value} });
+  }`;
+
+it.each([
+  ["early", "const read = () => String(late); const early = read(); export var late: number | undefined = 1;"],
+  [
+    "early",
+    "const early = read(); function read() { return String(late); } { var late: number | undefined = 1; } export { late };",
+  ],
+])("lets a copy read a hoisted variable before its declaration (%#)", (value, top) =>
+  expectVerified(replying(value), MOVE, top),
+);
+
+it.each([
+  ["new Box().size", "class Box { size = 1; } export type { Box };"],
+  ["Level.Low", "enum Level { Low = 1 } export { type Level };"],
+  ["(Kind.a as Kind)", 'export const Kind = { a: "a" } as const; type Kind = keyof typeof Kind;'],
+  ["(Kind.a as Kind)", 'const Kind = { a: "a" } as const; export type Kind = keyof typeof Kind;'],
+  ["limit", 'const limit = 1; export { limit as "the limit" };'],
+])("builds a component that uses `%s` of `%s`", (value, top) => expectVerified(replying(value), MOVE, top));
+
+describe("with a base class in another module", () => {
+  /** Returns the codes of the errors, or else what the verifier finds. */
+  async function outcomeOf(value: string, top: string, base: string): Promise<unknown> {
+    const { name, files } = serverFixture(replying(`this.word() + ${value}`), MOVE, top);
+    const protocol = files["protocol.ts"]?.replace("class Server", "class Server extends Base") ?? "";
+    const fixture = { name, files: { ...files, "protocol.ts": protocol, "base.ts": base } };
+    const checked = checkFixture(fixture);
+    if (checked.errors.length > 0) return checked.errors.map(({ code }) => code);
+    const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 1500);
+    return counterexample ?? brokenOutput;
+  }
+  const IMPORT = 'import { Base } from "./base.ts";';
+  const baseSaying = (word: string): string =>
+    `class Denied { code = 1; } export class Base { protected word() { return ${word}; } }`;
+
+  it.each([
+    ["Denied.name", "class Denied {}"],
+    ["Denied.name", "const Denied = () => 1;"],
+    ["new Denied().name", "class Denied extends Error { constructor() { super(); this.name = new.target.name; } }"],
+  ])("does not rename the copy behind `%s` of `%s`", async (value, top) =>
+    expect(await outcomeOf(value, IMPORT + top, baseSaying("new Denied().code"))).toBeUndefined(),
+  );
+
+  it.each([
+    ["Denied.name", "", "Denied.name"],
+    [
+      "nameOf(new Denied())",
+      "const nameOf = pure((one: object) => Reflect.getPrototypeOf(one)!.constructor.name);",
+      "new Denied().code",
+    ],
+  ])("refuses two copies of one name if `%s` may read both", async (value, top, word) =>
+    expect(await outcomeOf(value, `${IMPORT} class Denied {} ${top}`, baseSaying(word))).toEqual(["RVN431"]),
+  );
+
+  it("copies an anonymous base class", async () => {
+    const base = 'export default class { protected word() { return "a"; } }';
+    expect(await outcomeOf("1", 'import Base from "./base.ts";', base)).toBeUndefined();
+  });
+
+  it("copies a type that shares its name with an imported value", async () => {
+    const top = 'import { Base, Size } from "./base.ts"; type Size = number;';
+    expect(await outcomeOf("(Size as Size)", top, `${baseSaying("1")} export const Size = 2;`)).toBeUndefined();
+  });
 });

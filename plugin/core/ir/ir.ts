@@ -120,6 +120,9 @@ type Memory =
    */
   | { readonly op: "class"; readonly constructs: Temp; readonly prototype: Temp; readonly base?: Temp };
 
+/** Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but all share the key. */
+export const REPEATED_CLASS = "\ud801";
+
 type Call =
   /** `this` is `receiver`, or undefined without one. */
   | {

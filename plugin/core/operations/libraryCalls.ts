@@ -216,8 +216,9 @@ function callPrimitive(
       );
     case "error": {
       // The own properties below stand for the inherited defaults too, so they would hide those of a subclass.
-      if (prototype !== undefined && definesAny(run, prototype, ["message", "cause"]))
-        return unanalysed(run, "an error class that defines `message` or `cause`", allArguments(args));
+      // Conversely, the own `stack` is not described, so that of a subclass would show through.
+      if (prototype !== undefined && definesAny(run, prototype, ["message", "cause", "stack"]))
+        return unanalysed(run, "an error class that defines `message`, `cause` or `stack`", allArguments(args));
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
       define(
         run,

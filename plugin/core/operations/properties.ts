@@ -28,6 +28,7 @@ import {
   type Local,
   type Value,
 } from "../domain/values.ts";
+import { REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
@@ -180,7 +181,7 @@ function checkBrand(run: Activation, one: Case, key: Data): void {
     one.kind === "local"
       ? one.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
       : one.bits === 0 && one.objects.every(({ properties }) => properties.has(name));
-  if (!isOwn && inherited(run, one, key) === undefined)
+  if (name.endsWith(REPEATED_CLASS) || (!isOwn && inherited(run, one, key) === undefined))
     run.mayThrowAnyway("the object may lack this private member, and then this throws");
 }
 
@@ -402,9 +403,13 @@ function prototypeOf(one: Case): Local["prototype"] | Type {
   return one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
 }
 
+/** Every class has these of its own, so they hide the static members of its base classes. */
+const OWN_OF_CLASSES: ReadonlySet<string | undefined> = new Set(["name", "length"]);
+
 /** Finds a property on a prototype. A computed key is assumed to miss the members of the library's classes. */
 function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
-  const [name, prototype] = [nameOf(key), prototypeOf(heir)];
+  const name = nameOf(key);
+  const prototype = kindOf(heir) === "function" && OWN_OF_CLASSES.has(name) ? "Function" : prototypeOf(heir);
   if (prototype === undefined) return undefined;
   if (typeof prototype === "string")
     return name === undefined || INDEX.test(name) ? undefined : fromLibrary(run, heir, prototype, name);
@@ -674,6 +679,11 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     const isInstance = !own && typeof prototypeOf(one) === "object";
     if ((isInstance || isError(one)) && (nameOf(name) === undefined || mayBeRole(run, one)))
       return unanalysed(run, "this test for a property of an instance of a class", [one]);
+    if (nameOf(name)?.endsWith(REPEATED_CLASS) === true) {
+      const why = "a test for a private member of a class that may be evaluated twice";
+      run.inexact(why);
+      return boolean(run, run.terms.opaque(why, [observe(run, one)]));
+    }
     const chain = (one.kind === "local" ? [one.object] : one.objects).flatMap((object) => prototypesOf(object) ?? []);
     const mayInherit = isInstance && chain.some(({ properties }) => properties.has(nameOf(name) ?? ""));
     if (isError(one) || (mayInherit && (bitsOf(inherited(run, one, name) ?? run.undefined) & UNDEFINED) !== 0)) {

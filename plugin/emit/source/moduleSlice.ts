@@ -60,8 +60,8 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
     const imported: Edge[] = [];
     for (const { symbol, asValue, identifier } of uses) {
       const items = isImport(symbol) ? [] : graph.itemsOf(symbol);
-      // A type of this module may share its name with an imported value.
-      if (isImport(symbol) && !asValue) for (const item of graph.itemsOf(symbol).filter(isType)) copied.add(item);
+      // A type of this module may share its name with an imported value, and a value with an imported type.
+      for (const item of isImport(symbol) ? graph.itemsOf(symbol) : []) if (!asValue || !isType(item)) copied.add(item);
       const [first] = items;
       const isCopied =
         first !== undefined &&

@@ -64,8 +64,9 @@ export class Sources {
     // A type and a value may share a name, although only one of them is exported.
     if (!isAlias(symbol) && symbol.declarations?.some((one) => !target.declarations?.includes(one)) === true)
       return undefined;
+    // In an `ImportedName`, `*` stands for the namespace.
     const all = (module === undefined ? [] : this.checker.getExportsOfModule(module)).filter(
-      (one) => this.target(one) === target,
+      (one) => this.target(one) === target && one.name !== "*",
     );
     const values = all.filter(({ declarations = [] }) => !declarations.some(ts.isTypeOnlyExportDeclaration));
     const names = (asValue || values.length > 0 ? values : all).map(({ name }) => name);

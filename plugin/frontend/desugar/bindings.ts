@@ -243,7 +243,8 @@ export class Bindings {
     const outside = this.checker.getSymbolAtLocation(file)?.exports?.get(ts.escapeLeadingUnderscores(name));
     const isAlias = outside !== undefined && (outside.flags & ts.SymbolFlags.Alias) !== 0;
     const meant = isAlias ? this.checker.getAliasedSymbol(outside) : outside;
-    const isExported = name === "default" || (meant !== undefined && (meant === symbol || outside === symbol));
+    const isValue = meant !== undefined && outside?.declarations?.some(ts.isTypeOnlyExportDeclaration) !== true;
+    const isExported = name === "default" || (isValue && (meant === symbol || outside === symbol));
     // Two blocks of one namespace may each have a local variable of the same name.
     let global = moduleName(this.pathOf(file), name, isExported);
     if (this.globalNames.has(global))

@@ -15,7 +15,7 @@ import {
   type Head,
 } from "./functions.ts";
 import { defineMethod } from "./literals.ts";
-import { baseOf, hasModifier, isErased, isStatic } from "./nodes.ts";
+import { baseOf, brandKey, hasModifier, isErased, isStatic } from "./nodes.ts";
 import { propertyKey } from "./places.ts";
 import { statements } from "./statements.ts";
 
@@ -95,6 +95,18 @@ function defineField(b: Builder, object: Temp, node: ts.PropertyDeclaration): vo
   else b.emit(node, { op: definesFields(b) ? "define" : "store", object, key, value });
 }
 
+function defineFields(
+  b: Builder,
+  object: Temp,
+  node: ts.ClassLikeDeclaration,
+  fields: readonly ts.PropertyDeclaration[],
+): void {
+  const brand = node.members.map(brandKey).find((key) => key !== undefined);
+  if (brand !== undefined)
+    b.emit(node, { op: "define", object, key: b.constant(node, brand), value: b.constant(node, true), hidden: true });
+  for (const field of fields) defineField(b, object, field);
+}
+
 export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code {
   const b = new Builder(unit);
   const members = membersOf(b, node);
@@ -122,8 +134,7 @@ export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code
       const [callee, args] = [b.get(node, parent), { spread: b.get(node, rest) }];
       b.initialize(node, self, b.compute(node, { op: "construct", callee, args, target: b.get(node, target) }));
     }
-    const object = b.get(node, self);
-    for (const field of fields) defineField(b, object, field);
+    defineFields(b, b.get(node, self), node, fields);
   });
   return { ...head, parameters: [], ...(parent && { rest }), label: RETURN, region };
 }
@@ -147,11 +158,11 @@ function constructorBody(b: Builder, node: ts.ConstructorDeclaration, fields: re
   const beforeParameters = (object: Temp): void => {
     if (!definesFields(b)) return;
     writeProperties("define", object, !isDirect);
-    for (const field of fields) defineField(b, object, field);
+    defineFields(b, object, node.parent, fields);
   };
   const afterParameters = (object: Temp): void => {
     if (!definesFields(b) || !isDirect) writeProperties("store", object);
-    if (!definesFields(b)) for (const field of fields) defineField(b, object, field);
+    if (!definesFields(b)) defineFields(b, object, node.parent, fields);
   };
   const object = isDerived ? undefined : b.get(node, self);
   if (object !== undefined) beforeParameters(object);

@@ -4,7 +4,7 @@ import type { BinaryOperator, Temp, UnaryOperator } from "../../core/ir/ir.ts";
 import { describe, type Builder } from "./builder.ts";
 import { accessOrCall, argumentsOf, deletion } from "./calls.ts";
 import { arrayOf, objectLiteral, regularExpression, template } from "./literals.ts";
-import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, privateKey, unwrap } from "./nodes.ts";
+import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, presenceKey, unwrap } from "./nodes.ts";
 import { assign } from "./patterns.ts";
 import { place, readBinding, readThis } from "./places.ts";
 
@@ -85,7 +85,7 @@ function functionExpression(b: Builder, node: ts.FunctionExpression): Temp {
 function binary(b: Builder, node: ts.BinaryExpression): Temp | undefined {
   const text = ts.tokenToString(node.operatorToken.kind);
   if (text === "in") {
-    const key = ts.isPrivateIdentifier(node.left) ? b.constant(node.left, privateKey(node.left)) : b.value(node.left);
+    const key = ts.isPrivateIdentifier(node.left) ? b.constant(node.left, presenceKey(node.left)) : b.value(node.left);
     return b.compute(node, { op: "has", key, object: b.value(node.right) });
   }
   if (text === ",") {

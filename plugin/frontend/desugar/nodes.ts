@@ -1,5 +1,6 @@
 /** Questions that the syntax alone answers. */
 import { ts } from "ts-morph";
+import { REPEATED_CLASS } from "../../core/ir/ir.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -131,10 +132,36 @@ export function literalKey(name: ts.PropertyName): string | undefined {
 
 /** The key of a private member is its name, a lone surrogate, and the place of the class that declares it. */
 export function privateKey(name: ts.PrivateIdentifier): string {
+  return keyInClass(name.text, privateMember(name)?.parent ?? name);
+}
+
+/**
+ * The private methods and accessors of a class are stored on its prototype, but belong only to the objects that its constructor
+ * has initialised. Returns the key of the hidden field that marks those objects, if the member is of that kind.
+ */
+export function brandKey(member: ts.ClassElement | undefined): string | undefined {
+  if (member?.name === undefined || !ts.isPrivateIdentifier(member.name)) return undefined;
+  return ts.isPropertyDeclaration(member) || isStatic(member) ? undefined : keyInClass("#", member.parent);
+}
+
+/** Returns the key that an object has if and only if it has a private member. */
+export function presenceKey(name: ts.PrivateIdentifier): string {
+  return brandKey(privateMember(name)) ?? privateKey(name);
+}
+
+function keyInClass(name: string, owner: ts.Node): string {
+  const repeats = (node: ts.Node): boolean =>
+    ts.isFunctionLike(node) || ts.isIterationStatement(node, false) || ts.isPropertyDeclaration(node);
+  const suffix = ts.findAncestor(owner, repeats) === undefined ? "" : REPEATED_CLASS;
+  return `${name}\ud800${owner.getSourceFile().fileName}:${String(owner.pos)}${suffix}`;
+}
+
+function privateMember(name: ts.PrivateIdentifier): ts.ClassElement | undefined {
   const declares = (member: ts.ClassElement): boolean =>
     member.name !== undefined && ts.isPrivateIdentifier(member.name) && member.name.text === name.text;
-  const owner = ts.findAncestor(name, (node) => ts.isClassLike(node) && node.members.some(declares));
-  return `${name.text}\ud800${name.getSourceFile().fileName}:${String(owner?.pos)}`;
+  const declaredIn = (node: ts.Node | undefined): ts.ClassElement | undefined =>
+    node !== undefined && ts.isClassLike(node) ? node.members.find(declares) : undefined;
+  return declaredIn(ts.findAncestor(name, (node) => declaredIn(node) !== undefined));
 }
 
 /** Returns undefined for a malformed literal. */

@@ -3,7 +3,17 @@ import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import type { Binding } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
-import { baseOf, isAccess, isStatic, literalKey, privateKey, thisContainer, unwrap, type Access } from "./nodes.ts";
+import {
+  baseOf,
+  isAccess,
+  isStatic,
+  literalKey,
+  presenceKey,
+  privateKey,
+  thisContainer,
+  unwrap,
+  type Access,
+} from "./nodes.ts";
 
 /** A target whose object and key have been evaluated. */
 export interface Place {
@@ -53,7 +63,7 @@ export function place(b: Builder, target: ts.Expression): Place {
   return {
     read: () => loadProperty(b, node, object, key),
     write: (at, value, hint) => {
-      checkBrand(b, node, object, key);
+      checkBrand(b, node, object);
       b.emit(at, { op: "store", object, key, value, ...(hint && { hint }) });
     },
   };
@@ -79,15 +89,20 @@ export function propertyKey(b: Builder, name: ts.PropertyName): Temp {
 }
 
 export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp): Temp {
-  checkBrand(b, node, object, key);
+  checkBrand(b, node, object);
   return b.compute(node, { op: "load", object, key });
 }
 
 /** An access to a private member throws if the object lacks it. The core checks the `this` of an instance member. */
-function checkBrand(b: Builder, node: Access, object: Temp, key: Temp): void {
+function checkBrand(b: Builder, node: Access, object: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
   const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;
-  if (container !== undefined && ts.isClassElement(container) && !isStatic(container)) return;
+  const present = presenceKey(node.name);
+  if (container !== undefined && ts.isClassElement(container) && !isStatic(container)) {
+    if (present !== privateKey(node.name)) b.load(node, object, present);
+    return;
+  }
+  const key = b.constant(node.name, present);
   b.branch(node, b.unary(node, "!", b.compute(node, { op: "has", object, key })), () => {
     const message = b.constant(node, "The object lacks a private member");
     b.emit(node, { op: "throw", value: b.callLibrary(node, "TypeError", message) });

@@ -26,6 +26,16 @@ it.each<[name: string, statements: string, top?: string]>([
   ["an error without a cause", 'if (!new Error("x", m.yes ? undefined : { cause: 1 }).cause) this.n++;'],
   ["a list that shrinks during a search", "const l = [1, 2]; l.find((x) => { l.pop(); if (!x) this.n++; });"],
   [
+    "a private method that a base constructor lacks",
+    "if (!new A().has) this.n++;",
+    "class Z { has = A.has(this); } class A extends Z { #f() {} static has(o: object): boolean { return #f in o; } }",
+  ],
+  [
+    "a private field of another evaluation of a class",
+    "if (!A.has(new B())) this.n++;",
+    "const make = () => class { #x = 1; static has(o: object) { return #x in o; } }; const A = make(), B = make();",
+  ],
+  [
     "an instance before its fields exist",
     "const box: { o?: { a?: number } } = {}; try { new A(box); } catch { if (box.o && !box.o.a) this.n++; }",
     'class Z { constructor(b: { o?: object }) { b.o = this; JSON.parse("{"); } } class A extends Z { a = 1; }',
@@ -35,6 +45,11 @@ it.each<[name: string, statements: string, top?: string]>([
 });
 
 it.each<[reason: string, statements: string, top?: string]>([
+  ...["name", "length"].map((name): [string, string] => [
+    `Function.${name}`,
+    `class A { static ${name}() {} } class B extends A {} if (typeof B.${name} !== "function") this.n++;`,
+  ]),
+  ["`stack`", 'if (new E().stack !== "x") this.n++;', 'class E extends Error { override get stack() { return "x"; } }'],
   ["several classes", 'let e; for (const _ of m.all) { e?.name; e = new (m.yes ? TypeError : RangeError)("x"); }'],
   ["applied to a primitive", 'Array.prototype.concat.call("ab", 1);'],
   ["a call of `Object`", "Object.assign(1, {});"],
@@ -51,9 +66,22 @@ it.each([
   "[].map(undefined as never);",
   "const { keys } = []; keys();",
   "class A { #x = 1; f() { return this.#x; } } A.prototype.f.call({});",
+  "const make = () => class { #x = 1; f() { return this.#x; } }; make().prototype.f.call(new (make())());",
   "class A extends ({ prototype: {} } as unknown as new () => object) {}",
 ])("lists the exception of %s", (statements) => {
   expect(bodyOf(members(statements)).throws).not.toEqual([]);
+});
+
+it.each([
+  ["class A { #g() {} f() { this.#g(); } } const a = new A();", "A.prototype.f();", "a.f();"],
+  [
+    "class Z { constructor(early: boolean) { if (early) this.f(); } f() {} } class A extends Z { #g() {} override f() { this.#g(); } }",
+    "new A(true);",
+    "new A(false).f();",
+  ],
+])("knows which objects have the private members of %s", (top, lacking, having) => {
+  expect(bodyOf(members(lacking), top).throws).not.toEqual([]);
+  expect(bodyOf(members(having), top)).toMatchObject({ opaque: [], throws: [] });
 });
 
 describe("a use of the state that no activation reaches", () => {

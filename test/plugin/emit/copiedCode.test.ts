@@ -84,7 +84,17 @@ it.each([
   ["(Kind.a as Kind)", 'export const Kind = { a: "a" } as const; type Kind = keyof typeof Kind;'],
   ["(Kind.a as Kind)", 'const Kind = { a: "a" } as const; export type Kind = keyof typeof Kind;'],
   ["limit", 'const limit = 1; export { limit as "the limit" };'],
+  ["limit", 'const limit = 1; export { limit as "*" };'],
 ])("builds a component that uses `%s` of `%s`", (value, top) => expectVerified(replying(value), MOVE, top));
+
+it("does not route by a function that is exported only as a type", () => {
+  const members = `private readonly seen = new Set<string>();
+    @On() put(m: { text: string }): void { this.seen.add(flip(m.text)); }`;
+  const flip = 'function flip(text: string) { let all = ""; for (const one of text) all = one + all; return all; }';
+  const plan = "{ main: { into: 2 } }";
+  expect(codesOf(members, plan, `${flip} export { flip };`)).toEqual([]);
+  expect(codesOf(members, plan, `${flip} export type { flip };`)).toEqual(["RVN306"]);
+});
 
 describe("with a base class in another module", () => {
   /** Returns the codes of the errors, or else what the verifier finds. */
@@ -123,6 +133,11 @@ describe("with a base class in another module", () => {
   it("copies an anonymous base class", async () => {
     const base = 'export default class { protected word() { return "a"; } }';
     expect(await outcomeOf("1", 'import Base from "./base.ts";', base)).toBeUndefined();
+  });
+
+  it("copies a value that shares its name with an imported type", async () => {
+    const top = 'import { Base, type Size } from "./base.ts"; const Size = 2;';
+    expect(await outcomeOf("(Size as Size)", top, `${baseSaying("1")} export type Size = number;`)).toBeUndefined();
   });
 
   it("copies a type that shares its name with an imported value", async () => {

@@ -420,11 +420,11 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
     object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
   );
   // The heap has no terms, so it cannot tell which of its values depend on an input.
-  const untracked = construction.events.some(({ kind }) => kind === "input")
-    ? construction.events.flatMap(({ kind, span }) =>
-        kind === "touch" ? [{ why: "an alias in a constructor that reads the clock or draws", span }] : [],
-      )
-    : [];
+  const input = construction.events.find(({ kind }) => kind === "input");
+  const why =
+    "a constructor that reads the clock or draws, and has an untracked object, such as one that it stores twice; instead, read or draw this value in an `@OnStart()` method";
+  const untracked =
+    input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   const { root } = instance;
   const initialObjects = objectsByField(instance);

@@ -314,6 +314,10 @@ export function update(run: Activation, container: Data, { key, name, operation,
   }
   const path = pathTo(run, { objects, place }, key);
   const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
+  if (aliased.some(({ kind }) => kind === "bytes"))
+    run.inexact(
+      "a change to a typed array, which may share its bytes with another; instead, replace the array, or store a `number[]`",
+    );
   if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED);
   detachedAt(run, place, true);
   writeCell(run, path, operation, term);

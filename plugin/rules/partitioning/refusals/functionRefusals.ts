@@ -42,6 +42,20 @@ export function explainComposite(
 
 export function explainOtherFunction({ access, key, route, other }: Blocker<"other-function">): Refusal {
   const { field } = access.cell;
+  // This access has the requested key, so the other one is at fault.
+  if (other !== undefined && quoteKey(key) === quoteKey(route)) {
+    return {
+      code: "RVN322",
+      summary: `\`${field}\` is keyed by a different function`,
+      span: other.span,
+      label: `this access does not use the key ${quoteKey(route)}`,
+      related: [{ message: `\`${access.handler}\` uses that key here`, span: access.span }],
+      scenario: [
+        `\`${other.handler}\` and \`${access.handler}\` compute their keys differently, so they could use one entry of \`${field}\` on different partitions.`,
+      ],
+      help: `compute the key alike in both handlers, or give \`by\` one key for each handler, as in \`{ ${other.handler}: …, ${access.handler}: … }\`.`,
+    };
+  }
   return {
     code: "RVN322",
     summary: `\`${field}\` is keyed by a different function`,

@@ -43,6 +43,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   const { field } = access.cell;
+  const [why, fix = `rewrite the marked part of \`${handler.name}\``] = unclear.why.split("; instead, ");
   const isReplica = division.replicas.has(field);
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",
@@ -50,8 +51,8 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     span: access.span,
     label: `this would make \`${access.handler}\` run on every partition`,
     related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
-    scenario: [`running a handler on every partition requires an exact analysis, but that code has ${unclear.why}.`],
-    help: `use \`${field}\` only under the key of the message, or rewrite the marked part of \`${handler.name}\`.`,
+    scenario: [`running a handler on every partition requires an exact analysis, but that code has ${why ?? ""}.`],
+    help: `use \`${field}\` only under the key of the message, or ${fix}.`,
   });
 }
 

@@ -1,0 +1,31 @@
+/** Refusals whose place or help must name the actual cause. */
+import { checkFixture } from "../../support/fixtures.ts";
+import { codesOf, refusalsOf, serverFixture } from "../../support/serverFixture.ts";
+
+const BY_ID = '{ main: { by: "id", into: 3 } }';
+
+it("recommends replacing the typed array that a sweep changes, and accepts that", () => {
+  const members = (wipe: string): string => `private readonly leases = new Map<string, { bytes: Uint8Array }>();
+    @Ask() put(m: { id: string }): void { this.leases.set(m.id, { bytes: new Uint8Array(4) }); }
+    @Ask() wipe(): void { for (const lease of this.leases.values()) ${wipe}; }`;
+  const { errors } = checkFixture(serverFixture(members("lease.bytes.fill(0)"), BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("replace the array")]);
+  expect(codesOf(members("lease.bytes = new Uint8Array(4)"), BY_ID)).toEqual([]);
+});
+
+it("marks the access whose key differs from that of the plan", () => {
+  const members = `private readonly rooms = new Map<string, number>();
+    @Ask() create(m: { id: string }): void { this.rooms.set(m.id, 1); }
+    @Ask() get(m: { id: string }): number { return this.rooms.get(m.id.toUpperCase()) ?? 0; }`;
+  expect(refusalsOf(members, "{ main: { by: (m) => m.id.toUpperCase(), into: 3 } }")).toEqual([
+    'RVN322 at "this.rooms.set(m.id, 1)"',
+  ]);
+});
+
+it("marks the input of a constructor that stores an object twice", () => {
+  const members = `private readonly all = new Map<string, { id: string; born: number }>();
+    private readonly own = { id: "own", born: Date.now() };
+    constructor() { this.all.set(this.own.id, this.own); }
+    @Ask() has(m: { id: string }): boolean { return this.all.has(m.id); }`;
+  expect(refusalsOf(members, BY_ID)[0]).toBe('RVN315 at "Date.now()"');
+});

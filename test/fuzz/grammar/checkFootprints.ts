@@ -74,8 +74,9 @@ export function checkFootprints(
         ? (new Oracle(body, activation, count).check(step, accesses) ??
           checkDependences(body, activation, before, step, outcomes, count))
         : { kind: "changed configuration", details: `${changed} changes` };
-    // Opaque code stores values that the heap lacks. The rules already assume that its role may send anything.
-    if (hasRunOpaque && fault?.kind === "missing send") count("sends of values that opaque code has stored");
+    // Opaque code stores values that the heap lacks. No rule relies on the sends or exceptions of a handler that shares state with it.
+    if (hasRunOpaque && (fault?.kind === "missing send" || fault?.kind === "missing exception"))
+      count(`${fault.kind}s after opaque code`);
     else if (fault !== undefined) return { ...fault, details: `${printMessage(message)}: ${fault.details}` };
   }
   return undefined;

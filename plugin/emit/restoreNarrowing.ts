@@ -271,7 +271,8 @@ function isInsideToken(node: ts.Node, at: number): boolean {
   return ts.isToken(node) || node.forEachChild((child) => isInsideToken(child, at)) === true;
 }
 
-const DIRECTIVE = /^\s*\/[/*]\s*@ts-(?:ignore|expect-error)/;
+/** A directive may follow code on its line. A match inside a string is harmless, because it only suppresses a type error. */
+const DIRECTIVE = /\/[/*]\s*@ts-(?:ignore|expect-error)/;
 const UNUSED_DIRECTIVE = 2578;
 
 /**

@@ -15,6 +15,8 @@ export interface ClassHead {
   readonly nameAt: number;
   /** The reference to the base class, if the component has a copy of that class. */
   readonly base: ts.Expression | undefined;
+  /** The interfaces that merge with the class, which its copy needs too. */
+  readonly merged: readonly ts.InterfaceDeclaration[];
 }
 
 /**
@@ -44,7 +46,12 @@ export function editHead(
     ...(node.heritageClauses ?? []).filter((clause) => clause !== kept).map(rangeOf),
   ].map(removeWithSpace);
   const base = kept?.types[0]?.expression;
-  const remaining = subtract(range, [...removed, ...[node.name, base].flatMap((one) => (one ? rangeOf(one) : []))]);
+  const merged =
+    sources.checker.getTypeAtLocation(node).getSymbol()?.declarations?.filter(ts.isInterfaceDeclaration) ?? [];
+  const remaining = [
+    ...subtract(range, [...removed, ...[node.name, base].flatMap((one) => (one ? rangeOf(one) : []))]),
+    ...merged.map(afterName),
+  ];
   const mentions = [...uses, ...usesIn(remaining, sources)];
   const isUnused = (parameter: ts.TypeParameterDeclaration): boolean =>
     !(isRole && hasNeighbours) &&
@@ -56,5 +63,10 @@ export function editHead(
     ...(isRole && exported.length === 0 ? [insertAt(range, (modifiers[0] ?? keyword).getStart(), "export ")] : []),
     ...(node.typeParameters ?? []).filter(isUnused).map(({ name }) => insertAt(range, name.getStart(), "_")),
   ];
-  return { node, edits, remaining, nameAt: keyword.end, base };
+  return { node, edits, remaining, nameAt: keyword.end, base, merged };
+}
+
+/** Returns the type parameters, the `extends` clause and the members of an interface. */
+export function afterName(node: ts.InterfaceDeclaration): Range {
+  return { ...rangeOf(node), start: node.name.end };
 }

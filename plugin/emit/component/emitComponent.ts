@@ -28,7 +28,7 @@ import { camelCase, freshName } from "../text/names.ts";
 import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
 import { rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
-import { editHead, type ClassHead } from "./classHead.ts";
+import { afterName, editHead, type ClassHead } from "./classHead.ts";
 import { editMember, type EditedMember, type MemberContext } from "./editMember.ts";
 import { callEdits, hoistEdits, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
 import { classOf, isField, selvesIn } from "./selectCode.ts";
@@ -295,6 +295,10 @@ function writeClass(head: ClassHead, name: string, base: string | undefined, emi
   }
   writer.generated("\n");
   writer.original({ ...range, start: range.end - 1 });
+  for (const merged of head.merged) {
+    writer.generated(`\n\n${isRole ? "export " : ""}interface ${name}`);
+    copy(afterName(merged), []);
+  }
 }
 
 /** Instantiates a neighbour of a generic role. A base class does not know the role's type parameters. */

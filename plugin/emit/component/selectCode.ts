@@ -6,9 +6,10 @@ import { ts } from "ts-morph";
 import { isInitialTimer } from "../../../decorators/schema.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
-import { isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
+import { callOf, isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
 import { findHandler, memberOfField, type Role } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
 import { EmissionError } from "../emissionError.ts";
 import { isInert, isStatic } from "../source/exposure.ts";
 import type { Sources } from "../source/sources.ts";
@@ -127,8 +128,13 @@ export function selectCode(
     const hasConstructor = constructors.some((one) => members.has(one));
     const isShared = (one: Member): boolean =>
       isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
+    // An assignment can also hide a method, or add a property that no member declares.
+    const mayReplace = (mention: Mention): boolean =>
+      isAssigned(mention.node) && named(mention).every((one) => !isField(one));
     const mayChangeMember = (mention: Mention): boolean =>
-      !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives);
+      mention.name === undefined ||
+      mayReplace(mention) ||
+      (!isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives));
     const mayAct = (member: Member): boolean =>
       ts.isConstructorDeclaration(member) ||
       (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources));
@@ -184,7 +190,36 @@ function isSelf(node: ts.Node): node is ts.Node {
   return isInQuery || [ThisKeyword, ThisType, SuperKeyword].includes(node.kind);
 }
 
-export function mentionsIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly Mention[] {
+/** Lists the uses of the node. A call passes the node as its receiver, so a callee that is not the class's own code may use any member. */
+export function mentionsIn(ranges: readonly Range[], classes: readonly ts.ClassLikeDeclaration[]): readonly Mention[] {
+  return writtenMentions(ranges, classes).flatMap((mention) =>
+    callOf(mention.node) === undefined || isOwnFunction(mention.name, classes)
+      ? mention
+      : [mention, { ...mention, name: undefined }],
+  );
+}
+
+/** Tests whether a name always denotes a method or an arrow function, whose text shows its uses of the node. */
+function isOwnFunction(name: string | undefined, classes: readonly ts.ClassLikeDeclaration[]): boolean {
+  const declared = classes
+    .flatMap(membersOf)
+    .filter((one) => !isStatic(one) && [name, undefined].includes(nameOf(one)));
+  const isFunction = (member: Member): boolean =>
+    ts.isMethodDeclaration(member) ||
+    (ts.isPropertyDeclaration(member) && member.initializer !== undefined && ts.isArrowFunction(member.initializer));
+  return (
+    declared.some((member) => nameOf(member) === name) &&
+    declared.every(isFunction) &&
+    !classes.some((owner) => assignedNames(owner).has(name))
+  );
+}
+
+const assignedNames = memoise(
+  (owner: ts.ClassLikeDeclaration): ReadonlySet<string | undefined> =>
+    new Set(writtenMentions([rangeOf(owner)], [owner]).flatMap(({ name, node }) => (isAssigned(node) ? [name] : []))),
+);
+
+function writtenMentions(ranges: readonly Range[], classes: readonly ts.Node[]): readonly Mention[] {
   return selvesIn(ranges, classes).flatMap((self): readonly Mention[] => {
     const isSuper = self.kind === ts.SyntaxKind.SuperKeyword;
     const { parent } = self;

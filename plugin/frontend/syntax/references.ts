@@ -60,6 +60,14 @@ export function isWrapper(
   );
 }
 
+/** Returns the call or the tagged template of which an expression is the callee. */
+export function callOf(callee: ts.Node): ts.CallExpression | ts.TaggedTemplateExpression | undefined {
+  const { parent } = callee;
+  if (ts.isCallExpression(parent)) return parent.expression === callee ? parent : undefined;
+  if (ts.isTaggedTemplateExpression(parent)) return parent.tag === callee ? parent : undefined;
+  return isWrapper(parent) || ts.isExpressionWithTypeArguments(parent) ? callOf(parent) : undefined;
+}
+
 export function unwrapped(node: ts.Expression): ts.Expression {
   return isWrapper(node) ? unwrapped(node.expression) : node;
 }

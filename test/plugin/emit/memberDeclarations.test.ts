@@ -62,3 +62,12 @@ it("forwards a variable whose type is a property of `this`", () =>
     role("count = 0;", `this.count++; const count: this["count"] = this.count; ${reply("count")}`),
     MOVE_REPLY,
   ));
+
+it("keeps a directive that ends the line before a moved statement", () =>
+  expectVerified(role("", "this.n++; // @ts-expect-error a number is no string\nfrom.got({ text: 1 });"), MOVE_REPLY));
+
+it("refuses to move a send ahead of an exception that another, opaque handler may cause", () => {
+  const members = `private readonly box = { all: new Map<string, number>() };
+    @On() spoil(m: { key: string }): void { Reflect.set(this.box, m.key, undefined); }`;
+  expect(codesOf(role(members, `${reply("m.key")} this.box.all.get(m.key);`), MOVE_REPLY)).toEqual(["RVN212"]);
+});

@@ -43,6 +43,7 @@ import { classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithState,
   comparedConstants,
+  distinguishedMethods,
   heldClasses,
   identitiesLostByRecovery,
   objectsByField,
@@ -138,6 +139,8 @@ export interface AnalysedRole {
   readonly closuresWithState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  /** The names of the node's properties, and those that code looks up on it. */
+  readonly properties: readonly string[];
   readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
   /** The handlers that stand for the timers of the constructor. */
@@ -532,6 +535,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       comparedConstants: comparedConstants(instance, durable),
+      properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, instance, isOpaque),
       opaque: [
         ...(started ? [started] : []),
@@ -540,6 +544,7 @@ function prepare(world: World, role: RoleDeclaration, key: string, known: () => 
         ...written,
         ...used,
         ...identitiesLostByRecovery(instance, durable),
+        ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
       ]
         .slice(0, 1)

@@ -160,6 +160,8 @@ export interface Role {
   readonly fields: readonly Field[];
   readonly handlers: readonly Handler[];
   readonly members: readonly Member[];
+  /** The properties that code stores in the node or looks up on it, and that no member declares. @defaultValue none */
+  readonly undeclared?: readonly string[];
   /** Riven's decorators on the class itself, which the emitter removes. */
   readonly decorators: readonly Span[];
   /** Other decorators, anywhere on the class or its base classes. `opaque` lists those that the analysis cannot follow. */
@@ -175,6 +177,11 @@ export interface Role {
   readonly omitted?: Omitted;
   /** A comparison by identity of the state with a constant of a module, whose result depends on the membrane's views. */
   readonly comparedConstant?: Span;
+}
+
+/** Lists the names that a generated member of a component must avoid. */
+export function reservedNames({ handlers, members, fields, undeclared = [] }: Role): readonly string[] {
+  return [...[...handlers, ...members, ...fields].map(({ name }) => name), ...undeclared];
 }
 
 /** A declaration at the top of a module. */

@@ -2,7 +2,7 @@
 import { forwardName } from "../analysis/slicing/freshNames.ts";
 import type { PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Forward, Proof, AwaitedEntry } from "../model/component.ts";
-import type { Role } from "../model/protocol.ts";
+import { reservedNames, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { HandlerSlice, OtherComponent } from "../rules/rule.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
@@ -74,7 +74,7 @@ export function nameForwards(
   role: Role,
   drafts: readonly Draft[],
 ): readonly { readonly draft: Draft; readonly forwards: readonly Forward[] }[] {
-  const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
+  const taken = new Set(reservedNames(role));
   return drafts.map((draft) => ({
     draft,
     forwards: draft.forwarded.map(({ handler, slice, channel, above, wakes }): Forward => {

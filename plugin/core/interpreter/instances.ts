@@ -3,6 +3,7 @@ import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import { NOTHING } from "../domain/types.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { capturedBy, localPrototypes } from "../memory/helpers.ts";
@@ -75,6 +76,26 @@ export function identitiesLostByRecovery(instance: Instance, durable: readonly s
         : [],
     ),
   );
+}
+
+/** Finds the methods of the role that differ from a component's copies of them: in their identity, or in a property. */
+export function distinguishedMethods({ root }: Instance): readonly OpaqueConstruct[] {
+  const chain = new Set(root && [root]);
+  for (const { prototype } of chain)
+    if (typeof prototype === "object") for (const one of prototype.objects) chain.add(one);
+  const methods = [...chain]
+    .slice(1)
+    .flatMap(({ properties }) =>
+      [...properties].flatMap(([name, { objects }]) => (name === "constructor" ? [] : objects)),
+    );
+  return methods.flatMap(({ callee, comparedAt, properties, elements }) => {
+    if (callee?.kind !== "closure") return [];
+    if (comparedAt !== undefined)
+      return [{ why: "a comparison by identity with a method of the role", span: comparedAt }];
+    return properties.size > 0 || elements !== NOTHING
+      ? [{ why: "a method of the role to which code adds a property", span: callee.closure.code().span }]
+      : [];
+  });
 }
 
 /** Finds the properties of a role that hold state or a part of the runtime, and that no component could own for lack of a field. */

@@ -422,6 +422,8 @@ function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
   if (name === "constructor" && isRolePrototype(run, objectsOf(run, value)))
     return run.giveUp("the class of the role itself, whose components are other classes");
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
+  if (name !== undefined && isRolePrototype(run, objectsOf(run, value)))
+    (run.instance.inherited ??= new Set()).add(name);
   const found = dispatch(run, value, (one) => find(run, one, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
 }
@@ -677,7 +679,8 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
     const isInstance = !own && typeof prototypeOf(one) === "object";
-    if ((isInstance || isError(one)) && (nameOf(name) === undefined || mayBeRole(run, one)))
+    // A component has other properties than its role.
+    if (mayBeRole(run, one) || ((isInstance || isError(one)) && nameOf(name) === undefined))
       return unanalysed(run, "this test for a property of an instance of a class", [one]);
     if (nameOf(name)?.endsWith(REPEATED_CLASS) === true) {
       const why = "a test for a private member of a class that may be evaluated twice";

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { Component } from "../../model/component.ts";
-import type { Role } from "../../model/protocol.ts";
+import { reservedNames, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import type { ViaPackage } from "../packageImports.ts";
@@ -160,7 +160,7 @@ function outputOf({ classes, role }: ComponentToEmit, component: string): Output
 
 function findNeighbours(input: ComponentToEmit): readonly Neighbour[] {
   const { role, selected } = input;
-  const taken = new Set(["constructor", ...[...role.members, ...role.fields].map(({ name }) => name)]);
+  const taken = new Set(["constructor", ...reservedNames(role)]);
   for (const { shape } of selected.incoming) taken.add(shape.forward.name);
   return [...new Set(selected.outgoing.map(({ target }) => target))].sort().map((component) => {
     const field = freshName(camelCase(component), taken);

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { workOf } from "../../analysis/slicing/work.ts";
 import type { RewrittenRole } from "../../model/component.ts";
-import { unwrapped } from "../../frontend/syntax/references.ts";
+import { callOf, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
@@ -29,17 +29,21 @@ function declarationOf(expression: ts.Expression, sources: Sources): ts.Node | u
 
 /**
  * The analysis gives up where code inspects the class of a node, but opaque code may still stay in a component. Such code must
- * reach the node through its declared members only, and not through `this.constructor`, `instanceof` or a function.
+ * reach the node through its declared members only, and not through `this.constructor`, `instanceof`, a function, or
+ * a method as a value.
  */
 export function assertClassIsHidden(context: MemberContext, rewritten: RewrittenRole): void {
   const { role, component, selected, sources } = context;
   if (workOf(role, rewritten, component).every(({ isUnderstood }) => isUnderstood)) return;
   const members = [...selected.members];
   const names = members.flatMap((member) => (ts.isConstructorDeclaration(member) ? [] : (nameOf(member) ?? [])));
+  const methods = members.filter(ts.isMethodDeclaration).map(nameOf);
   const code = members.map(rangeOf);
   const [use] = [
     ...mentionsIn(code, selected.classes)
-      .filter(({ name }) => name === undefined || !names.includes(name))
+      .filter(
+        ({ name, node }) => name === undefined || !names.includes(name) || (methods.includes(name) && !callOf(node)),
+      )
       .map(({ node }) => node)
       .filter((node) => ts.findAncestor(node, ts.isTypeNode) === undefined),
     ...findNodes(code, ts.isMetaProperty).filter(

@@ -120,6 +120,9 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     };
   }
 
+  const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
+  const declared = new Set([...members, ...fields].map(({ name }) => name));
+  const undeclared = analysed?.properties.filter((name) => !declared.has(name)) ?? [];
   return {
     name: declaration.name,
     external: declaration.external,
@@ -127,7 +130,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     file: span(owner).file,
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
-    fields: fieldDeclarations(owner).flatMap((field) => readFields(field)),
+    fields,
     handlers: [
       ...methods.flatMap((handler) =>
         analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
@@ -135,6 +138,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       ...(analysed?.timers.map(readTimer) ?? []),
     ],
     members,
+    ...(undeclared.length > 0 && { undeclared }),
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
     ...(analysed?.omitted && { omitted: analysed.omitted }),

@@ -90,7 +90,11 @@ export function isTail(node: ts.Node): boolean {
   return parent.statements.every((one) => one.end <= node.end || ts.isEmptyStatement(one)) && isTail(parent);
 }
 
-/** Finds the function or class member that binds `this` at a node. */
+/** Finds the function or class member that binds `this` at a node. A computed name or a decorator runs outside its member. */
 export function thisBinder(node: ts.Node): ts.Node | undefined {
-  return ts.findAncestor(node, (one) => ts.isClassElement(one) || (ts.isFunctionLike(one) && !ts.isArrowFunction(one)));
+  if (ts.isClassElement(node) || (ts.isFunctionLike(node) && !ts.isArrowFunction(node))) return node;
+  if (ts.isSourceFile(node)) return undefined;
+  const { parent } = node;
+  if (ts.isDecorator(node)) return thisBinder(ts.isParameter(parent) ? parent.parent.parent : parent.parent);
+  return thisBinder(ts.isComputedPropertyName(node) ? parent.parent : parent);
 }

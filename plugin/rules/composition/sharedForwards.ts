@@ -7,7 +7,7 @@ import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import { findHandler, type Role } from "../../model/protocol.ts";
+import { findHandler, reservedNames, type Role } from "../../model/protocol.ts";
 import { refuseSharedStatement } from "../decoupling/refusals/sharedHelpers.ts";
 import type { CompositionRule } from "../rule.ts";
 
@@ -61,11 +61,10 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
  * raise different maxima.
  */
 export function nameSharedForwards(role: Role, components: readonly Component[]): readonly Component[] {
-  const taken = new Set(
-    [role.handlers, role.members, role.fields, ...components.map(({ forwards }) => forwards)]
-      .flat()
-      .map(({ name }) => name),
-  );
+  const taken = new Set([
+    ...reservedNames(role),
+    ...components.flatMap(({ forwards }) => forwards.map(({ name }) => name)),
+  ]);
   return components.map((component) => {
     const names = new Map<string, string>();
     for (const forward of component.forwards) {

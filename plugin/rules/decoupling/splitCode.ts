@@ -4,7 +4,7 @@ import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { findHandler } from "../../model/protocol.ts";
+import { findHandler, reservedNames } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
@@ -104,7 +104,7 @@ function sliceFragments(
   });
   const refusals = found.flatMap((one) => one.refusals);
   if (refusals.length > 0) return { refusals };
-  const taken = new Set([...role.handlers, ...role.members, ...role.fields].map(({ name }) => name));
+  const taken = new Set(reservedNames(role));
   const slices = found.flatMap(({ fragment, handler, slices: own }) =>
     own.map((slice): SplitSlice => {
       const name = forwardName(role, handler.name, slice.effects, taken);

@@ -1,0 +1,65 @@
+/** A component is a copy of a part of its role, and no use of the node may show the difference. */
+import { removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+
+const TOP = `function loose(this: any): string { return String(this.prefix); }
+  function typed(this: Server): string { return this.prefix; }
+  function rename(this: { prefix: string }): number { this.prefix = "changed"; return 1; }
+  function patch(node: { text(): string }): number { node.text = () => "patched"; return 1; }
+  export interface Server { extra?: string }`;
+
+const MOVE_REPLY = '{ out: { moves: ["put -> Client.got"] } }';
+const role = (members: string, statement: string, value: string): string =>
+  `prefix = "p"; private n = 0; private readonly seen = new Set<string>(); ${members}
+   @On() put(m: { key: string }, from: Ref<Client>): void { ${statement} from.got({ text: String(${value}) }); }`;
+const METHOD = 'text(): string { return "method"; }';
+
+afterAll(removeScratchFolder);
+
+describe.each([
+  ["a moved send", "this.n++;", MOVE_REPLY, "RVN212"],
+  ["a partition", "this.seen.add(m.key);", '{ main: { by: "key", into: 2 } }', "RVN315"],
+])("%s", (_, statement, plan, refusal) => {
+  it.each([
+    ["readonly text = function (this: any): string { return String(this.prefix); };", "this.text()"],
+    ["private readonly text = function (this: Server): string { return this.prefix; };", "this.text()"],
+    ["private readonly text = typed;", "this.text()"],
+    ["readonly text?: () => string = loose;", "this.text?.()"],
+    ["readonly text = loose; readonly first = this.text();", "this.first"],
+    ["readonly rename = rename; readonly done = this.rename();", "this.prefix"],
+    ["get text(): () => string { return loose; }", "this.text()"],
+    ["constructor(private readonly text: () => string = loose) {}", "(this.text!)()"],
+    [`${METHOD} readonly done = patch(this);`, "this.text()"],
+    [`${METHOD} readonly done = (this.text = loose);`, "this.text()"],
+    [`${METHOD} readonly done = (this.text = () => "arrow");`, "this.text()"],
+    ['readonly done = (this.extra = "merged");', "this.extra"],
+    ["", "Object.keys({ [(this as any).prefix]() {} })"],
+    ['readonly table = { [(this.prefix = "changed")]() {} };', "this.prefix"],
+  ])("keeps what `%s` needs for `%s`", (members, value) => expectVerified(role(members, statement, value), plan, TOP));
+
+  it.each([
+    ["", "this.text === Server.prototype.text"],
+    ["", "new Set<unknown>([Server.prototype.text]).has(this.text)"],
+    ["readonly same = this.text === Server.prototype.text;", "this.same"],
+    ['static { Object.assign(this.prototype.text, { tag: "t" }); }', "(this.text as any).tag"],
+    ["", "Object.hasOwn(this, m.key)"],
+  ])("is refused if `%s` and `%s` could tell a component from its role", (members, value) =>
+    expect(codesOf(role(METHOD + members, statement, value), plan, TOP)).toEqual([refusal]),
+  );
+});
+
+it.each([
+  ["", "if ((this as any).out === undefined) this.n++;"],
+  ["constructor() { (this as any).out = 5; }", "this.n++;"],
+  ["constructor() { if ((this as any).out === undefined) this.n = 5; }", "this.n++;"],
+])("gives no generated member a name that `%s %s` uses", (members, statement) =>
+  expectVerified(role(members, statement, "this.n"), MOVE_REPLY),
+);
+
+it.each([
+  ["", "new WeakSet([Server.prototype.text]).has(this.text)"],
+  ["readonly name = function (this: object) { return this.constructor.name; };", "this.name()"],
+])("refuses opaque code that could reveal its component through `%s` and `%s`", (members, value) => {
+  const echo = "@On() echo(m: { key: string }, from: Ref<Client>): void { from.got({ text: m.key }); }";
+  expect(codesOf(role(METHOD + members + echo, "", value), '{ out: { moves: ["echo"] } }')).toEqual(["RVN431"]);
+});

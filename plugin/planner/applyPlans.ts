@@ -27,6 +27,8 @@ export interface ApplyOptions {
    * @defaultValue false
    */
   readonly force?: boolean;
+  /** Decides the partitionings as if these handlers did not exist. Only the diagnostics are then meaningful. */
+  readonly ignored?: readonly string[];
 }
 
 /**
@@ -47,7 +49,7 @@ export function applyPlans(
     .map((role): RewrittenRole => {
       const plan = plans.find((candidate) => candidate.role === role.name);
       if (plan === undefined) return unrewritten(role);
-      const applied = applyPlan(protocol, role, plan, options.force === true);
+      const applied = applyPlan(protocol, role, plan, options);
       diagnostics.push(...applied.diagnostics);
       return applied.role;
     });
@@ -58,7 +60,7 @@ function applyPlan(
   protocol: Protocol,
   role: Role,
   plan: RequestedPlan,
-  force: boolean,
+  { force = false, ignored = [] }: ApplyOptions,
 ): { readonly role: RewrittenRole; readonly diagnostics: readonly Diagnostic[] } {
   const resolved = resolveMoves(role, plan.components);
   const diagnostics = [
@@ -89,8 +91,9 @@ function applyPlan(
     drafts.filter(({ handlers, forwarded }) => handlers.length + forwarded.length > 0 || drafts.length === 1),
   );
   const built = named.map(({ draft, forwards }): Component => {
+    const considered = { ...draft, handlers: draft.handlers.filter((name) => !ignored.includes(name)) };
     const partitioned =
-      draft.isRefused && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, draft, forwards, force);
+      draft.isRefused && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, considered, forwards, force);
     diagnostics.push(...partitioned.diagnostics);
     const { name, handlers, parks, proofs } = draft;
     const component = { role: role.name, name, handlers, forwards, partitioning: partitioned.partitioning };
@@ -100,6 +103,7 @@ function applyPlan(
       proofs: [...proofs, ...partitioned.proofs],
     };
   });
+  if (ignored.length > 0) return { role: unrewritten(role), diagnostics };
   const components = nameCoordinators(built);
   const codeOf = (component: string): Role => {
     const found = named.find(({ draft }) => draft.name === component);

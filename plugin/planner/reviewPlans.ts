@@ -1,10 +1,12 @@
 /** Prepares the verdicts on a plan for its author. A search for rewrites needs none of this. */
-import { list } from "../analysis/quote.ts";
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { list, names } from "../analysis/quote.ts";
+import type { Code } from "../diagnostics/catalog.ts";
 import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
-import type { Protocol } from "../model/protocol.ts";
+import { findRole, type Handler, type Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, isSameSpan } from "../model/span.ts";
+import { contains, isSameSpan, type Span } from "../model/span.ts";
 import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
 import { addHold } from "../rules/wording.ts";
@@ -31,7 +33,9 @@ export function reviewPlans(
     .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
     .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
-  return isRefused ? reviewed : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
+  return isRefused
+    ? withFurtherObstacles(protocol, plans, reviewed)
+    : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
 }
 
 /** Tries the `hold: true` that a help names, and says so if the component is refused even then. */
@@ -65,13 +69,68 @@ function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diag
   return { ...diagnostic, help: `${legal}. Otherwise, ${helpOf(diagnostic)}` };
 }
 
-/** Points at the handler's statement that leads to a span in a helper. A handler that the diagnostic names is preferred. */
-function callSiteOf(
-  { roles }: Protocol,
-  { span, message, label = "", scenario, related }: Diagnostic,
-): readonly Related[] {
+/**
+ * The rules stop at the first kind of obstacle to a partitioning. This function ignores the blamed handlers and asks again, so that
+ * the author learns of all the handlers that must change before changing one.
+ */
+function withFurtherObstacles(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  all: readonly Diagnostic[],
+): readonly Diagnostic[] {
+  return all.map((diagnostic) => {
+    const refused = refusedPartitioning(diagnostic, plans);
+    const role = refused && findRole(protocol, refused.plan.role);
+    if (refused === undefined || role === undefined) return diagnostic;
+    const concerns = (one: Diagnostic): boolean => refusedPartitioning(one, plans)?.component === refused.component;
+    // Opaque code distorts the analysis of the other handlers.
+    if (
+      all.findLast(concerns) !== diagnostic ||
+      role.handlers.some((one) => inferFootprint(role, one).opaque.length > 0)
+    )
+      return diagnostic;
+    const blamedBy = (errors: readonly Diagnostic[]): readonly (readonly [string, Code])[] =>
+      errors.filter(concerns).flatMap((one) => {
+        const name = (role.handlers.find(({ span }) => contains(span, one.span)) ?? siteOf(role.handlers, one))?.name;
+        return name === undefined ? [] : [[name, one.code] as const];
+      });
+    const blamed = new Map(blamedBy(all));
+    const reported = blamed.size;
+    for (let known = 0, round = 0; known < blamed.size && round < MAX_ROUNDS; round++) {
+      known = blamed.size;
+      const { diagnostics } = applyPlans(protocol, [refused.plan], { ignored: [...blamed.keys()] });
+      for (const [name, code] of blamedBy(diagnostics)) if (!blamed.has(name)) blamed.set(name, code);
+    }
+    const further = [...blamed].slice(reported).map(([name, code]) => `\`${name}\` (${code})`);
+    if (further.length === 0) return diagnostic;
+    const note = `without ${names([...blamed.keys()].slice(0, reported))}, the plan would still be refused for ${list(further)}.`;
+    return { ...diagnostic, scenario: [...diagnostic.scenario, note] };
+  });
+}
+
+/** Each round costs one application of the plan. */
+const MAX_ROUNDS = 6;
+
+/** Points at the handler's statement that leads to a span in a helper. */
+function callSiteOf({ roles }: Protocol, diagnostic: Diagnostic): readonly Related[] {
   const handlers = roles.flatMap((role) => role.handlers);
-  if (handlers.some((handler) => contains(handler.span, span))) return [];
+  if (handlers.some((handler) => contains(handler.span, diagnostic.span))) return [];
+  const found = siteOf(handlers, diagnostic);
+  // A site of several lines, or one that is marked already, would only clutter the excerpt.
+  if (
+    found === undefined ||
+    found.site.line !== found.site.endLine ||
+    diagnostic.related.some((one) => contains(found.site, one.span))
+  )
+    return [];
+  return [{ message: `\`${found.name}\` reaches that code from here`, span: found.site }];
+}
+
+/** Finds a handler and its statement that lead to a diagnostic's span. A handler that the diagnostic names is preferred. */
+function siteOf(
+  handlers: readonly Handler[],
+  { span, message, label = "", scenario }: Diagnostic,
+): { readonly name: string; readonly site: Span } | undefined {
   const reaches = (region: Region): boolean =>
     contains(region.span, span) ||
     region.reads.some((read) => isSameSpan(read.span, span)) ||
@@ -85,13 +144,5 @@ function callSiteOf(
     return site === undefined || site === body?.root ? [] : [{ name, site: site.span }];
   });
   const text = [label, message, ...scenario].join();
-  const found = sites.find(({ name }) => text.includes(`\`${name}\``)) ?? sites[0];
-  // A site of several lines, or one that is marked already, would only clutter the excerpt.
-  if (
-    found === undefined ||
-    found.site.line !== found.site.endLine ||
-    related.some((one) => contains(found.site, one.span))
-  )
-    return [];
-  return [{ message: `\`${found.name}\` reaches that code from here`, span: found.site }];
+  return sites.find(({ name }) => text.includes(`\`${name}\``)) ?? sites[0];
 }

@@ -115,10 +115,12 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
   return undefined;
 }
 
-/** Keeps one diagnostic per code and span, because one expression may make several accesses. */
+/** Keeps one diagnostic per code and span, because one expression may make several accesses. A random key has one cause, wherever it is used. */
 function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const placeOf = ({ code, span }: Diagnostic): string =>
-    `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
+  const placeOf = ({ code, span, scenario, label }: Diagnostic): string =>
+    code === "RVN190"
+      ? [code, label, ...scenario].join()
+      : `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
   return diagnostics.filter((one, i) => diagnostics.findIndex((other) => placeOf(other) === placeOf(one)) === i);
 }
 

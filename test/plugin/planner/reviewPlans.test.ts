@@ -46,3 +46,29 @@ it("names no key if none is legal, and offers to move the blocker", () => {
   expect(diagnostics[0]?.help).not.toContain("legal");
   expect(diagnostics[0]?.fixes[0]?.title).toBe("Move the handlers that use `drawn` to an unpartitioned component");
 });
+
+it("names the handlers that would be refused next", () => {
+  const members = `@On() addAll(m: { keys: string[] }): void { for (const key of m.keys) this.raise(key); }
+  @On() first(_: { key: string }, from: Ref<Client>): void { from.told({ value: [...this.totals.values()][0] ?? 0 }); }`;
+  const { diagnostics } = check(members, "{ main: { into: 2 } }");
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ scenario }) => scenario.at(-1))).toEqual([
+    "without `first`, the plan would still be refused for `addAll` (RVN308).",
+  ]);
+});
+
+it("reports a weak random key once, however often the handler uses it", () => {
+  const members = `@On() open(): void { const id = String(Math.random()); this.totals.delete(id); this.raise(id); }`;
+  expect(check(members, "{ main: { into: 2 } }").diagnostics).toMatchObject([{ code: "RVN190" }]);
+});
+
+it("marks the read from which a key comes", () => {
+  const members = `private readonly owners = new Map<string, string>();
+  @On() own(m: { key: string; user: string }): void { this.owners.set(m.key, m.user); }
+  @On() credit(m: { key: string }): void { const owner = this.owners.get(m.key);
+    if (owner !== undefined) this.raise(owner); }`;
+  const [refusal] = check(members, '{ main: { by: "key", into: 2 } }').diagnostics;
+  expect(refusal?.related).toContainEqual({
+    message: "the key is read here",
+    span: expect.objectContaining({ line: 15 }) as unknown,
+  });
+});

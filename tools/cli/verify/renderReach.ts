@@ -49,6 +49,9 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     ...unreached("handler", reach.unreachedHandlers),
     ...unreached("forward", reach.unreachedForwards),
     ...unreached("partition", reach.unreachedPartitions),
+    ...(reach.unreachedHandlers.length > 0
+      ? ["help: a client in run.ts can send the messages that reach such a handler."]
+      : []),
     ...failing,
     ...renderRejected(reach.rejected),
     ...caveats.map(renderCaveat),

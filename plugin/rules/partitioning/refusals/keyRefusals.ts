@@ -7,10 +7,10 @@ import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findTimer } from "../../../model/protocol.ts";
+import { findHandler, findTimer, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
@@ -182,14 +182,21 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
 
 function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusal {
   const { field } = access.cell;
-  const isScalar = shapeOf(role, field)?.kind === "scalar";
+  const kind = shapeOf(role, field)?.kind;
   const counts = (key: Term): boolean => {
     const cells = cellsRead(key).filter((cell) => cell.field === field);
-    return cells.length > 0 && cells.every(({ keys, aspect }) => keys.length === 0 && (isScalar || aspect === "size"));
+    return (
+      cells.length > 0 &&
+      cells.every(({ keys, aspect }) => keys.length === 0 && (kind === "scalar" || aspect === "size"))
+    );
   };
   const isCounter = (findHandler(role, access.handler)?.body?.effects ?? []).some(
     (effect) => effect.kind === "write" && effect.cell.keys.some(counts),
   );
+  const byKey =
+    kind === "map" || kind === "set"
+      ? `access single entries of \`${field}\` by the key of the message`
+      : `store \`${field}\` per key in a \`Map\``;
   return {
     code: "RVN301",
     summary: `\`${field}\` has no key`,
@@ -198,7 +205,7 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
     scenario: [
       `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${access.handler}\` on partition 1 would still see the old value.`,
     ],
-    help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : `store \`${field}\` per key in a \`Map\``}, or keep the handlers that use ${isCounter ? `\`${field}\`` : "it"} in an unpartitioned component.`,
+    help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : byKey}, or keep the handlers that use ${isCounter ? `\`${field}\`` : "it"} in an unpartitioned component.`,
   };
 }
 
@@ -344,6 +351,7 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
     case "from-state":
       return {
         ...common,
+        related: [...readOfKey(handler, key, access.span), ...related],
         code: "RVN307",
         summary: `\`${name}\` reads a key of \`${field}\` from state`,
         label: "this key comes from state, not from the message",
@@ -384,6 +392,15 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
         help: "use a column of the message directly as the key.",
       };
   }
+}
+
+/** Points at the read that yields a key, unless the refused access is on the same line. */
+function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly Related[] {
+  const [cell] = cellsRead(key);
+  const read = handler?.body?.reads.find((one) => one.cell === cell);
+  return read === undefined || (read.span.file === use.file && read.span.line === use.line)
+    ? []
+    : [{ message: "the key is read here", span: read.span }];
 }
 
 /** The planner adds the computed key itself to the help, if it is legal. */

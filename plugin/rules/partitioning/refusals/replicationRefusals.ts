@@ -328,7 +328,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
           : ` An argument may come with entries, so let the role create \`${member}\` itself.`;
       return {
         code: "RVN340",
-        summary: `\`${blocker.field}\` does not start empty`,
+        summary: `\`${blocker.field}\` ${injected === "" ? "does" : "may"} not start empty`,
         label: "every partition would start with these entries",
         scenario: [
           `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,

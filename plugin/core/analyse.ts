@@ -634,10 +634,11 @@ function activate(
   const run = new Activation(world, instance, "handler", handler.name, handler.span);
   const { root } = instance;
   if (root === undefined) {
-    run.giveUp(
-      "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
-      role.span,
-    );
+    const { why, span } = instance.unconstructed ?? {
+      why: "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
+      span: role.span,
+    };
+    run.giveUp(why, span);
     return run;
   }
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });

@@ -1,4 +1,5 @@
 /** Facts about the author's classes, which the heap knows by their prototypes. */
+import { WELL_KNOWN } from "../ir/ir.ts";
 import type { HeapObject } from "./heap.ts";
 import { NOTHING } from "./types.ts";
 import type { Local, Value } from "./values.ts";
@@ -53,6 +54,13 @@ export function hasConversion(object: Local | HeapObject): boolean {
   if (ordinary !== undefined) return ordinary.some(converts);
   const ofError = prototypesOf(object, (base) => base?.endsWith("Error") === true);
   return ofError?.some((one) => converts(one) || computesText(one)) !== false;
+}
+
+/** Tests whether an object may inherit a method such as `[Symbol.iterator]`. */
+export function hasWellKnownMethod(object: Local | HeapObject): boolean {
+  return (prototypesOf(object, () => true) ?? []).some(({ properties }) =>
+    [...properties.keys()].some((name) => name.startsWith(WELL_KNOWN)),
+  );
 }
 
 /** The text of an error consists of its `name` and `message`, which a prototype may compute. */

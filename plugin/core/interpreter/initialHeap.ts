@@ -208,7 +208,7 @@ export function constructRole(
     root.callbacks = [...timers.map(({ object }) => object), ...held];
     findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
-  }
+  } else instance.unconstructed = root?.escape;
   return { run, initial };
 }
 

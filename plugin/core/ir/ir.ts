@@ -123,6 +123,9 @@ type Memory =
 /** Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but all share the key. */
 export const REPEATED_CLASS = "\ud801";
 
+/** Starts the key of a class's method that is named by a well-known symbol, such as `Symbol.iterator`. */
+export const WELL_KNOWN = "\ud802";
+
 type Call =
   /** `this` is `receiver`, or undefined without one. */
   | {

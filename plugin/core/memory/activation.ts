@@ -88,6 +88,8 @@ export interface Instance {
   readonly key: string;
   /** `this`, once the constructor has returned. */
   root: HeapObject | undefined;
+  /** The unanalysed code that may have produced the constructor's result, if there is no root. */
+  unconstructed?: OpaqueConstruct | undefined;
   /** The names that code has looked up on the prototype of the role, whether or not they exist. */
   inherited?: Set<string>;
   /** The objects that are helpers, by the names of their fields. */

@@ -264,9 +264,12 @@ function isOwnMethod(name: string, one: Case): boolean {
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 
+/** Holds for an instance of a class, which may have an iterator. A loop over it is opaque. */
 function isIterable(one: Case): boolean {
   if (isPrimitive(one)) return (bitsOf(one) & STRING) !== 0;
-  return kindOf(one) !== "record" && kindOf(one) !== "function" && !lacksIterator(one);
+  const objects = one.kind === "local" ? [one.object] : one.objects;
+  if (kindOf(one) === "record") return objects.some(({ prototype }) => typeof prototype === "object");
+  return kindOf(one) !== "function" && !lacksIterator(one);
 }
 
 function freeze(run: Activation, value: Value): Value {

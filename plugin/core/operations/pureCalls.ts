@@ -2,7 +2,7 @@
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { hasAccessor, prototypesOf } from "../domain/classes.ts";
+import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
 import { defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
@@ -70,6 +70,8 @@ export function callPure(
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
   if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
     return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
+  if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasWellKnownMethod)))
+    return unanalysed(run, `\`${short}\` applied to an object that may be iterable`, operands);
   if (readsByName) {
     for (const object of contents.flatMap((one) => [...one.locals, ...one.objects]))
       for (const prototype of prototypesOf(object) ?? []) {

@@ -1,6 +1,6 @@
 /** Literals of arrays, objects, templates and regular expressions, and the members that objects share with classes. */
 import { ts } from "ts-morph";
-import type { Temp } from "../../core/ir/ir.ts";
+import { WELL_KNOWN, type Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
 import { isErased, isStatic, literalKey, unwrap } from "./nodes.ts";
 import { propertyKey } from "./places.ts";
@@ -57,7 +57,8 @@ export function defineMethod(
 ): void {
   const hidden = ts.isClassLike(node.parent) && { hidden: true as const };
   if (ts.isMethodDeclaration(node)) {
-    b.emit(node, { op: "define", object, key: propertyKey(b, node.name), value: b.closure(node), ...hidden });
+    const key = protocolKey(b, node) ?? propertyKey(b, node.name);
+    b.emit(node, { op: "define", object, key, value: b.closure(node), ...hidden });
     return;
   }
   const halves = halvesOf(node, members);
@@ -67,6 +68,24 @@ export function defineMethod(
   const key = propertyKey(b, node.name);
   const functions = { ...(getter && { getter: b.closure(getter) }), ...(setter && { setter: b.closure(setter) }) };
   b.emit(node, { op: "accessor", object, key, ...functions, ...hidden });
+}
+
+/** The symbols of the methods that only a loop, the library, a `using` declaration, or code that names the symbol can call. */
+const PROTOCOLS: ReadonlySet<string> = new Set(["iterator", "asyncIterator", "dispose", "asyncDispose"]);
+
+/**
+ * Gives an instance method such as `[Symbol.iterator]` a key that no code can name. All of its callers are opaque for an instance
+ * of a class, so the method matters only once the instance has escaped.
+ */
+function protocolKey(b: Builder, node: ts.MethodDeclaration): Temp | undefined {
+  const { name, parent } = node;
+  if (!ts.isClassLike(parent) || isStatic(node) || !ts.isComputedPropertyName(name)) return undefined;
+  const { expression } = name;
+  if (!ts.isPropertyAccessExpression(expression) || !PROTOCOLS.has(expression.name.text)) return undefined;
+  const owner = b.bindings.ofPath(expression.expression);
+  return owner?.kind === "library" && owner.name === "Symbol"
+    ? b.constant(name, WELL_KNOWN + expression.name.text)
+    : undefined;
 }
 
 /** Returns undefined if another member may redefine the property between the halves. */

@@ -34,7 +34,7 @@ export class CoordinatorParticipant implements Participant {
   readonly passesOn = true;
   readonly isStopped = false;
   readonly #context: CoordinationContext;
-  readonly #partitions: readonly DeployedInstance[];
+  readonly voters: readonly DeployedInstance[];
   /** The name of the coordinated component. */
   readonly #component: string;
   readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
@@ -50,9 +50,9 @@ export class CoordinatorParticipant implements Participant {
     this.#context = context;
     const { name, durable } = role.components[component] ?? fail(instance, "the coordinated component does not exist");
     this.#component = name;
-    this.#partitions = role.instances.get(instance.id)?.[component] ?? [];
-    this.#coordinator = new Coordinator(this.#partitions.length);
-    this.#decisions = new Decisions(this.#partitions.length);
+    this.voters = role.instances.get(instance.id)?.[component] ?? [];
+    this.#coordinator = new Coordinator(this.voters.length);
+    this.#decisions = new Decisions(this.voters.length);
     const inputs = [...role.handlers.values()].filter(({ replicated }) => replicated?.component === component);
     const release = coordinationHandler("release", name);
     this.methods = new Map<string, Method>([
@@ -84,7 +84,7 @@ export class CoordinatorParticipant implements Participant {
   }
 
   recover(): void {
-    const partitions = this.#partitions.length;
+    const partitions = this.voters.length;
     const earlier = new Map<number, Input>();
     for (const [round, [handler, role, id, payload, clock]] of this.#written.entries) {
       const from = this.#context.find({ role, id });
@@ -198,7 +198,7 @@ export class CoordinatorParticipant implements Participant {
     from: DeployedNode = this.#context.instance.node,
     ask?: ReplyAddress,
   ): void {
-    for (const destination of this.#partitions) {
+    for (const destination of this.voters) {
       this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
     }
   }

@@ -1,3 +1,5 @@
+import type { DeployedInstance } from "../wire/address.ts";
+
 /**
  * The coordination state that a host exposes to its driver, which is the node runtime or the simulator. The driver
  * must:
@@ -17,6 +19,8 @@
  * forwards, and the receiver starts frozen like a durable partition.
  */
 export interface HostCoordination {
+  /** The partitions whose votes a coordinator needs. */
+  readonly voters?: readonly DeployedInstance[];
   /** True while the partition is frozen, and handles only its coordinator's messages. */
   readonly isStopped: boolean;
   /** The rounds of earlier incarnations that a coordinator must retransmit, in order. */

@@ -51,6 +51,8 @@ export class NodeRuntime implements Backlog {
   readonly #externalRoles: ReadonlySet<string>;
   /** The runtime validates the messages of all other external nodes on arrival. */
   readonly #localNodes: ReadonlySet<LogicalAddress>;
+  /** The messages for coordinators that wait for a connection to every partition. */
+  readonly #deferred = new Map<ComponentHost, Delivery[]>();
   readonly #spans = new FragmentSpans();
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
@@ -74,6 +76,7 @@ export class NodeRuntime implements Backlog {
     this.#mailbox = new Mailbox(
       (delivery) => this.#handle(delivery),
       () => {
+        this.#retryDeferred();
         this.#channels.acknowledge();
         this.transport.flush(this);
       },
@@ -111,7 +114,7 @@ export class NodeRuntime implements Backlog {
       if (host.coordination?.isStopped !== true) this.#resume(host);
       for (const { handler, milliseconds } of host.timers) {
         const fire = (): void => {
-          if (host.channels?.isFull !== true && host.coordination?.isStopped !== true) {
+          if (host.channels?.isFull !== true && host.coordination?.isStopped !== true && !this.#lacksVoter(host)) {
             this.#countsOf(handler).activations++;
             host.fire(handler);
           }
@@ -248,7 +251,30 @@ export class NodeRuntime implements Backlog {
     const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
     if (isUntrusted && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
-    else for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
+    else if (stamp !== undefined || !this.#defers(host, delivery))
+      for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
+  }
+
+  /** A round that begins while a partition is down would freeze all the others until that partition returns. */
+  #lacksVoter(host: ComponentHost): boolean {
+    return host.coordination?.voters?.some((voter) => this.transport.isDisconnected?.(voter) === true) === true;
+  }
+
+  #defers(host: ComponentHost, delivery: Delivery): boolean {
+    if (!this.#lacksVoter(host)) return false;
+    const waiting = this.#deferred.get(host) ?? [];
+    if (waiting.length >= MAX_DEFERRED) return false;
+    waiting.push(detach(delivery));
+    this.#deferred.set(host, waiting);
+    return true;
+  }
+
+  #retryDeferred(): void {
+    for (const [host, waiting] of this.#deferred) {
+      if (this.#lacksVoter(host)) continue;
+      this.#deferred.delete(host);
+      for (const delivery of waiting) this.#mailbox.push(delivery);
+    }
   }
 
   /** Validates a message before any channel, coordinator or activation sees it. Reports a rejection to the sender. */
@@ -296,6 +322,8 @@ export class NodeRuntime implements Backlog {
 }
 
 const MAX_LOGGED_PROBLEMS = 20;
+/** A further message begins its round, so that back-pressure reaches its sender. */
+const MAX_DEFERRED = 4096;
 /** The longest that shutdown waits for barrier rounds. */
 const SETTLE_MILLISECONDS = 1_000;
 /** The delay of a timer that expires while the send window is full. The model allows timers to be late. */

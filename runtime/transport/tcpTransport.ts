@@ -166,6 +166,10 @@ export class TcpTransport implements Transport {
     return [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
   }
 
+  isDisconnected(instance: DeployedInstance): boolean {
+    return this.#linkTo(instance)?.isConnected === false;
+  }
+
   get neighbours(): readonly Readonly<Neighbour>[] {
     return [...this.#neighbours.values()];
   }

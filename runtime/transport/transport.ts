@@ -1,7 +1,7 @@
 /** The interface that the in-memory and TCP transports implement. */
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import type { LogicalAddress } from "../wire/address.ts";
+import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 
 /** A message that has arrived for one of the instances of this process. */
 export interface Delivery extends Incoming {
@@ -45,6 +45,8 @@ export interface Transport {
   acknowledge(acknowledgement: Acknowledgement): void;
   /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
   reject?(sender: LogicalAddress, rejection: string): void;
+  /** Tests whether an instance is in another process, to which this one has no connection. */
+  isDisconnected?(instance: DeployedInstance): boolean;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
   flush(backlog: Backlog): void;
   close(): Promise<void>;

@@ -33,7 +33,7 @@ const protocols = new BuiltProtocols();
  *
  * @example
  * ```js
- * // jest.config.js
+ * // jest.config.mjs
  * export default {
  *   transform: { "\\.[jt]s$": "riven/jest" },
  *   transformIgnorePatterns: ["/node_modules/(?!riven/)"],
@@ -100,8 +100,13 @@ function textOfSource({ code, map }: Source): string {
 
 function bind(source: Source, file: string): Source {
   if (!isProjectModule(file)) return source;
-  return bindModule(textOfSource(source), file, { buildSync, tsconfig: nearestConfig(dirname(file)) }) ?? source;
+  const bound = bindModule(textOfSource(source), file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+  return bound === undefined ? source : { ...bound, code: `${bound.code}\n${PROTECT_AMBIENT}\n` };
 }
+
+/** After a test file, Jest empties the objects that it has stored in `globalThis`, although a timer of the file may still run. */
+const PROTECT_AMBIENT =
+  'Object(globalThis[Symbol.for("riven.ambient")])[Symbol.for("$$jest-protect-from-deletion")] = [];';
 
 function toJavaScript(source: Source, file: string, isModule: boolean): AdaptedModule {
   const tsconfig = nearestConfig(dirname(file));

@@ -9,7 +9,6 @@ import {
   DurableReplay,
   type HostCoordination,
   type Incoming,
-  type JournalEntry,
   type Outgoing,
   type OwnershipError,
   resumptionOf,
@@ -144,6 +143,7 @@ export class SimulatedCluster<Owner> {
       failure.error.site ??= { role: instance.role, handler: handlerOf(command) };
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
+    const records = storage.recordsFrom(before).map(decodeRecord);
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
     return {
@@ -154,9 +154,9 @@ export class SimulatedCluster<Owner> {
       inputs: this.#inputs.drawn,
       returned,
       failure,
-      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined),
+      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined, records.some(changesFields)),
       wroteRecord,
-      appended: storage.recordsFrom(before).flatMap(journalEntries),
+      appended: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
     };
   }
 
@@ -353,20 +353,24 @@ function positionOf(
   accesses: readonly Access[],
   durable: Map<string, number>,
   written: number | undefined,
+  hasChanges: boolean,
 ): number | undefined {
   let position = written;
   for (const { cell } of accesses) {
     const last = durable.get(cell.field);
     if (last !== undefined) position = Math.max(position ?? 0, last);
   }
-  if (written !== undefined)
+  if (written !== undefined && hasChanges)
     for (const { cell } of changesOf(accesses)) if (durable.has(cell.field)) durable.set(cell.field, written);
   return position;
 }
 
-function journalEntries(record: Uint8Array): readonly JournalEntry[] {
-  const decoded = decodeRecord(record);
-  return decoded.kind === "changes" ? decoded.journals : [];
+/** A round logs its number even if its writes change nothing, as when it clears an empty map. The runtime's entries begin with `#`. */
+function changesFields(record: ReturnType<typeof decodeRecord>): boolean {
+  return (
+    record.kind === "snapshot" ||
+    record.changes.some(([container, , name]) => container !== 0 || !String(name).startsWith("#"))
+  );
 }
 
 function handlerOf(command: Command): string {

@@ -7,6 +7,10 @@ import { ProcessClock } from "../../../runtime/host/processClock.ts";
 import { readJournal } from "../../../runtime/durability/readJournal.ts";
 import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
 import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";
+import type { DeployedInstance } from "../../../runtime/wire/address.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import type { Outgoing } from "../../../runtime/wire/message.ts";
+import { register, rewrittenRegister } from "../coordination/register.ts";
 import { banking } from "./banking.ts";
 import { saving } from "../durability/vault.ts";
 
@@ -61,6 +65,39 @@ describe("a process with durable instances", () => {
     await runInMemory(banking, { ...quick, data });
     expect(readJournal(data, { ...vault, role: "Bank", id: "bank" }, "ledger")).toEqual([]);
   });
+});
+
+it("begins no round while a partition is disconnected, and then begins those of the deferred messages", async () => {
+  jest.useFakeTimers();
+  const deployment = deploy(register, { rewritten: rewrittenRegister({ timer: true }) });
+  const instances = deployment.instances.filter(({ component }) => component === "coordinator");
+  const from = deployment.instances.find(({ role }) => role !== "Register")?.node;
+  const sent: Outgoing[] = [];
+  let isDown = true;
+  const runtime = new NodeRuntime({
+    deployment,
+    instances,
+    log: () => undefined,
+    transport: (receive) => {
+      const payload = encodePayload({ id: "a", epoch: 1 });
+      setImmediate(() => from && receive({ to: instances[0]?.number ?? 0, handler: "open", from, payload }));
+      return Object.assign(new MemoryTransport(receive), {
+        send: (messages: readonly Outgoing[]) => sent.push(...messages),
+        isDisconnected: ({ partition }: DeployedInstance) => isDown && partition === 1,
+      });
+    },
+  });
+  runtime.start();
+  jest.advanceTimersByTime(1050);
+  expect(sent).toEqual([]);
+  isDown = false;
+  runtime.wake();
+  jest.advanceTimersByTime(10);
+  expect(sent.map(({ round }) => round)).toEqual([1, 1, 1]);
+  jest.advanceTimersByTime(150);
+  expect(sent.at(-1)?.round).toBe(2);
+  jest.useRealTimers();
+  await runtime.stop();
 });
 
 describe("the clock of a process", () => {

@@ -17,6 +17,7 @@ import { refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { labelThrow, refuse, type Refusal } from "./refusal.ts";
+import { ALIASED } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { verbOf } from "../../wording.ts";
 
@@ -43,7 +44,11 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   const { field } = access.cell;
-  const [why, fix = `rewrite the marked part of \`${handler.name}\``] = unclear.why.split("; instead, ");
+  const general =
+    unclear.why === ALIASED
+      ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
+      : `rewrite the marked part of \`${handler.name}\``;
+  const [why, fix = general] = unclear.why.split("; instead, ");
   const isReplica = division.replicas.has(field);
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",

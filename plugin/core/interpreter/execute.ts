@@ -132,6 +132,8 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
   if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.reachable) {
     const self = read(run, own, code.self);
+    if (code.kind === "derived" && bitsOf(result) & PRIMITIVE & ~run.undefined.bits)
+      run.mayThrowAnyway("the constructor of a subclass throws if it returns a primitive");
     result = isPrimitive(result)
       ? self
       : bitsOf(result) & PRIMITIVE

@@ -15,6 +15,7 @@ import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
+import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isQuiet, type Inline } from "./enter.ts";
 
 /** Tests whether the term of a value describes all of it, now and later. */
@@ -216,9 +217,10 @@ export function callTrusted(
   const terms = termsOf();
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
-  for (const { locals, objects } of inspected.map((arg) => contentsOf(run, arg)))
-    for (const prototype of [...locals, ...objects].flatMap((object) => prototypesOf(object) ?? []))
-      run.heap.flag(prototype, "tested");
+  const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
+  if (parts.some(mayHaveStack))
+    return unanalysed(run, "an error that is passed to a `pure` function, which may read its `stack`", inspected);
+  for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? [])) run.heap.flag(prototype, "tested");
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));

@@ -1,5 +1,17 @@
 /** The rows and models of Node's own modules: `buffer`, `crypto`, `util` and `assert`. */
-import { absent, anything, between, either, holding, is, NUMERIC_TYPES, oneOf, primitive, takes } from "./operands.ts";
+import {
+  absent,
+  anything,
+  between,
+  either,
+  hasNoError,
+  holding,
+  is,
+  NUMERIC_TYPES,
+  oneOf,
+  primitive,
+  takes,
+} from "./operands.ts";
 import { pure, rows, type Entries } from "./pureRows.ts";
 import type { DigestRow, Operand, PureRow, Test } from "./row.ts";
 
@@ -89,9 +101,6 @@ const CRYPTO: Entries = [
   ...rows("crypto#", "verify timingSafeEqual", pure("boolean")),
   ...rows("crypto#", "pbkdf2Sync scryptSync", pure("buffer")),
 ];
-
-/** The stack of an error names the generated files. */
-const hasNoError: Test = (_, args) => args?.every(({ contents }) => contents?.has("stack") === false) === true;
 
 const UTIL: Entries = [
   ...rows("", "util#", { class: "namespace" }),

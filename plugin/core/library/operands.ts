@@ -16,6 +16,9 @@ export const numeric = is(...NUMERIC_TYPES);
 export const primitive = is(...PRIMITIVE_TYPES);
 export const globalRegExp: Condition = (operand) => is("regexp")(operand) && operand.flags?.includes("g") === true;
 
+/** The stack of an error names the generated files. */
+export const hasNoError: Test = (_, args) => args?.every(({ contents }) => contents?.has("stack") === false) === true;
+
 export function is(...types: readonly string[]): Condition {
   return (operand) => [...operand.types].every((type) => types.includes(type));
 }

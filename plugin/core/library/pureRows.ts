@@ -5,6 +5,7 @@ import {
   between,
   either,
   globalRegExp,
+  hasNoError,
   holding,
   is,
   numeric,
@@ -183,6 +184,9 @@ const DATA: Entries = [
       takes(anything, holding(JSON_TYPES, JSON_TYPES), is("undefined", "null"), primitive),
       {
         enumerates: true,
+        // A list of names also selects the properties that are not enumerable.
+        applies: (receiver, args, each) =>
+          takes(anything, anything, primitive)(receiver, args, each) || hasNoError(receiver, args),
         withoutCallback: "convert the value to plain data first, and pass no replacer",
         narrow: (_, args) => (args?.[0]?.types.has("undefined") === false ? ["string"] : ["string", "undefined"]),
       },

@@ -5,9 +5,9 @@ import { ABSENT, NULL, NUMBER, OBJECT, primitive, STRING, UNDEFINED } from "../d
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
+import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles, nameOf } from "../memory/locals.ts";
-import { peek } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, view } from "./bytes.ts";
@@ -26,6 +26,7 @@ import {
   operand,
   prototypesOf,
   toText,
+  truth,
   unanalysed,
 } from "./operators.ts";
 import { define, has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
@@ -215,23 +216,25 @@ function callPrimitive(
         ),
       );
     case "error": {
-      // The own properties below stand for the inherited defaults too, so they would hide those of a subclass.
-      // Conversely, the own `stack` is not described, so that of a subclass would show through.
+      // The own `stack` is not described, and neither is the way in which the library reads the other two.
       if (prototype !== undefined && definesAny(run, prototype, ["message", "cause", "stack"]))
         return unanalysed(run, "an error class that defines `message`, `cause` or `stack`", allArguments(args));
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
-      define(
-        run,
-        error,
-        run.constant("message"),
-        run.choose(peek(run, binary(run, "===", arg(0), run.undefined)), run.constant(""), toText(run, arg(0))),
-        true,
+      // A property that is not given must stay absent, because a prototype may gain it later.
+      const defineIf = (isGiven: Value, key: Value, value: () => Value): Value => {
+        const add = (): Value => {
+          define(run, error, key, value(), true);
+          return run.undefined;
+        };
+        return branch(run, truth(run, isGiven), add, () => run.undefined);
+      };
+      const [message, cause] = [run.constant("message"), run.constant("cause")];
+      defineIf(binary(run, "!==", arg(0), run.undefined), message, () => toText(run, arg(0)));
+      dispatch(run, arg(1), (options) =>
+        isPrimitive(options)
+          ? run.undefined
+          : defineIf(has(run, options, cause, false), cause, () => load(run, options, cause)),
       );
-      dispatch(run, arg(1), (options) => {
-        const cause = run.constant("cause");
-        if (!isPrimitive(options)) define(run, error, cause, load(run, options, cause), true);
-        return run.undefined;
-      });
       return error;
     }
     case "call":

@@ -56,12 +56,14 @@ export function kindOf(one: Case): HeapObject["kind"] | undefined {
 
 /** The interpreter does not track which properties of an error are its own, or are enumerable. */
 export function isError(one: Case): boolean {
-  const objects = one.kind === "local" ? [one.object] : one.objects;
-  return objects.some(({ kind, prototype }) =>
-    kind === "instance"
-      ? typeof prototype === "string" && prototype.endsWith("Error")
-      : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined,
-  );
+  return (one.kind === "local" ? [one.object] : one.objects).some(mayHaveStack);
+}
+
+/** Tests for an error. Its stack names the generated files, so a client could tell them from the original. */
+export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
+  return kind === "instance"
+    ? typeof prototype === "string" && prototype.endsWith("Error")
+    : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined;
 }
 
 function isIndexed(one: Case): boolean {
@@ -167,7 +169,7 @@ export function load(run: Activation, object: Value, key: Value, receiver?: Valu
   if (fixed !== undefined) return fixed;
   return access(run, object, key, [], false, (one, name) => {
     checkBrand(run, one, name);
-    const found = withInherited(run, find(run, one, name), name);
+    const found = withStack(run, withInherited(run, find(run, one, name), name), one, name);
     if (!leavesOf(run.terms, found).some(isGetter)) return found;
     return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
   });
@@ -180,7 +182,8 @@ function checkBrand(run: Activation, one: Case, key: Data): void {
   const isOwn =
     one.kind === "local"
       ? one.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
-      : one.bits === 0 && one.objects.every(({ properties }) => properties.has(name));
+      : one.bits === 0 &&
+        one.objects.every(({ properties }) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
   if (name.endsWith(REPEATED_CLASS) || (!isOwn && inherited(run, one, key) === undefined))
     run.mayThrowAnyway("the object may lack this private member, and then this throws");
 }
@@ -201,6 +204,13 @@ function withInherited(run: Activation, found: Value, key: Data): Value {
     run.terms.opaque("an inherited property", [peek(run, found), key.term]),
     primitive(bitsOf(found) | STRING),
   );
+}
+
+/** The library writes the `stack` of an error without a description, so any key that may name it may find an unknown value. */
+function withStack(run: Activation, found: Value, owner: Case, key: Data): Value {
+  const name = nameOf(key);
+  if (!(name === undefined ? key.bits & STRING : name === "stack") || !isError(owner)) return found;
+  return run.anyOf([found, libraryValue(run, "Error.prototype.stack")], [key.term]);
 }
 
 function isGetter(leaf: Case): boolean {

@@ -165,8 +165,11 @@ function cloneOf(run: Activation, type: Type): Type {
   const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
-    for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()]))
+    for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
       heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
+      // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.
+      if (name.startsWith("#")) heap.add(copy, name, primitive(ABSENT));
+    }
     heap.add(copy, undefined, copied(object.elements));
     heap.addKeys(copy, copied(object.keys));
     for (const flag of ["open", "exotic", "untyped", "named"] as const)

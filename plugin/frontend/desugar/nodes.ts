@@ -156,7 +156,7 @@ function keyInClass(name: string, owner: ts.Node): string {
   return `${name}\ud800${owner.getSourceFile().fileName}:${String(owner.pos)}${suffix}`;
 }
 
-function privateMember(name: ts.PrivateIdentifier): ts.ClassElement | undefined {
+export function privateMember(name: ts.PrivateIdentifier): ts.ClassElement | undefined {
   const declares = (member: ts.ClassElement): boolean =>
     member.name !== undefined && ts.isPrivateIdentifier(member.name) && member.name.text === name.text;
   const declaredIn = (node: ts.Node | undefined): ts.ClassElement | undefined =>

@@ -10,6 +10,7 @@ import {
   literalKey,
   presenceKey,
   privateKey,
+  privateMember,
   thisContainer,
   unwrap,
   type Access,
@@ -93,12 +94,15 @@ export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp):
   return b.compute(node, { op: "load", object, key });
 }
 
-/** An access to a private member throws if the object lacks it. The core checks the `this` of an instance member. */
+/**
+ * An access to a private member throws if the object lacks it. The core checks the `this` of an instance member, unless the
+ * private member is static: it would let a subclass inherit that.
+ */
 function checkBrand(b: Builder, node: Access, object: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
   const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;
   const present = presenceKey(node.name);
-  if (container !== undefined && ts.isClassElement(container) && !isStatic(container)) {
+  if ([container, privateMember(node.name)].every((one) => one && ts.isClassElement(one) && !isStatic(one))) {
     if (present !== privateKey(node.name)) b.load(node, object, present);
     return;
   }

@@ -35,6 +35,11 @@ it.each<[name: string, statements: string, top?: string]>([
     "if (!A.has(new B())) this.n++;",
     "const make = () => class { #x = 1; static has(o: object) { return #x in o; } }; const A = make(), B = make();",
   ],
+  ...["message", "cause"].map((name): [string, string, string] => [
+    `a \`${name}\` that the prototype gains later`,
+    `if (ONE.${name}) this.n++;`,
+    `class E extends Error {} const ONE = new E(undefined, {}); E.prototype.${name} = "x";`,
+  ]),
   [
     "an instance before its fields exist",
     "const box: { o?: { a?: number } } = {}; try { new A(box); } catch { if (box.o && !box.o.a) this.n++; }",
@@ -50,6 +55,15 @@ it.each<[reason: string, statements: string, top?: string]>([
     `class A { static ${name}() {} } class B extends A {} if (typeof B.${name} !== "function") this.n++;`,
   ]),
   ["`stack`", 'if (new E().stack !== "x") this.n++;', 'class E extends Error { override get stack() { return "x"; } }'],
+  ["Error.stack", 'const e = new Error(); e.stack = ""; Error.captureStackTrace(e); if (e.stack) this.n++;'],
+  ["Error.stack", "try { JSON.parse(m.id); } catch (e) { if ((e as Record<string, unknown>)[m.id]) this.n++; }"],
+  ["this call of `JSON.stringify`", 'JSON.stringify({ e: new Error() }, ["e", "message", "stack"]);'],
+  ["may read its `stack`", "trace(new Error());", 'const trace = pure((e: Error): string => e.stack ?? "");'],
+  [
+    "a test for a property",
+    "A.prototype.f.call(B);",
+    "class A { static #x = 1; f(this: typeof A) { return this.#x; } } class B extends A {}",
+  ],
   ["several classes", 'let e; for (const _ of m.all) { e?.name; e = new (m.yes ? TypeError : RangeError)("x"); }'],
   ["applied to a primitive", 'Array.prototype.concat.call("ab", 1);'],
   ["a call of `Object`", "Object.assign(1, {});"],
@@ -67,6 +81,7 @@ it.each([
   "const { keys } = []; keys();",
   "class A { #x = 1; f() { return this.#x; } } A.prototype.f.call({});",
   "const make = () => class { #x = 1; f() { return this.#x; } }; make().prototype.f.call(new (make())());",
+  "class A {} class B extends A { constructor() { super(); return 1 as never; } } new B();",
   "class A extends ({ prototype: {} } as unknown as new () => object) {}",
 ])("lists the exception of %s", (statements) => {
   expect(bodyOf(members(statements)).throws).not.toEqual([]);
@@ -74,6 +89,7 @@ it.each([
 
 it.each([
   ["class A { #g() {} f() { this.#g(); } } const a = new A();", "A.prototype.f();", "a.f();"],
+  ["class A { #x = 1; f() { return this.#x; } }", "A.prototype.f.call(structuredClone(new A()));", "new A().f();"],
   [
     "class Z { constructor(early: boolean) { if (early) this.f(); } f() {} } class A extends Z { #g() {} override f() { this.#g(); } }",
     "new A(true);",

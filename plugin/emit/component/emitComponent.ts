@@ -26,7 +26,7 @@ import {
 } from "../text/layout.ts";
 import { camelCase, freshName } from "../text/names.ts";
 import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
-import { rangeOf, within, type Range } from "../text/ranges.ts";
+import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
 import { afterName, editHead, type ClassHead } from "./classHead.ts";
 import { editMember, type EditedMember, type MemberContext } from "./editMember.ts";
@@ -88,7 +88,9 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   // Base classes from which the component needs nothing are omitted, unless a constructor calls `super`.
   const first = members.some(({ node }) => ts.isConstructorDeclaration(node))
     ? 0
-    : selected.classes.findIndex((owner) => code.some((range) => within(rangeOf(owner), range)));
+    : selected.classes.findIndex(
+        (owner, i) => codeIn(owner, code).length > 0 || needsBase(codeIn(selected.classes[i + 1], code)),
+      );
   const heads = selected.classes
     .slice(first)
     .map((node, i) => editHead(node, i > 0, bodyUses, input, neighbours.length > 0));
@@ -130,6 +132,16 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
     { path: output.path, text: writer.toString() },
     { path: `${output.path}.map`, text: printSourceMap(writer.map(file)) },
   ];
+}
+
+function codeIn(owner: ts.Node | undefined, code: readonly Range[]): readonly Range[] {
+  return code.filter((range) => owner !== undefined && within(rangeOf(owner), range));
+}
+
+/** TypeScript allows `super` and `override` only in a derived class, even if the member is that of `Object`. */
+function needsBase(code: readonly Range[]): boolean {
+  const { OverrideKeyword, SuperKeyword } = ts.SyntaxKind;
+  return findNodes(code, (node): node is ts.Node => [OverrideKeyword, SuperKeyword].includes(node.kind)).length > 0;
 }
 
 /** Refuses a change to a prototype of the role, because a component has prototypes of its own. */

@@ -44,7 +44,8 @@ export class FileScope {
     this.slice = sliceModule(uses, localTypes, context);
     this.written = new Set(
       findNodes(context.files.map(rangeOf), ts.isIdentifier)
-        .filter(isReference)
+        // The member of an enumeration is in scope in its initialisers.
+        .filter((name) => isReference(name) || ts.isEnumMember(name.parent))
         .map(({ text }) => text),
     );
     for (const name of generated) this.owners.set(name, undefined);
@@ -71,13 +72,13 @@ export class FileScope {
     return !isImport(symbol) && items.some((item) => this.slice.copied.has(item));
   }
 
-  /** Tests for a copied class or function whose `name` some code may read. Unanalysed code obtains a class from any instance. */
+  /** Tests for a copied class or function whose `name` some code may read. Unanalysed code may read that of any. */
   private showsName(symbol: ts.Symbol): boolean {
     const { graph, identities } = this.context;
     const { named = [], isIncomplete = true } = identities ?? {};
     const isShown = (item: Item): boolean =>
       named.some((span) => graph.itemAt(span) === item) ||
-      (isIncomplete && findNodes([rangeOf(item)], ts.isClassLike).length > 0);
+      (isIncomplete && findNodes([rangeOf(item)], isCallable).length > 0);
     return this.isCopied(symbol) && graph.itemsOf(symbol).some(isShown);
   }
 
@@ -216,7 +217,23 @@ export class FileScope {
       ...rangeOf(literal),
       text: JSON.stringify(rebaseSpecifier(literal.text, sources.pathOf(range.file), folder)),
     }));
-    return [...renamed, ...specifiers, ...hiddenStatics(range, sources)];
+    return [...renamed, ...specifiers, ...hiddenStatics(range, sources), ...this.hiddenInPatterns(range)];
+  }
+
+  /** A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public. */
+  private hiddenInPatterns(range: Range): readonly Edit[] {
+    const { checker } = this.context.sources;
+    return findNodes([range], ts.isVariableDeclaration).flatMap(({ name, initializer }) => {
+      if (!ts.isObjectBindingPattern(name) || initializer === undefined || !ts.isIdentifier(initializer)) return [];
+      const members = name.elements.flatMap((element) => {
+        const key = element.propertyName ?? element.name;
+        return (ts.isIdentifier(key) && checker.getTypeAtLocation(initializer).getProperty(key.text)) || [];
+      });
+      if (!members.some((member) => isHiddenStatic(member, range))) return [];
+      const owner = this.nameOf(referencedSymbol(initializer, checker)) ?? initializer.text;
+      const types = members.map(({ name: key }) => `${key}: (typeof ${owner})[${JSON.stringify(key)}]`);
+      return [insertAt(range, initializer.end, ` as unknown as { ${types.join("; ")} }`)];
+    });
   }
 
   /** Returns the further edits that code needs when it leaves its function. */
@@ -245,6 +262,10 @@ export class FileScope {
 
 function stem(path: string): string {
   return path.replace(/\.[cm]?[jt]s$/, "");
+}
+
+function isCallable(node: ts.Node): node is ts.Node {
+  return ts.isClassLike(node) || (ts.isFunctionLike(node) && "body" in node);
 }
 
 function isExportKeyword({ kind }: ts.Node): boolean {
@@ -286,14 +307,24 @@ function importedName(declaration: ts.Declaration): string {
  */
 function hiddenStatics(range: Range, { checker }: Sources): readonly Edit[] {
   const isAccess = (node: ts.Node): node is ts.PropertyAccessExpression | ts.QualifiedName =>
-    ts.isPropertyAccessExpression(node) || (ts.isQualifiedName(node) && ts.isTypeQueryNode(node.parent));
+    ts.isPropertyAccessExpression(node) || ts.isQualifiedName(node);
+  const isHidden = (name: ts.Node): boolean =>
+    ts.isIdentifier(name) && isHiddenStatic(checker.getSymbolAtLocation(name), range);
+  // In a type, no dot may follow a bracket.
+  const followsHidden = (name: ts.Node): boolean =>
+    ts.isQualifiedName(name) && (isHidden(name.right) || followsHidden(name.left));
   return findNodes([range], isAccess).flatMap((access) => {
     const [object, name] = ts.isQualifiedName(access) ? [access.left, access.right] : [access.expression, access.name];
-    const declaration = ts.isIdentifier(name) ? checker.getSymbolAtLocation(name)?.valueDeclaration : undefined;
-    if (declaration === undefined || !isStatic(declaration) || within(range, rangeOf(declaration))) return [];
-    if ((ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0) return [];
+    if (!isHidden(name) && !followsHidden(object)) return [];
     return [{ file: range.file, start: object.end, end: name.end, text: `[${JSON.stringify(name.text)}]` }];
   });
+}
+
+/** Tests for a private or protected static member that is declared outside a range. */
+function isHiddenStatic(member: ts.Symbol | undefined, range: Range): boolean {
+  const declaration = member?.valueDeclaration;
+  if (declaration === undefined || !isStatic(declaration) || within(range, rangeOf(declaration))) return false;
+  return (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
 }
 
 function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Symbol | undefined {

@@ -87,6 +87,14 @@ it.each([
   ["limit", 'const limit = 1; export { limit as "*" };'],
 ])("builds a component that uses `%s` of `%s`", (value, top) => expectVerified(replying(value), MOVE, top));
 
+it.each([
+  ["LIMIT + size", "const { LIMIT, SETTINGS: { size } } = Server;"],
+  ["(1 as typeof Server.SETTINGS.size)", ""],
+])("builds a component that uses private static members in `%s`", (value, statement) => {
+  const statics = "private static readonly LIMIT = 3; private static readonly SETTINGS = { size: 1 };";
+  return expectVerified(statics + replying(value).replace("const count", `${statement} const count`), MOVE);
+});
+
 it("does not route by a function that is exported only as a type", () => {
   const members = `private readonly seen = new Set<string>();
     @On() put(m: { text: string }): void { this.seen.add(flip(m.text)); }`;
@@ -98,8 +106,8 @@ it("does not route by a function that is exported only as a type", () => {
 
 describe("with a base class in another module", () => {
   /** Returns the codes of the errors, or else what the verifier finds. */
-  async function outcomeOf(value: string, top: string, base: string): Promise<unknown> {
-    const { name, files } = serverFixture(replying(`this.word() + ${value}`), MOVE, top);
+  async function outcomeOf(value: string, top: string, base: string, members?: string): Promise<unknown> {
+    const { name, files } = serverFixture(members ?? replying(`this.word() + ${value}`), MOVE, top);
     const protocol = files["protocol.ts"]?.replace("class Server", "class Server extends Base") ?? "";
     const fixture = { name, files: { ...files, "protocol.ts": protocol, "base.ts": base } };
     const checked = checkFixture(fixture);
@@ -128,6 +136,24 @@ describe("with a base class in another module", () => {
     ],
   ])("refuses two copies of one name if `%s` may read both", async (value, top, word) =>
     expect(await outcomeOf(value, `${IMPORT} class Denied {} ${top}`, baseSaying(word))).toEqual(["RVN431"]),
+  );
+
+  it("does not rename a function whose name a `pure` function reads", async () => {
+    const top = `${IMPORT} function Denied() {} const label = pure((): string => Reflect.get(Denied, "name"));`;
+    const base = "const Denied = 1; export class Base { protected word() { return Denied; } }";
+    expect(await outcomeOf("label()", top, base)).toBeUndefined();
+  });
+
+  it("does not rename a copy to the member of an enumeration", async () => {
+    const top = `${IMPORT} const Denied = 5; enum Level { Denied2 = 1, High = Denied }`;
+    expect(await outcomeOf("Level.High", top, baseSaying("new Denied().code"))).toBeUndefined();
+  });
+
+  it.each([
+    `override toString() { return "a"; } ${replying("this.toString()")}`,
+    replying('super.hasOwnProperty("a")'),
+  ])("keeps an unused base class for `override` and `super` (%#)", async (members) =>
+    expect(await outcomeOf("", IMPORT, baseSaying("1"), members)).toBeUndefined(),
   );
 
   it("copies an anonymous base class", async () => {

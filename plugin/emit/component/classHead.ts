@@ -46,8 +46,7 @@ export function editHead(
     ...(node.heritageClauses ?? []).filter((clause) => clause !== kept).map(rangeOf),
   ].map(removeWithSpace);
   const base = kept?.types[0]?.expression;
-  const merged =
-    sources.checker.getTypeAtLocation(node).getSymbol()?.declarations?.filter(ts.isInterfaceDeclaration) ?? [];
+  const merged = interfacesOf(node, sources.checker);
   const remaining = [
     ...subtract(range, [...removed, ...[node.name, base].flatMap((one) => (one ? rangeOf(one) : []))]),
     ...merged.map(afterName),
@@ -64,6 +63,14 @@ export function editHead(
     ...(node.typeParameters ?? []).filter(isUnused).map(({ name }) => insertAt(range, name.getStart(), "_")),
   ];
   return { node, edits, remaining, nameAt: keyword.end, base, merged };
+}
+
+/** Lists the interfaces that merge with a class. */
+export function interfacesOf(
+  node: ts.ClassLikeDeclaration,
+  checker: ts.TypeChecker,
+): readonly ts.InterfaceDeclaration[] {
+  return checker.getTypeAtLocation(node).getSymbol()?.declarations?.filter(ts.isInterfaceDeclaration) ?? [];
 }
 
 /** Returns the type parameters, the `extends` clause and the members of an interface. */

@@ -28,7 +28,7 @@ import { camelCase, freshName } from "../text/names.ts";
 import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
-import { afterName, editHead, type ClassHead } from "./classHead.ts";
+import { afterName, editHead, interfacesOf, type ClassHead } from "./classHead.ts";
 import { editMember, type EditedMember, type MemberContext } from "./editMember.ts";
 import { callEdits, hoistEdits, printMethodHead, printMethodPrologue } from "./forwardCall.ts";
 import { classOf, isField, selvesIn } from "./selectCode.ts";
@@ -89,7 +89,9 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   const first = members.some(({ node }) => ts.isConstructorDeclaration(node))
     ? 0
     : selected.classes.findIndex(
-        (owner, i) => codeIn(owner, code).length > 0 || needsBase(codeIn(selected.classes[i + 1], code)),
+        (owner, i) =>
+          codeIn(owner, code).length + interfacesOf(owner, sources.checker).length > 0 ||
+          needsBase(codeIn(selected.classes[i + 1], code)),
       );
   const heads = selected.classes
     .slice(first)

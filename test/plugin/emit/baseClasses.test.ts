@@ -62,3 +62,17 @@ test("renames a declaration whose name has another meaning in the role's file", 
   expect(main).toContain("const words2 = 1;");
   expect(main).toContain("this.tells += words2;");
 });
+
+it("keeps a base class of which a component uses only a merged interface", () => {
+  const base = "export class Base {} export interface Base { word?: string }";
+  const role = `import { On, peers, Role } from "riven";
+import { Base } from "./base.ts";
+@Role() export class Watcher { @On() told(m: { word: string }): void {} }
+@Role() export class Server extends Base {
+  private readonly watchers = peers(() => Watcher);
+  private tells = 0;
+  @On() tell(m: { id: string }): void { this.tells++; for (const one of this.watchers) one.told({ word: this.word ?? m.id }); }
+}`;
+  const { diagnostics } = compileProject(openInMemory(files(base, role)));
+  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+});

@@ -4,7 +4,7 @@ import { list, names } from "../analysis/quote.ts";
 import type { Code } from "../diagnostics/catalog.ts";
 import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
-import { findRole, type Handler, type Protocol } from "../model/protocol.ts";
+import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, isSameSpan, type Span } from "../model/span.ts";
 import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
@@ -81,7 +81,7 @@ function withFurtherObstacles(
   return all.map((diagnostic) => {
     const refused = refusedPartitioning(diagnostic, plans);
     const role = refused && findRole(protocol, refused.plan.role);
-    if (refused === undefined || role === undefined) return diagnostic;
+    if (refused === undefined || role === undefined || refused.plan.components.length > 1) return diagnostic;
     const concerns = (one: Diagnostic): boolean => refusedPartitioning(one, plans)?.component === refused.component;
     // Opaque code distorts the analysis of the other handlers.
     if (
@@ -98,14 +98,30 @@ function withFurtherObstacles(
     const reported = blamed.size;
     for (let known = 0, round = 0; known < blamed.size && round < MAX_ROUNDS; round++) {
       known = blamed.size;
-      const { diagnostics } = applyPlans(protocol, [refused.plan], { ignored: [...blamed.keys()] });
+      const ignored = [...blamed.keys()];
+      const roles = protocol.roles.map((one) => (one === role ? withoutWritesOf(role, ignored) : one));
+      const { diagnostics } = applyPlans({ ...protocol, roles }, [refused.plan], { ignored });
       for (const [name, code] of blamedBy(diagnostics)) if (!blamed.has(name)) blamed.set(name, code);
     }
     const further = [...blamed].slice(reported).map(([name, code]) => `\`${name}\` (${code})`);
     if (further.length === 0) return diagnostic;
-    const note = `without ${names([...blamed.keys()].slice(0, reported))}, the plan would still be refused for ${list(further)}.`;
+    const note = `even without ${names([...blamed.keys()].slice(0, reported))}, the plan would still be refused for ${list(further)}.`;
     return { ...diagnostic, scenario: [...diagnostic.scenario, note] };
   });
+}
+
+/** Turns the fields that only some handlers write into configuration. */
+function withoutWritesOf(role: Role, ignored: readonly string[]): Role {
+  const written = role.handlers
+    .filter(({ name }) => !ignored.includes(name))
+    .flatMap((handler) => inferFootprint(role, handler).accesses)
+    .flatMap(({ cell, write }) => (write === undefined ? [] : cell.field));
+  const fields = role.fields.map((field) =>
+    field.is.kind === "state" && !written.includes(field.name)
+      ? { ...field, is: { kind: "configuration" } as const }
+      : field,
+  );
+  return { ...role, fields };
 }
 
 /** Each round costs one application of the plan. */

@@ -52,7 +52,7 @@ it("names the handlers that would be refused next", () => {
   @On() first(_: { key: string }, from: Ref<Client>): void { from.told({ value: [...this.totals.values()][0] ?? 0 }); }`;
   const { diagnostics } = check(members, "{ main: { into: 2 } }");
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ scenario }) => scenario.at(-1))).toEqual([
-    "without `first`, the plan would still be refused for `addAll` (RVN308).",
+    "even without `first`, the plan would still be refused for `addAll` (RVN308).",
   ]);
 });
 
@@ -71,4 +71,13 @@ it("marks the read from which a key comes", () => {
     message: "the key is read here",
     span: expect.objectContaining({ line: 15 }) as unknown,
   });
+});
+
+it("does not blame the reader of a field that only the refused handler writes", () => {
+  const members = `private limit = 0;
+  @On() reset(_: { key: string }): void { this.limit = Math.random(); }
+  @On() cap(m: { key: string }): void { this.totals.set(m.key, this.limit); }`;
+  const { diagnostics } = check(members, "{ main: { into: 2 } }");
+  expect(diagnostics).not.toEqual([]);
+  expect(diagnostics.flatMap(({ scenario }) => scenario).join()).not.toContain("still be refused");
 });

@@ -1,5 +1,5 @@
 /** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
-import { printEffect, printSend, type HandlerBody } from "../model/effect.ts";
+import { printEffect, usesDrawn, printSend, type HandlerBody, type WriteEffect } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
 import { printCell, printTerm, type Cell } from "../model/term.ts";
@@ -68,7 +68,7 @@ export function describeField({ name, type, is, durable }: Field): FieldDescript
 export function describeHandler(handler: Handler, name: DisplayName): HandlerDescription {
   const { body } = handler;
   const problems = (list: readonly { readonly why: string; readonly span: Span }[]): readonly string[] =>
-    list.map(({ why, span }) => `${why} (${place(span, name)})`);
+    distinct(list.map(({ why, span }) => `${why} (${place(span, name)})`));
   return {
     name: handler.name,
     signature: printSignature(handler),
@@ -107,10 +107,12 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
   }
 }
 
-function writes({ effects }: HandlerBody): readonly string[] {
-  return distinct(
-    effects.flatMap((effect) => (effect.kind === "write" ? [`${effect.operation} ${printBriefly(effect.cell)}`] : [])),
-  );
+function writes(body: HandlerBody): readonly string[] {
+  const print = ({ operation, cell, span }: WriteEffect): string =>
+    usesDrawn(body, span)
+      ? `${printBriefly(cell)} (any use counts as a write, because the constructor takes an input)`
+      : `${operation} ${printBriefly(cell)}`;
+  return distinct(body.effects.flatMap((effect) => (effect.kind === "write" ? print(effect) : [])));
 }
 
 function sends(handler: string, { effects }: HandlerBody): readonly string[] {

@@ -3,7 +3,7 @@
  * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
-import { contains, type Span } from "./span.ts";
+import { contains, isSameSpan, type Span } from "./span.ts";
 import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
 
 /** A read of mutable state. */
@@ -30,6 +30,14 @@ export interface Access {
 
 /** The reason for which an access to one object counts as an access to every field that may hold it. */
 export const ALIASED = "an object that is mutable and may be reachable in two ways";
+
+/** The reason for which a read counts as a write: each instance would take a value of its own. */
+export const DRAWN = "a value that the constructor takes from the clock or draws";
+
+/** Tests whether the write at a span only stands for the use of such a value. */
+export function usesDrawn({ inexact }: HandlerBody, write: Span): boolean {
+  return inexact.some(({ why, span }) => why === DRAWN && isSameSpan(span, write));
+}
 
 /** A call of the clock or of a random source. */
 export interface InputSite extends Input {

@@ -34,7 +34,8 @@ export function addHold(component: string): string {
   return `add \`hold: true\` to \`${component}\` in the plan`;
 }
 
-export function verbOf(access: StateAccess): "reads" | "writes" {
+export function verbOf(access: StateAccess): "reads" | "writes" | "uses" {
+  if (access.isDrawn === true) return "uses";
   return access.write === undefined ? "reads" : "writes";
 }
 

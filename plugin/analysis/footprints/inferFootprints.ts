@@ -1,6 +1,7 @@
 /** Infers which mutable state each handler reads and writes. */
 import {
   ALIASED,
+  usesDrawn,
   timerCell,
   type Access,
   type Effect,
@@ -20,6 +21,8 @@ export interface StateAccess {
   readonly span: Span;
   /** The code names one entry. The access covers the field only because the entry's object may be stored elsewhere too. */
   readonly isAliased?: true;
+  /** The code only reads a value that the constructor has drawn, which counts as a write. */
+  readonly isDrawn?: true;
 }
 
 export interface Footprint {
@@ -94,7 +97,8 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     })),
   ]
     .filter(({ cell }) => isState(role, cell.field))
-    .map((access): StateAccess => (isAliased(access) ? { ...access, isAliased: true } : access));
+    .map((access): StateAccess => (isAliased(access) ? { ...access, isAliased: true } : access))
+    .map((access): StateAccess => (usesDrawn(body, access.span) ? { ...access, isDrawn: true } : access));
   const touched = accesses.map(({ cell }) => cell.field.split(".")[0] ?? cell.field);
   return {
     ...base,

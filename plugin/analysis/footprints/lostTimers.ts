@@ -1,4 +1,5 @@
 /** Finds one-shot timers that durable state relies on, and that no recovery handler sets again. */
+import { isInitialTimer } from "../../../decorators/schema.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
@@ -24,7 +25,9 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
   }
   const restartsCallbacks = [...restored].some(({ body }) => body?.continues !== undefined);
   return role.handlers.flatMap((handler): readonly LostTimer[] => {
-    const { trigger, body, nameSpan } = handler;
+    const { name, trigger, body, nameSpan } = handler;
+    // A restart runs the constructor again.
+    if (isInitialTimer(name)) return [];
     const writes = inferFootprint(role, handler).accesses.filter(
       (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
     );

@@ -204,7 +204,8 @@ function callGeneric(
   generic.recurs ||= generic.isRunning;
   if (generic.isRunning || generic.isProvisional)
     for (const caller of generics.values()) caller.isProvisional ||= caller.isRunning;
-  if (generic.isRunning) run.mayThrow(`${closure.code().name} is recursive and may overflow the stack`);
+  if (generic.isRunning)
+    run.mayThrow(`${closure.code().name} leads to another call of itself, so Riven assumes that it may throw`);
   else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
   else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
   if (

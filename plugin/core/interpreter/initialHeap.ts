@@ -208,7 +208,10 @@ export function constructRole(
     root.callbacks = [...timers.map(({ object }) => object), ...held];
     findHelpers(instance, root, role.state ?? []);
     findHomes(run, root);
-  } else instance.unconstructed = root?.escape;
+  } else {
+    const declared = world.globals.get(role.slot)?.value;
+    instance.unconstructed = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
+  }
   return { run, initial };
 }
 

@@ -88,7 +88,7 @@ export interface Instance {
   readonly key: string;
   /** `this`, once the constructor has returned. */
   root: HeapObject | undefined;
-  /** The unanalysed code that may have produced the constructor's result, if there is no root. */
+  /** The reason why the role's class has escaped, if its constructor has therefore left no root. */
   unconstructed?: OpaqueConstruct | undefined;
   /** The names that code has looked up on the prototype of the role, whether or not they exist. */
   inherited?: Set<string>;

@@ -5,7 +5,7 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
  * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
-import { ALIASED, type WriteOperation } from "../../model/effect.ts";
+import { DRAWN, ALIASED, type WriteOperation } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
@@ -229,8 +229,6 @@ export function escapeOf({ escape, exposure, properties }: HeapObject, name: Nam
   const own = name === undefined ? undefined : properties.get(name);
   return (own === undefined ? name !== undefined && name in Function.prototype : holdsCode(own)) ? undefined : exposure;
 }
-
-const DRAWN = "a value that the constructor takes from the clock or draws";
 
 /**
  * Returns an object that stands for the inputs of the constructor. Each component and partition would take its own, so a use

@@ -98,7 +98,11 @@ function aboutField(field: Field, role: Role, planned: readonly PlannedComponent
   const homes = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
   return [
     code(`${field.name}: ${describeField(field).is}`),
-    names.length === 0 ? "No handler uses it." : `Used by ${names.join(", ")}.`,
+    names.length === 0
+      ? field.is.kind === "configuration"
+        ? "No handler changes it."
+        : ""
+      : `Used by ${names.join(", ")}.`,
     ...homes.map(
       (home) =>
         `Stored in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", replicated in every partition" : ""}.`,

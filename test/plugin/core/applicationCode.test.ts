@@ -279,6 +279,12 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN173",
   ],
   [
+    "a throw in a loop that waits",
+    { body: `for (;;) { ${COUNT} if (Date.now() > m.n) throw new Error("no"); await 0; }` },
+    { body: `for (;;) { ${COUNT} if (Date.now() > m.n) throw new Error("no"); }` },
+    "RVN173",
+  ],
+  [
     "a throw that is caught",
     { body: `try { ${COUNT} if (m.n < 0) throw new Error("no"); } catch { return 1; } return 0;` },
     { body: `try { ${COUNT} if (m.n < 0) throw new Error("no"); } catch (e) { ${COUNT} throw e; } return 0;` },

@@ -1,4 +1,6 @@
 /** Refusals whose place or help must name the actual cause. */
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 import { codesOf, refusalsOf, serverFixture } from "../../support/serverFixture.ts";
 
@@ -28,4 +30,32 @@ it("marks the input of a constructor that stores an object twice", () => {
     constructor() { this.all.set(this.own.id, this.own); }
     @Ask() has(m: { id: string }): boolean { return this.all.has(m.id); }`;
   expect(refusalsOf(members, BY_ID)[0]).toBe('RVN315 at "Date.now()"');
+});
+
+it("blames the constructor's clock reading for a field that handlers only read", () => {
+  const members = `private readonly seen = new Set<string>(); private readonly started = Date.now();
+    @Ask() hit(m: { id: string }): number { this.seen.add(m.id); return this.started; }`;
+  expect(checkFixture(serverFixture(members, BY_ID)).errors).toMatchObject([
+    { code: "RVN301", message: expect.stringContaining("an input of the constructor") as string },
+  ]);
+});
+
+it("recommends `async` for a request without a result whose promise is used", () => {
+  const members = `private readonly servers = peers(() => Server);
+    @Ask() store(_: { id: string }): void {}
+    @On() put(m: { id: string }): void { for (const one of this.servers) one.store(m).catch(() => 0); }`;
+  expect(checkFixture(serverFixture(members, BY_ID)).errors[0]?.help).toContain("make `store` an `async` method");
+});
+
+it.each([
+  ["constructor() { this.start(); }", []],
+  ["@Ask() begin(): void { this.start(); }", ["RVN165"]],
+])("warns that a restart loses the timer of `%s` only if no constructor starts it again", (starter, codes) => {
+  const protocol = `import { Ask, Durable, Role } from "riven";
+    @Role({ external: true }) export abstract class Web {}
+    @Role() export class Cache { @Durable() private readonly all = new Set<string>(); private timer?: NodeJS.Timeout;
+      ${starter} private start(): void { this.timer = setInterval(() => this.all.clear(), 500); }
+      @Ask() put(m: { id: string }): void { this.all.add(m.id); clearInterval(this.timer); } }`;
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
+  expect(diagnostics.map(({ code }) => code)).toEqual(codes);
 });

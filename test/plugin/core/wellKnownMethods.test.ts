@@ -1,6 +1,6 @@
 /** A class may declare `[Symbol.iterator]`, but the analysis never follows a call of that method. */
 import { removeScratchFolder } from "../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+import { codesOf, expectVerified, refusalsOf } from "../../support/serverFixture.ts";
 
 const BY_KEY = '{ main: { by: "key", into: 2 } }';
 const STORE = `class Store {
@@ -35,3 +35,8 @@ it.each([
   const statements = `const ticks: any = new Ticks({ n: 0 }); void ${use};`;
   expect(codesOf(role("", statements), BY_KEY, STORE)).toEqual(["RVN315"]);
 });
+
+it("marks the member that makes the class of a role opaque", () =>
+  expect(refusalsOf(role('get [Symbol.toStringTag]() { return "a"; }'), BY_KEY, STORE).join()).toContain(
+    "toStringTag",
+  ));

@@ -2,7 +2,7 @@
 import type { Span } from "../../../model/span.ts";
 import { assume, beyond, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
 import type { Terms } from "../../domain/terms.ts";
-import type { Activation } from "../../memory/activation.ts";
+import type { Activation, Event } from "../../memory/activation.ts";
 
 /** A write, and a `throw` statement that no execution reaches without it or another write. */
 export interface UndoneWrite {
@@ -19,8 +19,10 @@ export function findUndoneWrite({ events, exits, terms }: Activation): UndoneWri
     .filter(({ stack, span }) => ![...stack, span].some((site) => timers.includes(site)));
   for (const [i, event] of body.entries()) {
     // Only the synchronous start of a handler is rolled back.
-    if (event.kind === "inexact" && event.sequential === "await") break;
+    if (isAwait(event)) break;
     if (event.kind !== "throw" || !event.explicit || !exits.some(({ span }) => span === event.span)) continue;
+    // A later iteration may reach the `throw` after an `await`.
+    if (event.guard.conjuncts.some(({ iteration }) => iteration !== undefined) && body.some(isAwait)) continue;
     const writes = body.slice(0, i).flatMap((earlier) => {
       if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
       const open = beyond(terms, earlier.guard, event.guard);
@@ -40,6 +42,10 @@ export function findUndoneWrite({ events, exits, terms }: Activation): UndoneWri
       return { field: first.field, write: first.write, thrown: event.span };
   }
   return undefined;
+}
+
+function isAwait(event: Event): boolean {
+  return event.kind === "inexact" && event.sequential === "await";
 }
 
 /** Tests whether a guard implies one of several conjunctions, by distinguishing a bounded number of cases. */

@@ -1,3 +1,6 @@
+import { Node } from "ts-morph";
+import { isAsk } from "../../syntax/riven/asks.ts";
+import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Validator } from "../check.ts";
@@ -16,6 +19,22 @@ export const validateTypes: Validator = ({ open, report }) => {
   for (const { source, error } of errors.slice(0, SHOWN)) {
     const more = errors.length > SHOWN ? { label: `one of ${String(errors.length)} TypeScript errors` } : {};
     const { message, scenario } = describeTypeError(error.text);
-    report("RVN100", message, spanBetween(source, error.start, error.end, open.root), { scenario, ...more });
+    report("RVN100", message, spanBetween(source, error.start, error.end, open.root), {
+      scenario,
+      ...more,
+      ...helpAt(source.getDescendantAtPos(error.start)),
+    });
   }
 };
+
+/** Explains an error at a property of the result of a synchronous request. Types cannot see its decorator, so it looks like a send. */
+function helpAt(name: Node | undefined): { readonly help?: string } {
+  const access = name?.getParent();
+  const call = Node.isPropertyAccessExpression(access) ? access.getExpression() : undefined;
+  const callee = Node.isCallExpression(call) && call.getType().isVoid() ? call.getExpression() : undefined;
+  if (!Node.isPropertyAccessExpression(callee)) return {};
+  const handler = callee.getName();
+  return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, handler)) === true
+    ? { help: `make \`${handler}\` an \`async\` method, so that its call has the type \`Promise<void>\`.` }
+    : {};
+}

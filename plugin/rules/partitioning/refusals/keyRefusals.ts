@@ -9,8 +9,8 @@ import { list, names } from "../../../analysis/quote.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import type { OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findTimer, type Handler } from "../../../model/protocol.ts";
+import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
+import { findHandler, findStateField, findTimer, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
@@ -29,7 +29,23 @@ import { isQuotable, quoteKey, refuse, type Refusal } from "./refusal.ts";
 import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
-  return refuse(step, explain(step, blocker));
+  return refuse(
+    step,
+    "access" in blocker && blocker.access.isDrawn === true
+      ? explainInitialInput(blocker.access)
+      : explain(step, blocker),
+  );
+}
+
+export function explainInitialInput({ handler, span }: StateAccess): Refusal {
+  return {
+    code: "RVN301",
+    summary: `\`${handler}\` uses an input of the constructor`,
+    span,
+    label: `this is ${DRAWN}`,
+    scenario: ["each partition would run the constructor and obtain its own value, where the original has one."],
+    help: "pass the value to the constructor as an argument, or keep the handlers that use it in an unpartitioned component.",
+  };
 }
 
 export function refuseOpaquePartitioning(
@@ -358,7 +374,9 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
         scenario: [
           `the sender chooses the partition before \`${name}\` looks up this key, so the entry of \`${field}\` may live on another partition.`,
         ],
-        help: "add the key to the message and use that column here; senders must send the value that the state holds.",
+        help: cellsRead(key).some((cell) => cell.field === field && findStateField(role, field)?.durable === true)
+          ? `use the key of the message here. Riven cannot assume that a restored entry of the durable field \`${field}\` holds its own key.`
+          : "add the key to the message and use that column here; senders must send the value that the state holds.",
       };
     case "per-element":
       return {

@@ -13,7 +13,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, memberOfField } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
-import { refuseOpaquePartitioning } from "./keyRefusals.ts";
+import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { labelThrow, refuse, type Refusal } from "./refusal.ts";
@@ -43,6 +43,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   const access = own.find(writesReplica) ?? own[0] ?? all.find(writesReplica) ?? all[0];
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
+  if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
   const general =
     unclear.why === ALIASED

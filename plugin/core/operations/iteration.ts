@@ -29,11 +29,12 @@ import {
   type Local,
   type Value,
 } from "../domain/values.ts";
+import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { withGuard } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick, renaming } from "../memory/instantiate.ts";
-import { copied, layoutOf, liveEntries, mayHaveHoles, resolve } from "../memory/locals.ts";
+import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
 import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { isState, query, useEscaped } from "../memory/state.ts";
@@ -301,7 +302,16 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
 /** Tests whether a loop over an object certainly throws. */
 export function lacksIterator(one: Case): boolean {
   const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
-  return prototype === "Object" || prototype === "Date";
+  return (prototype === "Object" || prototype === "Date") && !mayHaveOwnIterator(one);
+}
+
+/** Tests for the prototype of a class that declares an iterator, which is itself iterable. */
+export function mayHaveOwnIterator(one: Case): boolean {
+  const names =
+    one.kind === "local"
+      ? one.object.log.map((entry) => (entry.kind === "put" ? nameOf(entry.key) : undefined))
+      : one.objects.flatMap(({ properties }) => [...properties.keys()]);
+  return names.some((name) => name?.startsWith(WELL_KNOWN) === true);
 }
 
 function unknownSource(run: Activation, unknown: Data): Source {

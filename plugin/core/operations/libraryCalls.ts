@@ -14,7 +14,7 @@ import { callDigest, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
-import { cursorOf, iterator, lacksIterator } from "./iteration.ts";
+import { cursorOf, iterator, lacksIterator, mayHaveOwnIterator } from "./iteration.ts";
 import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
 import {
@@ -271,7 +271,8 @@ function isOwnMethod(name: string, one: Case): boolean {
 function isIterable(one: Case): boolean {
   if (isPrimitive(one)) return (bitsOf(one) & STRING) !== 0;
   const objects = one.kind === "local" ? [one.object] : one.objects;
-  if (kindOf(one) === "record") return objects.some(({ prototype }) => typeof prototype === "object");
+  if (kindOf(one) === "record")
+    return mayHaveOwnIterator(one) || objects.some(({ prototype }) => typeof prototype === "object");
   return kindOf(one) !== "function" && !lacksIterator(one);
 }
 

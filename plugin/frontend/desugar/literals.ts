@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { WELL_KNOWN, type Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { isErased, isStatic, literalKey, unwrap } from "./nodes.ts";
+import { isErased, isStatic, keyInClass, literalKey, unwrap } from "./nodes.ts";
 import { propertyKey } from "./places.ts";
 
 type Member = ts.ObjectLiteralElementLike | ts.ClassElement;
@@ -84,7 +84,7 @@ function protocolKey(b: Builder, node: ts.MethodDeclaration): Temp | undefined {
   if (!ts.isPropertyAccessExpression(expression) || !PROTOCOLS.has(expression.name.text)) return undefined;
   const owner = b.bindings.ofPath(expression.expression);
   return owner?.kind === "library" && owner.name === "Symbol"
-    ? b.constant(name, WELL_KNOWN + expression.name.text)
+    ? b.constant(name, keyInClass(WELL_KNOWN + expression.name.text, parent))
     : undefined;
 }
 

@@ -149,7 +149,7 @@ export function presenceKey(name: ts.PrivateIdentifier): string {
   return brandKey(privateMember(name)) ?? privateKey(name);
 }
 
-function keyInClass(name: string, owner: ts.Node): string {
+export function keyInClass(name: string, owner: ts.Node): string {
   const repeats = (node: ts.Node): boolean =>
     ts.isFunctionLike(node) || ts.isIterationStatement(node, false) || ts.isPropertyDeclaration(node);
   const suffix = ts.findAncestor(owner, repeats) === undefined ? "" : REPEATED_CLASS;

@@ -40,3 +40,8 @@ it("marks the member that makes the class of a role opaque", () =>
   expect(refusalsOf(role('get [Symbol.toStringTag]() { return "a"; }'), BY_KEY, STORE).join()).toContain(
     "toStringTag",
   ));
+
+it.each(["[...ticks]", "new Set(ticks)", "Array.from(ticks)"])("refuses `%s` for the prototype itself", (use) => {
+  const statements = `const ticks: any = Ticks.prototype; void ${use};`;
+  expect(codesOf(role("", statements), BY_KEY, STORE)).toEqual(["RVN315"]);
+});

@@ -1,7 +1,7 @@
 /** The top level of a component's file: its imports, its copied declarations, and the names of both. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
+import { isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { ImportedName } from "../text/imports.ts";
 import { terminate, withComments } from "../text/layout.ts";
@@ -204,6 +204,7 @@ export class FileScope {
   /** Returns the edits that keep the meaning of the names in copied code. */
   editsIn(range: Range): readonly Edit[] {
     const { sources, folder } = this.context;
+    assertRelocatable(range, sources);
     const renamed = findNodes([range], ts.isIdentifier).flatMap((identifier) => {
       const name = isReference(identifier) ? this.nameOf(referencedSymbol(identifier, sources.checker)) : undefined;
       if (name === undefined || name === identifier.text) return [];
@@ -223,15 +224,17 @@ export class FileScope {
   /** A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public. */
   private hiddenInPatterns(range: Range): readonly Edit[] {
     const { checker } = this.context.sources;
-    return findNodes([range], ts.isVariableDeclaration).flatMap(({ name, initializer }) => {
-      if (!ts.isObjectBindingPattern(name) || initializer === undefined || !ts.isIdentifier(initializer)) return [];
-      const members = name.elements.flatMap((element) => {
+    return findNodes([range], ts.isObjectBindingPattern).flatMap(({ elements, parent: { initializer } }) => {
+      const source = initializer && unwrapped(initializer);
+      if (initializer === undefined || source === undefined || !ts.isIdentifier(source)) return [];
+      const members = elements.flatMap((element) => {
         const key = element.propertyName ?? element.name;
-        return (ts.isIdentifier(key) && checker.getTypeAtLocation(initializer).getProperty(key.text)) || [];
+        const isNamed = ts.isIdentifier(key) || ts.isStringLiteral(key);
+        return (isNamed && checker.getTypeAtLocation(source).getProperty(key.text)) || [];
       });
       if (!members.some((member) => isHiddenStatic(member, range))) return [];
-      const owner = this.nameOf(referencedSymbol(initializer, checker)) ?? initializer.text;
-      const types = members.map(({ name: key }) => `${key}: (typeof ${owner})[${JSON.stringify(key)}]`);
+      const owner = this.nameOf(referencedSymbol(source, checker)) ?? source.text;
+      const types = members.map(({ name }) => JSON.stringify(name)).map((key) => `${key}: (typeof ${owner})[${key}]`);
       return [insertAt(range, initializer.end, ` as unknown as { ${types.join("; ")} }`)];
     });
   }
@@ -258,6 +261,24 @@ export class FileScope {
       return JSON.stringify(specifierOf(file ?? path, folder, ending));
     });
   }
+}
+
+/** Refuses to copy code that asks where its module is, because the copy lies in another file and another folder. */
+function assertRelocatable(range: Range, sources: Sources): void {
+  const isLocation = (node: ts.Node): node is ts.Node => {
+    // A bundler gives every module the same `import.meta.env`.
+    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword)
+      return !ts.isPropertyAccessExpression(node.parent) || node.parent.name.text !== "env";
+    if (!ts.isIdentifier(node) || !["__dirname", "__filename"].includes(node.text) || !isReference(node)) return false;
+    const { declarations = [] } = referencedSymbol(node, sources.checker) ?? {};
+    return declarations.every((one) => one.getSourceFile().isDeclarationFile);
+  };
+  const [use] = findNodes([range], isLocation);
+  if (use === undefined) return;
+  throw new EmissionError(`a component cannot have its own copy of \`${use.getText()}\``, sources.spanOf(use), {
+    label: "this would describe the generated file",
+    help: "compute the value in a constant of the module, and export that constant.",
+  });
 }
 
 function stem(path: string): string {

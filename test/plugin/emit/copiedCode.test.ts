@@ -89,10 +89,23 @@ it.each([
 
 it.each([
   ["LIMIT + size", "const { LIMIT, SETTINGS: { size } } = Server;"],
+  ["limit", 'const { "LIMIT": limit } = (Server);'],
   ["(1 as typeof Server.SETTINGS.size)", ""],
 ])("builds a component that uses private static members in `%s`", (value, statement) => {
   const statics = "private static readonly LIMIT = 3; private static readonly SETTINGS = { size: 1 };";
   return expectVerified(statics + replying(value).replace("const count", `${statement} const count`), MOVE);
+});
+
+describe("code that asks where its module is", () => {
+  const LOCATION = "(\n// @ts-expect-error A fixture has the types of CommonJS.\nimport.meta.url\n)";
+
+  it.each([
+    [LOCATION, ""],
+    ["HERE", `const HERE = ${LOCATION};`],
+  ])("is not copied (%#)", (value, top) => expect(codesOf(asking(value), MOVE, top)).toEqual(["RVN431"]));
+
+  it("is imported from an exported constant", () =>
+    expect(codesOf(asking("HERE"), MOVE, `export const HERE = ${LOCATION};`)).toEqual([]));
 });
 
 it("does not route by a function that is exported only as a type", () => {
@@ -149,11 +162,9 @@ describe("with a base class in another module", () => {
     expect(await outcomeOf("Level.High", top, baseSaying("new Denied().code"))).toBeUndefined();
   });
 
-  it.each([
-    `override toString() { return "a"; } ${replying("this.toString()")}`,
-    replying('super.hasOwnProperty("a")'),
-  ])("keeps an unused base class for `override` and `super` (%#)", async (members) =>
-    expect(await outcomeOf("", IMPORT, baseSaying("1"), members)).toBeUndefined(),
+  it.each([`override toString() { return "a"; } ${replying("this.toString()")}`, replying("typeof super.toString")])(
+    "keeps an unused base class for `override` and `super` (%#)",
+    async (members) => expect(await outcomeOf("", IMPORT, baseSaying("1"), members)).toBeUndefined(),
   );
 
   it("copies an anonymous base class", async () => {

@@ -17,6 +17,8 @@ export interface Trace {
   readonly viaLibrary?: boolean;
   /** The constructor runs the function too. */
   readonly constructs?: boolean;
+  /** The receiver of the call is certainly the node. */
+  readonly isOnNode?: boolean;
   /** The caller uses the function's result, which may be other than undefined. */
   readonly yields?: true;
   readonly children: readonly Trace[];

@@ -117,6 +117,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
         callSite: span,
         viaLibrary: frame.isModel,
         constructs: run.instance.constructing?.has(code.span) === true,
+        isOnNode: isNode(run, receiver),
       },
       closure.bindings.size === 0 ? [] : code.mentions,
       own,
@@ -650,4 +651,11 @@ function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
   visit(code.region, "returned");
   usages.set(code, uses);
   return uses;
+}
+
+/** Tests whether a value is certainly the node. */
+function isNode({ terms, instance: { root } }: Activation, value: Value): boolean {
+  return leavesOf(terms, value).every(
+    (leaf) => leaf.kind === "data" && leaf.bits === 0 && leaf.objects.every((object) => object === root),
+  );
 }

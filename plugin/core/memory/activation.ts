@@ -209,7 +209,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
   | {
       readonly kind: "enter";
-      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs" | "later">;
+      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs" | "isOnNode" | "later">;
       readonly variables: ReadonlyMap<Slot, Snapshot>;
     }
   | ({ readonly kind: "leave" } & Pick<Trace, "yields">)

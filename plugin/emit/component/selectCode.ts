@@ -128,12 +128,12 @@ export function selectCode(
     const hasConstructor = constructors.some((one) => members.has(one));
     const isShared = (one: Member): boolean =>
       isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
-    // An assignment can also hide a method, or add a property that no member declares.
-    const mayReplace = (mention: Mention): boolean =>
-      isAssigned(mention.node) && named(mention).every((one) => !isField(one));
+    // An assignment can also hide a method, or add a property that no member declares. Any later use may change its value.
+    const isUndeclared = (mention: Mention): boolean =>
+      classes.some((owner) => assignedNames(owner).has(mention.name)) && named(mention).every((one) => !isField(one));
     const mayChangeMember = (mention: Mention): boolean =>
       mention.name === undefined ||
-      mayReplace(mention) ||
+      isUndeclared(mention) ||
       (!isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives));
     const mayAct = (member: Member): boolean =>
       ts.isConstructorDeclaration(member) ||

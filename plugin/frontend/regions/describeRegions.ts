@@ -92,7 +92,9 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   if (body === undefined || !ts.isBlock(body)) return describeChildren(trace, inside);
   const helper = helperOf(node, owner, checker);
   if (helper !== undefined) {
-    const region = describe("call", body, trace, childrenOf(trace, inside), seen);
+    // A forward reaches its component through `this`, which a method that was passed as a value may lack.
+    const isPinned = inside.isPinned || trace.isOnNode !== true;
+    const region = describe("call", body, trace, childrenOf(trace, { ...inside, isPinned }), seen);
     const caller = trace.callSite && find(trace.callSite);
     const callee = caller && ts.isCallExpression(caller) ? caller.expression : undefined;
     const isNamed = callee !== undefined && ts.isPropertyAccessExpression(callee) && callee.name.text === helper.name;

@@ -90,9 +90,13 @@ export function isTail(node: ts.Node): boolean {
   return parent.statements.every((one) => one.end <= node.end || ts.isEmptyStatement(one)) && isTail(parent);
 }
 
-/** Finds the function or class member that binds `this` at a node. A computed name or a decorator runs outside its member. */
+/**
+ * Finds the function or class member that binds `this` at a node. A computed name or a decorator runs outside its member, and
+ * a function type sees the `this` around it, as an arrow function does.
+ */
 export function thisBinder(node: ts.Node): ts.Node | undefined {
-  if (ts.isClassElement(node) || (ts.isFunctionLike(node) && !ts.isArrowFunction(node))) return node;
+  if (ts.isClassElement(node)) return node;
+  if (ts.isFunctionLike(node) && !ts.isArrowFunction(node) && !ts.isTypeNode(node)) return node;
   if (ts.isSourceFile(node)) return undefined;
   const { parent } = node;
   if (ts.isDecorator(node)) return thisBinder(ts.isParameter(parent) ? parent.parent.parent : parent.parent);

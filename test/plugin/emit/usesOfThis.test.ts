@@ -6,7 +6,7 @@ const TOP = `function loose(this: any): string { return String(this.prefix); }
   function typed(this: Server): string { return this.prefix; }
   function rename(this: { prefix: string }): number { this.prefix = "changed"; return 1; }
   function patch(node: { text(): string }): number { node.text = () => "patched"; return 1; }
-  export interface Server { extra?: string }`;
+  export interface Server { extra?: string; tags: string[] }`;
 
 const MOVE_REPLY = '{ out: { moves: ["put -> Client.got"] } }';
 const role = (members: string, statement: string, value: string): string =>
@@ -33,6 +33,9 @@ describe.each([
     [`${METHOD} readonly done = (this.text = loose);`, "this.text()"],
     [`${METHOD} readonly done = (this.text = () => "arrow");`, "this.text()"],
     ['readonly done = (this.extra = "merged");', "this.extra"],
+    ['readonly first = (this.tags = []); readonly second = this.tags.push("a");', "this.tags.join()"],
+    ['readonly first = (this.extra = "merged"); readonly second = delete this.extra;', "this.extra"],
+    ["size = 1; readonly text: (size: typeof this.size) => string = (size) => String(size);", "this.text(2)"],
     ["", "Object.keys({ [(this as any).prefix]() {} })"],
     ['readonly table = { [(this.prefix = "changed")]() {} };', "this.prefix"],
   ])("keeps what `%s` needs for `%s`", (members, value) => expectVerified(role(members, statement, value), plan, TOP));
@@ -62,4 +65,23 @@ it.each([
 ])("refuses opaque code that could reveal its component through `%s` and `%s`", (members, value) => {
   const echo = "@On() echo(m: { key: string }, from: Ref<Client>): void { from.got({ text: m.key }); }";
   expect(codesOf(role(METHOD + members + echo, "", value), '{ out: { moves: ["echo"] } }')).toEqual(["RVN431"]);
+});
+
+describe("a helper that pushes to a list and then replies", () => {
+  const calling = (call: string): string => `private readonly log: number[] = [];
+    say(from: Ref<Client>, log: number[]): void { const n = log.push(1); from.got({ text: String(n) }); }
+    @On() put(m: { yes: boolean }, from: Ref<Client>): void { ${call}; }`;
+
+  it.each(["const self = this; self.say(from, this.log)", "this.say.call(this, from, this.log)"])(
+    "forwards its reply after `%s`",
+    (call) => expectVerified(calling(call), MOVE_REPLY),
+  );
+
+  it.each([
+    "this.say.call(m.yes ? this : undefined, from, this.log)",
+    "const { say } = this; say(from, this.log)",
+    "Server.prototype.say(from, this.log)",
+  ])("keeps its reply after `%s`, whose receiver may not be the node", (call) =>
+    expect(codesOf(calling(call), MOVE_REPLY)).toEqual(["RVN209"]),
+  );
 });

@@ -3,7 +3,7 @@
  * reads and changes, so the graph takes that from the analysis, which has executed the modules.
  */
 import { ts } from "ts-morph";
-import type { Loading } from "../../core/analyse.ts";
+import type { Loading } from "../../core/declarations.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { isScalar } from "../../frontend/regions/types.ts";
 import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";

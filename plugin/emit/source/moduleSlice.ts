@@ -4,7 +4,7 @@
  * can be changed or compared may be reachable both as a copy and as the original.
  */
 import { ts } from "ts-morph";
-import type { Identities } from "../../core/analyse.ts";
+import type { Identities } from "../../core/declarations.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import type { Span } from "../../model/span.ts";
 import { EmissionError } from "../emissionError.ts";

@@ -1,6 +1,6 @@
 /** Caches the analysis of each role while the edits are confined to method bodies that the role does not depend on. */
 import type { ts } from "ts-morph";
-import type { Alone, AnalysedRole } from "../../core/analyse.ts";
+import type { Alone, AnalysedRole } from "../../core/declarations.ts";
 import { LIBRARY_FILE } from "../../core/ir/ir.ts";
 import type { Span } from "../../model/span.ts";
 import { moveSpans } from "./moveSpans.ts";

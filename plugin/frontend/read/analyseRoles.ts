@@ -2,18 +2,18 @@
 import { posix } from "node:path";
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
-import {
-  analyse,
-  type Analysed,
-  type AnalysedKey,
-  type AnalysedRole,
-  type FrozenWrite,
-  type HandlerDeclaration,
-  type Identities,
-  type Imports,
-  type Loading,
-  type RoleDeclaration,
-} from "../../core/analyse.ts";
+import { analyse } from "../../core/analyse.ts";
+import type {
+  Analysed,
+  AnalysedKey,
+  AnalysedRole,
+  FrozenWrite,
+  HandlerDeclaration,
+  Identities,
+  Imports,
+  Loading,
+  RoleDeclaration,
+} from "../../core/declarations.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";

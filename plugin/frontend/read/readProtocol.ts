@@ -1,7 +1,7 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
 import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Node } from "ts-morph";
-import type { AnalysedRole } from "../../core/analyse.ts";
+import type { AnalysedRole } from "../../core/declarations.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";

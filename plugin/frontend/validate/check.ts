@@ -1,5 +1,5 @@
 import { ts, type Node, type PropertyDeclaration } from "ts-morph";
-import type { Analysed } from "../../core/analyse.ts";
+import type { Analysed } from "../../core/declarations.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { ProjectAnalysis } from "../read/analyseRoles.ts";

@@ -1,4 +1,4 @@
-import type { Analysed } from "../../../core/analyse.ts";
+import type { Analysed } from "../../../core/declarations.ts";
 import type { Condition, Effect } from "../../../model/effect.ts";
 import { contains } from "../../../model/span.ts";
 import { cellsRead, termSignature, type Cell, type Term } from "../../../model/term.ts";

@@ -31,7 +31,7 @@ import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts"
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
   return refuse(
     step,
-    "access" in blocker && blocker.access.isDrawn === true
+    "access" in blocker && blocker.access?.isDrawn === true
       ? explainInitialInput(blocker.access)
       : explain(step, blocker),
   );

@@ -1,0 +1,397 @@
+/** Constructs one role, and repeats its handlers until the heap stops changing. */
+import { ALL_INITIAL_TIMERS, omitting, type Definitions } from "../../decorators/schema.ts";
+import { causeOf } from "../model/effect.ts";
+import type { Field } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
+import type { Term } from "../model/term.ts";
+import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
+import type { HeapObject } from "./domain/heap.ts";
+import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
+import type { Binding, Data, Value } from "./domain/values.ts";
+import { call } from "./interpreter/calls.ts";
+import { inline, runCode } from "./interpreter/execute.ts";
+import { fieldRole, latticeOf } from "./interpreter/fields.ts";
+import { forgetWritten } from "./interpreter/forgetting.ts";
+import { constructRole } from "./interpreter/initialHeap.ts";
+import {
+  arePeriodic,
+  findHiddenState,
+  fireTimers,
+  timerHandlers,
+  type TimerHandler,
+} from "./interpreter/initialTimers.ts";
+import { reply } from "./interpreter/asynchronous.ts";
+import { areAlike, resultsOf, shareWrite } from "./interpreter/results.ts";
+import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
+import type { Code } from "./ir/ir.ts";
+import { Activation, type Instance, type World } from "./memory/activation.ts";
+import { contentsOf, observe } from "./memory/observe.ts";
+import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
+import { knownElements } from "./operations/iteration.ts";
+import { NODE } from "./operations/objects.ts";
+import { load } from "./operations/properties.ts";
+import { timerKey } from "./operations/rivenCalls.ts";
+import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
+import { classNamesOf } from "./domain/classes.ts";
+import {
+  closuresWithState,
+  comparedConstants,
+  distinguishedMethods,
+  heldClasses,
+  identitiesLostByRecovery,
+  objectsByField,
+  undeclaredFields,
+  unstorableIn,
+} from "./interpreter/instances.ts";
+import { distrustSkippedState } from "./interpreter/skippedState.ts";
+import type {
+  RoleDeclaration,
+  HandlerDeclaration,
+  Message,
+  AnalysedRole,
+  Identities,
+  AnalysedKey,
+} from "./declarations.ts";
+
+/** The heap is finite and only grows, so this bound is only a safeguard. */
+const MAX_ROUNDS = 64;
+
+export function prepare(
+  world: World,
+  role: RoleDeclaration,
+  key: string,
+  known: () => Definitions,
+): () => AnalysedRole {
+  const definitions = known();
+  const { heap } = world;
+  const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
+  const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
+  const { initial, run: construction } = constructRole(
+    world,
+    instance,
+    { ...role, parameters: omitting(role.omitted, role.parameters), fields: role.fields.map(({ name }) => name) },
+    definitions,
+  );
+  const written = [...heap.all()].flatMap((object) =>
+    object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
+  );
+  // The heap has no terms, so it cannot tell which of its values depend on an input.
+  const input = construction.events.find(({ kind }) => kind === "input");
+  const why =
+    "a constructor that reads the clock or draws, and has an untracked object, such as one that it stores twice; instead, read or draw this value in an `@OnStart()` method";
+  const untracked =
+    input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
+  instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
+  const { root } = instance;
+  const initialObjects = objectsByField(instance);
+  for (const name of role.state ?? []) instance.state.add(name);
+  for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
+    const type = root?.properties.get(name) ?? primitive(UNDEFINED);
+    const isLattice = type.objects.some((object) => latticeOf(object) !== undefined);
+    if (isLattice) instance.state.add(name);
+    const declared = type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
+    if (root === undefined || declared === undefined || !isPlainSchema(declared, known(), isDurable)) continue;
+    const declaration = {
+      heap,
+      definitions: known(),
+      key: `${key} field ${name}`,
+      origin: "restored",
+      isVolatile: !isDurable,
+      open: false,
+      span: role.span,
+      prototypeOf: world.prototypeOf,
+    } as const;
+    root.properties.set(name, withDeclared(type, declared, declaration));
+  }
+
+  let declared = role.handlers.flatMap((handler) => handler.variants ?? handler);
+
+  let isPeriodic = role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS);
+
+  function converge(): AnalysedRole {
+    const timers = timerHandlers(instance, isPeriodic).filter(({ name }) => role.runs?.includes(name) ?? true);
+    const all = [...declared, ...timers.map(declareTimer)];
+    const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
+    // The first round mostly discovers which fields are state, so it records no trace.
+    for (const handler of all) activate(world, instance, role, handler, definitions, false);
+    for (let stale: readonly HandlerDeclaration[] = all, round = 0; stale.length > 0; round += 1) {
+      for (const handler of stale) {
+        const { version } = heap;
+        const run =
+          round < MAX_ROUNDS
+            ? activate(world, instance, role, handler, definitions, true)
+            : abandon(world, instance, handler, "state whose description does not converge");
+        runs.set(handler, { run, version });
+      }
+      stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
+    }
+    // A generated component keeps the branches that only other components take.
+    if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
+    const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
+    const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
+      const results = variants.map(({ name }) => handlers.get(name));
+      return areAlike(results) || shareWrite(results, moved);
+    });
+    if (alike.length > 0) {
+      const kept = new Set([...declared, ...alike]);
+      declared = role.handlers.flatMap((one) => (kept.has(one) ? one : (one.variants ?? [])));
+      return converge();
+    }
+    const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
+    const helpers = [...(instance.helpers ?? [])];
+    if (isOpaque && helpers.length > 0) {
+      for (const [name] of helpers) demote({ heap, instance }, name);
+      return converge();
+    }
+    const fields = new Map([
+      ...role.fields.map(
+        ({ name, timers }) =>
+          [name, describeField(name, root?.properties.get(name) ?? NOTHING, timers, isOpaque)] as const,
+      ),
+      ...helpers
+        .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
+        .map(([name, type]) => [name, describeField(name, type, () => [], false)] as const),
+    ]);
+    const durable = role.fields.filter(({ isDurable }) => isDurable).map(({ name }) => name);
+    // Opaque code may write any field, so the other handlers must list their reads of all fields.
+    const unlisted = [...fields].filter(
+      ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),
+    );
+    for (const [name] of unlisted) instance.state.add(name);
+    const hasBecomeOpaque = isOpaque && instance.isOpaque !== true;
+    instance.isOpaque ||= isOpaque;
+    if (unlisted.length > 0 || hasBecomeOpaque) return converge();
+    // Every component and partition runs the constructor, so each would run a continuation that is no handler.
+    // An opaque handler keeps all state in one component anyway, and has turned the helpers into ordinary objects.
+    const started = instance.starts ?? (isOpaque ? undefined : findHiddenState(instance, durable));
+    if (
+      isPeriodic &&
+      timers.length > 0 &&
+      role.runs === undefined &&
+      !(started === undefined && arePeriodic(instance))
+    ) {
+      isPeriodic = false;
+      return converge();
+    }
+    const used = [...instance.moduleObjects].flatMap(([object, span]) =>
+      object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
+        ? []
+        : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
+    );
+    return {
+      fields,
+      handlers,
+      timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
+      ...(role.omitted && { omitted: role.omitted }),
+      decorators: world.decorators,
+      helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
+      classes: heldClasses(instance, initialObjects),
+      closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
+      comparedConstants: comparedConstants(instance, durable),
+      properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
+      identities: identitiesIn(world, instance, isOpaque),
+      opaque: [
+        ...(started ? [started] : []),
+        ...untracked,
+        ...(instance.leaked ? [instance.leaked] : []),
+        ...written,
+        ...used,
+        ...identitiesLostByRecovery(instance, durable),
+        ...distinguishedMethods(instance),
+        ...undeclaredFields(instance, fields, handlers, role.span),
+      ]
+        .slice(0, 1)
+        .map(({ why, span }) => ({ why, span })),
+    };
+  }
+
+  function describeField(
+    name: string,
+    type: Type,
+    timers: () => readonly string[],
+    isOpaque: boolean,
+  ): Pick<Field, "is" | "initial"> {
+    const isHandle =
+      type.objects.length > 0 &&
+      type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
+    // Opaque code may write any field.
+    const mayChange = isOpaque
+      ? !isHandle
+      : ownedBy(instance, type.objects).some((object) => object.origin === "constructor" && object.written.size > 0);
+    const is = fieldRole(type, instance.state.has(name) || mayChange, timers);
+    const [member = "", ...parts] = initial.has(name) ? [name] : name.split(".");
+    const value =
+      parts.reduce(
+        (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
+        initial.get(member),
+      ) ?? world.terms.unknown("an initial value that is not written out");
+    return {
+      is,
+      initial: withInherited(
+        world,
+        value,
+        is.kind === "state" && is.shape.kind === "map" && type.objects.some(({ prototype }) => prototype === "Object"),
+      ),
+    };
+  }
+
+  return converge;
+}
+
+function declareTimer(timer: TimerHandler): HandlerDeclaration {
+  return { name: timer.name, span: timer.span, input: undefined, senders: [], open: false, timer };
+}
+
+/** A lookup in a record by an arbitrary string also finds what the record inherits, such as `constructor`. */
+function withInherited({ terms }: World, initial: Term, inherits: boolean): Term {
+  return inherits && initial.kind === "record"
+    ? { ...initial, spreads: [terms.unknown("an inherited property")] }
+    : initial;
+}
+
+function receive(
+  run: Activation,
+  key: string,
+  { input, senders, open: mayBeOpen, onlyServer }: Message,
+  definitions: Definitions,
+): readonly Value[] {
+  const { heap, terms } = run;
+  if (typeof input === "string") return [timerKey(run, input), run.undefined];
+  const sender = heap.object(
+    `${key} sender`,
+    "handle",
+    "library",
+    (object) => (object.handle = { kind: "sender", roles: senders }),
+  );
+  const open = mayBeOpen && (onlyServer === undefined || run.instance.peers?.has(onlyServer) !== false);
+  const payload =
+    input === undefined
+      ? run.undefined
+      : run.data(
+          terms.payload([]),
+          declaredType(input, { heap, definitions, key: `${key} payload`, origin: "message", open, span: run.span }),
+        );
+  // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
+  const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;
+  return [payload, run.data(terms.pure(NODE, [terms.named("sender")]), { bits, objects: [sender] })];
+}
+
+function activate(
+  world: World,
+  instance: Instance,
+  role: RoleDeclaration,
+  handler: HandlerDeclaration,
+  definitions: Definitions,
+  traces: boolean,
+): Activation {
+  const run = new Activation(world, instance, "handler", handler.name, handler.span);
+  const { root } = instance;
+  if (root === undefined) {
+    const { why, span } = instance.unconstructed ?? {
+      why: "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
+      span: role.span,
+    };
+    run.giveUp(why, span);
+    return run;
+  }
+  const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });
+  const { timer } = handler;
+  const method = timer ? run.undefined : load(run, self, run.constant(handler.variant?.message ?? handler.name));
+  run.isInitialTimer = timer !== undefined;
+  run.variant = handler.variant;
+  run.instruction = handler;
+  run.storesFunctions = true;
+  [run.traces, run.discards, run.awaits] = [traces, handler.replies !== true, true];
+  try {
+    const result = timer
+      ? fireTimers(run, timer, (callee, receiver, args) => call(run, inline, callee, receiver, args))
+      : call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
+    run.awaits = false;
+    if (handler.replies === true) reply(run, result);
+    [run.traces, run.discards] = [false, false];
+    runStoredFunctions(run);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
+  }
+  accountForUntracked(run);
+  run.stack = [];
+  for (const forget of role.forgets) forgetWritten(run, self, forget);
+  for (const { name, isDurable } of role.fields) {
+    const what = isDurable ? unstorableIn(instance, name) : undefined;
+    if (what !== undefined) noteFailing(run, name, `the field may hold ${what}, which the log cannot store`);
+  }
+  return run;
+}
+
+/** Returns an activation that may do anything. */
+function abandon(world: World, instance: Instance, { name, span }: HandlerDeclaration, why: string): Activation {
+  const run = new Activation(world, instance, "handler", name, span);
+  run.giveUp(why);
+  return run;
+}
+
+export function analyseKey(world: World, code: Code, message: Message, definitions: Definitions): AnalysedKey {
+  const key = `key ${String(world.heap.idOf(code))} ${JSON.stringify(message)}`;
+  for (;;) {
+    const { version } = world.heap;
+    const run = new Activation(
+      world,
+      { key, root: undefined, state: new Set(), moduleObjects: new Map() },
+      "handler",
+      "",
+      code.span,
+    );
+    run.inFunction = true;
+    const value = call(run, inline, runCode(run, code), run.undefined, receive(run, key, message, definitions));
+    const values = (value.kind === "local" ? knownElements(run, value) : undefined) ?? [value];
+    const parts = values.map((part) => observe(run, part));
+    // A column that is no key has a diagnostic of its own.
+    const computed = values.filter((_, i) => parts[i]?.kind === "pure").map((part) => contentsOf(run, part));
+    const isKey = computed.every(({ locals, objects }) =>
+      [...locals, ...objects].every(({ kind }) => kind === "array"),
+    );
+    if (world.heap.version !== version) continue;
+    const { opaque, inexact, effects, throws, inputs = [] } = resultsOf(run);
+    const problems = [
+      ...opaque,
+      ...inexact,
+      ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
+      ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
+      ...throws.map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
+      ...(isKey
+        ? []
+        : [
+            {
+              why: "the result may be an object, but a key is a string, a number, a bigint or a boolean",
+              span: code.span,
+            },
+          ]),
+    ];
+    return { parts, problems };
+  }
+}
+
+export function sharedObjects({ heap }: World): readonly HeapObject[] {
+  return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
+}
+
+function identitiesIn(world: World, { root }: Instance, isOpaque: boolean): Identities {
+  const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
+    sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
+  return {
+    compared: creators(({ comparedAt, flags }) => comparedAt !== undefined || flags.has("tested")),
+    received: creators(({ flags }) => flags.has("received")),
+    named: creators(({ flags }) => flags.has("nameRead")),
+    primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),
+    isIncomplete: isOpaque || [...world.heap.all()].some(({ callee }) => callee?.kind === "trusted"),
+  };
+}
+
+export function escapedIn(world: World): readonly (HeapObject | Binding)[] {
+  const objects = sharedObjects(world);
+  const captured = objects.flatMap(({ callee }) =>
+    callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],
+  );
+  return [...objects, ...world.globals.values(), ...captured].filter(({ escape }) => escape !== undefined);
+}

@@ -1,0 +1,150 @@
+/** The input and the result of the analysis. */
+import type { Definitions, Omitted, Schema } from "../../decorators/schema.ts";
+import type { OpaqueConstruct } from "../model/effect.ts";
+import type { Field, Variant } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
+import type { Term } from "../model/term.ts";
+import type { Forget } from "./interpreter/forgetting.ts";
+import type { Construction } from "./interpreter/initialHeap.ts";
+import type { TimerHandler } from "./interpreter/initialTimers.ts";
+import type { Imports, Loading } from "./interpreter/loading.ts";
+import { modifiedAt } from "./interpreter/moduleState.ts";
+import type { Analysed } from "./interpreter/results.ts";
+import type { Code, Slot } from "./ir/ir.ts";
+import type { FrozenWrite, World } from "./memory/activation.ts";
+import type { HeldClass } from "./interpreter/instances.ts";
+
+export type { Analysed, Forget, FrozenWrite, Imports, Loading };
+
+/** The declarations of a protocol. */
+export interface Declarations {
+  readonly roles: readonly RoleDeclaration[];
+  readonly definitions: () => Definitions;
+  /** Returns the declared payload of a message, or undefined if its handler has no parameter. */
+  readonly payloadOf: (role: string, message: string) => Schema | undefined;
+  readonly hasMember: (role: string, name: string) => boolean;
+  /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
+  readonly replyOf: (role: string, message: string) => Schema | undefined;
+  /** Returns the result type of the function that a call of `pure` or `injective` yields. */
+  readonly trustedResult: (call: Span) => Schema;
+  /** Returns the variable of one of the author's classes. */
+  readonly classNamed: (name: string) => Slot | undefined;
+  readonly imports: Imports;
+  /** The variables that the modules export. */
+  readonly exports: readonly Slot[];
+  /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
+  readonly parametersOf: (code: Code) => readonly Schema[] | undefined;
+}
+
+export interface RoleDeclaration extends Omit<Construction, "fields"> {
+  readonly name: string;
+  readonly fields: readonly FieldDeclaration[];
+  readonly handlers: readonly HandlerDeclaration[];
+  readonly forgets: readonly Forget[];
+  /** Set for a generated component: the names of its handlers. It runs no other timer of the constructor. */
+  readonly runs?: readonly string[];
+  readonly omitted?: Omitted | undefined;
+  /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
+  readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
+}
+
+/** The further results of analysing a role without the other roles. */
+export interface Alone {
+  readonly frozenWrites: readonly FrozenWrite[];
+  /** The functions that the constructor and the handlers have called. */
+  readonly called: readonly Span[];
+  /** All code that has run, including that of the modules. */
+  readonly executed: readonly Span[];
+}
+
+export interface FieldDeclaration {
+  readonly name: string;
+  readonly schema: () => Schema;
+  /** The names of the timers, if the field holds timers. */
+  readonly timers: () => readonly string[];
+  readonly isDurable: boolean;
+}
+
+export interface HandlerDeclaration extends Message {
+  /** The runtime sends the handler's result to the sender. */
+  readonly replies?: true;
+  readonly name: string;
+  readonly span: Span;
+  readonly variant?: Variant;
+  /** The handlers that replace this one, unless they all do the same. @defaultValue none */
+  readonly variants?: readonly HandlerDeclaration[];
+  /** Fields that the plan moves. The handler also stays whole if its variants share a write to one. @defaultValue none */
+  readonly moved?: readonly string[];
+  /** Set if the handler is no method, but a timer of the constructor. */
+  readonly timer?: TimerHandler;
+}
+
+/** The input that starts an activation. */
+export interface Message {
+  /** The type of the payload, the name of a one-shot timer, or undefined if the handler receives nothing. */
+  readonly input: Schema | string | undefined;
+  readonly senders: readonly string[];
+  /** A server may send the message, and may add properties to it. */
+  readonly open: boolean;
+  /** The protocol's only internal role. Unless that role refers to its own nodes, no server sends the message after all. */
+  readonly onlyServer?: string;
+}
+
+export interface AnalysedRole {
+  /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
+  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial">>;
+  /** The class of each helper object. */
+  readonly helpers: ReadonlyMap<string, string>;
+  readonly classes: readonly HeldClass[];
+  /** The functions that keep state where the runtime cannot observe it. */
+  readonly closuresWithState: readonly Span[];
+  /** The comparisons that may take a view of a constant for another object. */
+  readonly comparedConstants: readonly Span[];
+  /** The names of the node's properties, and those that code looks up on it. */
+  readonly properties: readonly string[];
+  readonly identities: Identities;
+  readonly handlers: ReadonlyMap<string, Analysed>;
+  /** The handlers that stand for the timers of the constructor. */
+  readonly timers: readonly Omit<TimerHandler, "timers">[];
+  /** Those of the whole program. */
+  readonly decorators: World["decorators"];
+  /** The reasons why the role as a whole cannot be rewritten. */
+  readonly opaque: readonly OpaqueConstruct[];
+  /** The result holds only if these arguments are omitted. */
+  readonly omitted?: Omitted;
+}
+
+/** Says where a component could tell its copy of a module's object from the original. Each span is top-level code. */
+export interface Identities {
+  /** The creators of the objects that may be compared with themselves, and of the prototypes that code tests for. */
+  readonly compared: readonly Span[];
+  /** The creators of the prototypes that the arguments of the constructor may have. */
+  readonly received: readonly Span[];
+  /** The creators of the classes and functions whose `name` some code may read. */
+  readonly named: readonly Span[];
+  /** The fields of the role that never hold an object, whatever their declared types say. */
+  readonly primitives: readonly string[];
+  /** Unanalysed code or a `pure` function may make further comparisons. */
+  readonly isIncomplete: boolean;
+}
+
+/** A routing key that a plan gives as a function of the message and its sender. */
+export interface AnalysedKey {
+  /** The elements of the tuple that the function returns, or its one value. */
+  readonly parts: readonly Term[];
+  /** What keeps senders from evaluating it. */
+  readonly problems: readonly OpaqueConstruct[];
+}
+
+export interface Analysis {
+  /** In the order of the declarations. */
+  readonly roles: readonly AnalysedRole[];
+  /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
+  readonly alone: readonly Alone[] | undefined;
+  readonly frozenWrites: readonly FrozenWrite[];
+  readonly loading: Loading;
+  /** Returns a place where a function changes a module variable or a static property, or an object in it. */
+  modifiedAt(slot: Slot, property?: string): Span | undefined;
+  /** @param code Returns the key function. */
+  key(code: Code, message: Message): AnalysedKey;
+}

@@ -13,7 +13,6 @@ import { inline } from "./interpreter/execute.ts";
 import { initializeModules } from "./interpreter/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./interpreter/loading.ts";
 import { callExports, modifiedAt } from "./interpreter/moduleState.ts";
-import { reply } from "./interpreter/asynchronous.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { conforms } from "./operations/conformance.ts";

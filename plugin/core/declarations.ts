@@ -8,7 +8,6 @@ import type { Forget } from "./interpreter/forgetting.ts";
 import type { Construction } from "./interpreter/initialHeap.ts";
 import type { TimerHandler } from "./interpreter/initialTimers.ts";
 import type { Imports, Loading } from "./interpreter/loading.ts";
-import { modifiedAt } from "./interpreter/moduleState.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { Code, Slot } from "./ir/ir.ts";
 import type { FrozenWrite, World } from "./memory/activation.ts";

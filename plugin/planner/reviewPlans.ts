@@ -34,7 +34,7 @@ export function reviewPlans(
     .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
-    ? withFurtherObstacles(protocol, plans, reviewed)
+    ? withFurtherBlockers(protocol, plans, reviewed)
     : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
 }
 
@@ -70,10 +70,10 @@ function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diag
 }
 
 /**
- * The rules stop at the first kind of obstacle to a partitioning. This function ignores the blamed handlers and asks again, so that
+ * The rules stop at the first kind of blocker of a partitioning. This function ignores the blamed handlers and asks again, so that
  * the author learns of all the handlers that must change before changing one.
  */
-function withFurtherObstacles(
+function withFurtherBlockers(
   protocol: Protocol,
   plans: readonly RequestedPlan[],
   all: readonly Diagnostic[],

@@ -97,9 +97,10 @@ function mayReach(region: Region, effect: number, hoisted: readonly Span[]): boo
  * objects by identity. In exact code, an object that is changed has one path, so no write elsewhere can reach it.
  */
 function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
-  const { field } = cell;
-  const keys = operation === "append" ? [...cell.keys, { kind: "literal", value: 0 } as const] : cell.keys;
+  const { field, keys } = cell;
   return (
+    // An element of a list has no stable key, so its later uses are not relied on.
+    operation !== "append" &&
     // Every change of a record names a property. A collection can also change as a whole.
     shapeAt(role, { field, keys })?.kind === "record" &&
     !("why" in exactly(role)) &&

@@ -2,6 +2,7 @@
 import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts";
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
+import { codesOf } from "../../../support/serverFixture.ts";
 
 const OWNED = ["votes", "done", "log"];
 
@@ -97,4 +98,16 @@ test.each(CASES.map(([body, found], i) => [body, found, i] as const))("%s", (_, 
     ...slices.map(({ region }) => textAt(protocol, region.span)),
     ...refused.map(({ blocker }) => blocker.kind),
   ]).toEqual(found);
+});
+
+it.each([
+  ["{ n: number }[]", "[{ n: this.n }]", "push({ n: 0 })"],
+  ["Map<string, { n: number }>", "new Map([[m.key, { n: this.n }]])", "delete(m.key)"],
+])("refuses to append a copy of a `%s` that a handler later changes", (type, batch, change) => {
+  const members = `private n = 0; private readonly batches: ${type}[] = [];
+    @On() put(m: { key: string }): void {
+      const batch = ${batch}; this.n += JSON.stringify(batch).length + m.key.length; this.batches.push(batch);
+    }
+    @On() amend(m: { key: string }, from: Ref<Client>): void { this.batches[0]?.${change}; from.got({ text: m.key }); }`;
+  expect(codesOf(members, '{ out: { moves: ["batches", "amend"], hold: true } }')).toEqual(["RVN207"]);
 });

@@ -189,7 +189,7 @@ export function prepare(
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       comparedConstants: comparedConstants(instance, durable),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
-      identities: identitiesIn(world, instance, isOpaque),
+      identities: identitiesIn(world, construction, isOpaque),
       opaque: [
         ...(started ? [started] : []),
         ...untracked,
@@ -376,7 +376,7 @@ export function sharedObjects({ heap }: World): readonly HeapObject[] {
   return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
 }
 
-function identitiesIn(world: World, { root }: Instance, isOpaque: boolean): Identities {
+function identitiesIn(world: World, { instance: { root }, events }: Activation, isOpaque: boolean): Identities {
   const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
     sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
   return {
@@ -384,6 +384,7 @@ function identitiesIn(world: World, { root }: Instance, isOpaque: boolean): Iden
     received: creators(({ flags }) => flags.has("received")),
     named: creators(({ flags }) => flags.has("nameRead")),
     primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),
+    failing: events.flatMap(({ kind, stack, span }) => (kind === "throw" || kind === "opaque" ? [...stack, span] : [])),
     isIncomplete: isOpaque || [...world.heap.all()].some(({ callee }) => callee?.kind === "trusted"),
   };
 }

@@ -123,6 +123,8 @@ export interface Identities {
   readonly named: readonly Span[];
   /** The fields of the role that never hold an object, whatever their declared types say. */
   readonly primitives: readonly string[];
+  /** The expressions of the role's initialisation that may throw, and the calls that lead to them. */
+  readonly failing: readonly Span[];
   /** Unanalysed code or a `pure` function may make further comparisons. */
   readonly isIncomplete: boolean;
 }

@@ -61,7 +61,7 @@ export function emitComponents(
     if (role === undefined || !classes.some((output) => output.role === role.name)) return [];
     const identities = analysis.identitiesOf(sources.classOf(role));
     return rewritten.components.map((component) => {
-      const selected = selectCode(role, rewritten, component, sources, identities?.primitives ?? []);
+      const selected = selectCode(role, rewritten, component, sources, identities);
       if (options.isProven !== false) {
         assertKnownBases({ role, component, selected, sources });
         assertClassIsHidden({ role, component, selected, sources }, rewritten);

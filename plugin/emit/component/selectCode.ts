@@ -1,9 +1,10 @@
 /**
  * Selects the members of a component: those that its handlers and incoming slices use, and the backward slice of the
- * constructors and field initialisers that give these members their first values.
+ * constructors and field initialisers that give these members their first values. Initialisers that may throw stay too.
  */
 import { ts } from "ts-morph";
 import { isInitialTimer } from "../../../decorators/schema.ts";
+import type { Identities } from "../../core/declarations.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";
 import { callOf, isAssigned, isWrapper } from "../../frontend/syntax/references.ts";
@@ -40,14 +41,14 @@ interface Mention {
   readonly isSuper: boolean;
 }
 
-/** @param primitives The fields that never hold an object. */
 export function selectCode(
   role: Role,
   rewritten: RewrittenRole,
   component: Component,
   sources: Sources,
-  primitives: readonly string[],
+  identities: Identities | undefined,
 ): SelectedCode {
+  const { primitives = [], failing = [] } = identities ?? {};
   const classes = lineage(sources.classOf(role), sources.checker).toReversed();
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
@@ -121,7 +122,16 @@ export function selectCode(
   const starting = component.handlers.some(isInitialTimer)
     ? all.filter((member) => isField(member) || ts.isConstructorDeclaration(member))
     : [];
-  let members = new Set<Member>([...[...roots, ...helpers.map((name) => ({ name }))].flatMap(named), ...starting]);
+  // If initialisation throws, the original node never starts, so no component may start either.
+  const failures = failing.filter(({ file }) => classes.some((one) => sources.pathOf(one.getSourceFile()) === file));
+  const checks = [...all.filter(isField), ...constructors].filter((member) =>
+    failures.some((span) => within(rangeOf(member), sources.rangeAt(span))),
+  );
+  let members = new Set<Member>([
+    ...[...roots, ...helpers.map((name) => ({ name }))].flatMap(named),
+    ...starting,
+    ...checks,
+  ]);
   for (let before = -1; before < members.size;) {
     before = members.size;
     // The arguments of a constructor may be one object, or parts of each other.

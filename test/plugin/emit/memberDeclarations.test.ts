@@ -1,6 +1,6 @@
 /** The less usual ways to declare the members of a role. */
-import { removeScratchFolder } from "../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
 const MOVE_REPLY = '{ out: { moves: ["put -> Client.got"] } }';
 const reply = (value: string): string => `from.got({ text: String(${value}) });`;
@@ -70,4 +70,24 @@ it("refuses to move a send ahead of an exception that another, opaque handler ma
   const members = `private readonly box = { all: new Map<string, number>() };
     @On() spoil(m: { key: string }): void { Reflect.set(this.box, m.key, undefined); }`;
   expect(codesOf(role(members, `${reply("m.key")} this.box.all.get(m.key);`), MOVE_REPLY)).toEqual(["RVN212"]);
+});
+
+describe("an initialiser whose field no handler uses", () => {
+  const CHECK = 'function check(n: number) { if (n < 3) throw new Error("too few"); return n; }';
+  const componentsWith = (initialiser: string): readonly string[] => {
+    const members = role(`private readonly unused = ${initialiser};`, reply("this.n"));
+    const { errors, files } = checkFixture(serverFixture(members, MOVE_REPLY, CHECK));
+    expect(errors).toEqual([]);
+    return files.filter(({ path, text }) => path.endsWith(".ts") && text.includes(initialiser)).map(({ path }) => path);
+  };
+
+  it.each(["check(this.clients.size)", "this.clients.ids[2]!.length"])(
+    "stays in every component if it may keep the node from starting: %s",
+    (initialiser) =>
+      expect(componentsWith(initialiser)).toEqual(["rewritten/server.main.ts", "rewritten/server.out.ts"]),
+  );
+
+  it.each(["check(3)", "this.clients.size + 1"])("is omitted if it cannot throw: %s", (initialiser) =>
+    expect(componentsWith(initialiser)).toEqual([]),
+  );
 });

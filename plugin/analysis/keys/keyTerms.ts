@@ -2,6 +2,7 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { type Field, findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
+import { pureForm } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
@@ -123,12 +124,16 @@ function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>
   return span === undefined ? undefined : { kind: "throws", span };
 }
 
-/** Replaces `column ?? fallback` by the fallback. The columns that remain are required. */
+/**
+ * Replaces `column ?? fallback` by the fallback, and omits the columns that a module function receives, because `thrownByFunctions`
+ * covers their absence. The columns that remain are required.
+ */
 function withDefaults(term: Term): Term {
   if (term.kind !== "pure") return term;
   const [left, right] = term.args;
   if (term.name === "??" && left !== undefined && right !== undefined && isColumn(left)) return withDefaults(right);
-  return { ...term, args: term.args.map(withDefaults) };
+  const isModule = pureForm(term.name, term.args.length)?.kind === "module";
+  return { ...term, args: term.args.filter((arg) => !isModule || !isColumn(arg)).map(withDefaults) };
 }
 
 /** Returns the columns by which a handler's messages can be routed, in declaration order, followed by the sender. */

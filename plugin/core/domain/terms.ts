@@ -247,8 +247,8 @@ export class Terms {
     if (yes === FALSE || yes === opposite) return no === TRUE ? opposite : this.pure("&&", [opposite, no]);
     if (no === TRUE || no === opposite) return this.pure("||", [opposite, yes]);
     if (on === this.pure("==", [no, this.literal(undefined)])) return this.pure("??", [no, yes]);
-    // A column below a missing object is undefined, as in `m.article?.sku`.
-    const [parent, missing] = on.kind === "pure" && on.name === "==" ? on.args : [];
+    // A column below a missing object is undefined, as in `m.article?.sku`, or after the default in `{ article = {} }`.
+    const [parent, missing] = on.kind === "pure" && (on.name === "==" || on.name === "===") ? on.args : [];
     const isBelow =
       parent?.kind === "payload" && no.kind === "payload" && parent.path.every((name, i) => name === no.path[i]);
     if (isBelow && missing === yes && yes === this.literal(undefined)) return no;

@@ -59,3 +59,20 @@ it.each([
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
   expect(diagnostics.map(({ code }) => code)).toEqual(codes);
 });
+
+it.each(["m.id", "m.id.toLowerCase()"])("blames the key type of a `Map<any, number>` under the key `%s`", (key) => {
+  const members = `private readonly all = new Map<any, number>(); @Ask() put(m: { id: string }): void { this.all.set(${key}, 1); }`;
+  expect(checkFixture(serverFixture(members, "{ main: { into: 3 } }")).errors[0]?.help).toContain("strings or numbers");
+});
+
+it("does not warn of a frozen payload in a record of an injected store", () => {
+  const store = `export interface Store { add(view: number, id: string): void }
+    export class Votes implements Store { private votes: { [view: number]: string[] } = {};
+      add(view: number, id: string): void { if (this.votes[view] === undefined) this.votes[view] = [id]; else this.votes[view].push(id); } }`;
+  const protocol = `import { On, Role } from "riven"; ${store}
+    @Role({ external: true }) export abstract class Web {}
+    @Role() export class Replica { constructor(private readonly config: { store: Store }) {}
+      @On() vote(m: { view: number; id: string }): void { this.config.store.add(m.view, m.id); } }`;
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
+  expect(diagnostics.map(({ code }) => code)).not.toContain("RVN136");
+});

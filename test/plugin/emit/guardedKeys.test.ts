@@ -74,3 +74,24 @@ it("ignores the parameters of public methods that are no handlers in the message
   const members = `${counter("string", "false", "m.user.toUpperCase()")} total(list: number[]): number { return list.length; }`;
   expect(codesOf(members, "{ main: { by: (m) => m.user.toUpperCase(), into: 3 } }")).toEqual([]);
 });
+
+describe("a key that is computed from an optional column", () => {
+  const top = `export function spell(text: string | undefined): string { let all = ""; for (const one of text ?? "") all += one; return all; }
+    export function measure(text: string | undefined): string { let all = ""; for (const one of text!) all += one; return all; }`;
+  const role = (parameter: string, key: string): string => `private readonly counts = new Map<string, number>();
+    @Ask() hit(${parameter}: { id: string; tenant?: string; options?: { tenant?: string } }): number {
+      const key = ${key}; const count = (this.counts.get(key) ?? 0) + 1; this.counts.set(key, count); return count; }`;
+
+  it.each([
+    ["m", "spell(m.tenant)", "spell(m.tenant)"],
+    ["m", "spell(m.options?.tenant)", "spell(m.options?.tenant)"],
+    ["{ options = {} }", 'options.tenant ?? ""', 'm.options?.tenant ?? ""'],
+  ])("routes `%s` by `%s`", (parameter, key, by) =>
+    expectVerified(role(parameter, key), `{ main: { by: (m) => ${by}, into: 3 } }`, top),
+  );
+
+  it("is refused if the function throws without the column", () =>
+    expect(codesOf(role("m", "measure(m.tenant)"), "{ main: { by: (m) => measure(m.tenant), into: 3 } }", top)).toEqual(
+      ["RVN420", "RVN306"],
+    ));
+});

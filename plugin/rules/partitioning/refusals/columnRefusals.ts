@@ -42,10 +42,14 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
         summary: `the column is optional in \`${name}\``,
         route,
         span,
-        label: `${key} may be missing from this message`,
+        label: `${route.kind === "pure" ? "a column of " : ""}${key} may be missing from this message`,
         related: accessSite(blocker),
-        scenario: [`a message to \`${name}\` without ${key} could not be routed to any partition.`],
-        help: "make the column required, or send messages that lack it to a separate handler.",
+        scenario: [
+          route.kind === "pure"
+            ? `Riven cannot prove that senders can compute the key of a message to \`${name}\` without that column.`
+            : `a message to \`${name}\` without ${key} could not be routed to any partition.`,
+        ],
+        help: `make the column required, ${route.kind === "pure" ? "give it a default with `??` in the key, " : ""}or send messages that lack it to a separate handler.`,
       };
     case "unexported":
     case "throws":

@@ -63,7 +63,7 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
     label: `this access uses the key ${quoteKey(key)}, not ${quoteKey(route)}`,
     related: otherUse(other),
     scenario: [
-      `two messages can agree on ${quoteKey(key)} and differ in ${quoteKey(route)}. They would update the same entry of \`${field}\` on different partitions and miss each other's writes.`,
+      `Riven cannot rule out that two messages agree on ${quoteKey(key)} and differ in ${quoteKey(route)}. They would update the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
     help: `key all state that \`${access.handler}\` uses by one function of the same columns, and partition by that function.`,
   };

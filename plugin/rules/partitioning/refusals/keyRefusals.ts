@@ -93,7 +93,11 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "timer":
       return explainMessageless(blocker);
     case "keyless":
-      return explainUnkeyedTimer(step, blocker.access) ?? explainKeyless(step, blocker.access);
+      return (
+        explainUnkeyedTimer(step, blocker.access) ??
+        explainShapeless(step, blocker.access) ??
+        explainKeyless(step, blocker.access)
+      );
     case "whole":
       return explainUnkeyedTimer(step, blocker.access) ?? explainWhole(step, blocker);
     case "drawn":
@@ -113,7 +117,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "composite":
       return explainComposite(step, blocker);
     case "other-function":
-      return explainOtherFunction(blocker);
+      return explainShapeless(step, blocker.access) ?? explainOtherFunction(blocker);
     case "two-forms":
       return explainTwoForms(blocker);
     case "unreliable":
@@ -165,6 +169,23 @@ function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): R
       `each partition would have its own \`${name}\`. Resetting or clearing it on one partition would leave it pending on another, so it could fire twice or after it was cleared.`,
     ],
     help: `set the timer with a key, \`${name}.set(milliseconds, key)\`, and take that key as the parameter of its handler.`,
+  };
+}
+
+/** Returns undefined unless an access has a key of the message, in a field that is no collection with primitive keys. */
+function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAccess): Refusal | undefined {
+  const {
+    field,
+    keys: [key],
+  } = cell;
+  if (key === undefined || !isKeyTerm(key) || shapeOf(role, field)?.kind !== "opaque") return undefined;
+  return {
+    code: "RVN301",
+    summary: `Riven cannot divide \`${field}\` by key`,
+    span,
+    label: `\`${field}\` may have objects as keys, or may be something other than one kind of collection`,
+    scenario: [`an entry of \`${field}\` under such a key would belong to no partition.`],
+    help: `declare \`${field}\` as a collection whose keys are strings or numbers, rather than \`any\` or \`unknown\`.`,
   };
 }
 
@@ -359,7 +380,7 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
           key.kind === "pure" && key.injective
             ? []
             : [
-                `two messages that differ in ${route === undefined ? "their routing key" : routedBy} can compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
+                `Riven cannot rule out that two messages that differ in ${route === undefined ? "their routing key" : routedBy} compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
               ],
         help: helpForDerivedKey(field, key),
       };

@@ -170,12 +170,12 @@ function explainReplication(
       return {
         code: "RVN337",
         summary: `an error of \`${handler}\` may depend on the entries of one partition`,
-        label: "this read precedes code that may throw",
+        label: "this read precedes code that may throw, or a loop of the handler may throw",
         scenario: [
           everywhere,
           "the caller would receive the error of the first partition, which has seen only its own entries.",
         ],
-        help: "check the request before reading the entries.",
+        help: "check the request before reading the entries, and without a loop.",
       };
     case "async":
       return {

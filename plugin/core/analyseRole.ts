@@ -36,6 +36,7 @@ import { classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithState,
   comparedConstants,
+  initialAliases,
   distinguishedMethods,
   heldClasses,
   identitiesLostByRecovery,
@@ -187,6 +188,7 @@ export function prepare(
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
+      initialAliases: initialAliases(initialObjects),
       comparedConstants: comparedConstants(instance, durable),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, construction, isOpaque),

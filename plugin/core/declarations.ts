@@ -99,6 +99,8 @@ export interface AnalysedRole {
   readonly closuresWithState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  /** For a field, another one that may start with the same mutable object. */
+  readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */
   readonly properties: readonly string[];
   readonly identities: Identities;

@@ -445,6 +445,13 @@ const entries = {
     label: "the rewrite changes this value",
     help: "add up the values of all instances where you read the log, or report the changes to a metric behind `sink`.",
   },
+  RVN187: {
+    name: "durable-alias",
+    severity: "warning",
+    group: "language",
+    label: "recovery replaces the objects of this field",
+    help: "reach the durable field through `this` at each use, as a getter or an argument of a method does.",
+  },
   RVN190: {
     name: "random-key",
     severity: "error",

@@ -169,7 +169,7 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
         .map(({ by }) => by);
       return [
         {
-          enables: `partitioning \`${trial.requests.length === 1 ? role.name : `${role.name}.${name}`}\``,
+          enables: `partitioning \`${trial.requests.length === 1 ? role.name : `${role.name}.${name}`}\`${isDivisible ? " without a coordinator" : ""}`,
           requests: partitioned({}),
           fixable: [...new Set(columns)].map((by) => partitioned({ by })).slice(0, FIXES_TRIED),
           option: optionOf(searched, isDivisible ? tryPlan(protocol, role, whole) : trial, name),

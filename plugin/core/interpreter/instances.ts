@@ -59,6 +59,18 @@ export function objectsByField(instance: Instance): ReadonlyMap<string, readonly
   return new Map([...(instance.root?.properties.keys() ?? [])].map((field) => [field, heldBy(instance, field)]));
 }
 
+/** Maps each field to another one that may start with the same mutable object. */
+export function initialAliases(initial: ReadonlyMap<string, readonly HeapObject[]>): ReadonlyMap<string, string> {
+  const isMutable = ({ kind, origin, flags }: HeapObject): boolean =>
+    origin === "constructor" && VIEWED_KINDS.has(kind) && !flags.has("frozen");
+  const pairs = [...initial].flatMap(([field, objects]) => {
+    const own = new Set(objects.filter(isMutable));
+    const [other] = [...initial].find(([name, theirs]) => name !== field && theirs.some((one) => own.has(one))) ?? [];
+    return other === undefined ? [] : [[field, other] as const];
+  });
+  return new Map(pairs);
+}
+
 /**
  * Finds the comparisons whose result a restart changes. The log stores an immutable object by value, and a constant of a
  * module as a copy. A partition that restarts alone would then answer differently from the others.

@@ -76,3 +76,19 @@ it("does not warn of a frozen payload in a record of an injected store", () => {
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
   expect(diagnostics.map(({ code }) => code)).not.toContain("RVN136");
 });
+
+it.each([
+  ["@Durable()", "", ["RVN143"]],
+  ["", "@Durable()", []],
+])("refuses `%s` in a helper beside `%s` in its role", (inner, outer, codes) => {
+  const table = `class Table { ${inner} private readonly all = new Set<string>(); add(id: string) { this.all.add(id); } }`;
+  const members = `${outer} private readonly table = new Table(); @Ask() put(m: { id: string }): void { this.table.add(m.id); }`;
+  expect(codesOf(members, BY_ID, table)).toEqual(codes);
+});
+
+it("does not claim that an element of a list of the message comes from the state", () => {
+  const members = `private readonly all = new Map<string, number>();
+    @Ask() put(m: { id: string }): void { this.all.set(m.id, 1); }
+    @Ask() get(m: { id: string }): number { const ids = [m.id]; let n = 0; for (let i = 0; i < ids.length; i++) n += this.all.get(ids[i]!) ?? 0; return n; }`;
+  expect(checkFixture(serverFixture(members, BY_ID)).errors[0]?.label).toContain("cannot show");
+});

@@ -3,21 +3,23 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
 import { declaredName } from "../../syntax/declarationOf.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
-import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
+import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { checkHashNames } from "./validateMembers.ts";
 
-/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN180 to RVN182, RVN184). */
+/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN143, RVN145, RVN180 to RVN182, RVN184, RVN187). */
 export const validateInstances: Validator = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
     if (analysed === undefined) continue;
     for (const name of new Set(analysed.classes.map((held) => held.name))) {
       const owner = check.analysis.classNamed(name);
-      for (const node of owner === undefined ? [] : lineageOf(owner).classes)
+      for (const node of owner === undefined ? [] : lineageOf(owner).classes) {
         checkHashNames(node, `\`${name}\` is in the state of \`${code.role.name}\`, so it`, check);
+        checkIgnoredDecorators(node, check);
+      }
     }
     checkDurableClasses(code, check);
     checkInjection(code, check);
@@ -27,6 +29,25 @@ export const validateInstances: Validator = (check) => {
       check.report("RVN184", "this compares a part of the state with a constant by identity", span);
   }
 };
+
+/** The runtime reads the decorators of a role's own fields only. */
+function checkIgnoredDecorators(owner: ClassDeclaration, { report }: Check): void {
+  for (const field of owner.getProperties()) {
+    for (const { name, node } of rivenDecorators(field)) {
+      report(name === "Durable" ? "RVN143" : "RVN145", `\`@${name}\` has no effect outside a role`, node, {
+        label: `\`${field.getName()}\` belongs to a class in the state of a role`,
+        scenario:
+          name === "Durable"
+            ? [`a restart would lose \`${field.getName()}\`, unless the role's own field is durable.`]
+            : [],
+        help:
+          name === "Durable"
+            ? "put `@Durable()` on the field of the role that holds this instance. To store only a part, keep that part in a durable field of the role, and pass it to each method."
+            : "move the field to the role.",
+      });
+    }
+  }
+}
 
 function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Check): void {
   const durable = everyFieldDeclaration(role.node).filter(
@@ -41,6 +62,12 @@ function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Che
       .filter(Node.isIdentifier)
       .flatMap((name) => name.getType().getSymbol()?.compilerSymbol ?? [])
       .map(declaredName);
+    const other = analysis.role(role.node)?.initialAliases.get(field.getName());
+    if (other !== undefined) {
+      report("RVN187", `\`${field.getName()}\` may share an initial object with \`${other}\``, field.getNameNode(), {
+        scenario: ["the node then refuses to start, because a restart would separate the two and lose writes."],
+      });
+    }
     const known = [...listed, ...held.filter(({ isInitial }) => isInitial).map(({ name }) => name)];
     const missing = [
       ...new Set(held.filter(({ name, isData }) => !isData && !known.includes(name)).map(({ name }) => name)),

@@ -11,7 +11,7 @@ import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findStateField, findTimer, type Handler } from "../../../model/protocol.ts";
-import { cellsRead, type Term } from "../../../model/term.ts";
+import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
@@ -386,6 +386,21 @@ function explainComputed({ role }: PartitioningStep, { kind, access, key, route 
       };
     }
     case "from-state":
+      // An opaque term lists all that it may depend on, such as the other variables of its loop.
+      if (
+        !termsWithin(key, (one) => (one.kind === "opaque" ? [] : subterms(one))).some(({ kind }) => kind === "read")
+      ) {
+        return {
+          ...common,
+          code: "RVN307",
+          summary: `a key of \`${field}\` may depend on state`,
+          label: "Riven cannot show that this key depends only on the message",
+          scenario: [
+            `the sender chooses the partition before \`${name}\` computes this key, so the entry of \`${field}\` may live on another partition.`,
+          ],
+          help: "use a column of the message directly as the key, without a loop or a list in between.",
+        };
+      }
       return {
         ...common,
         related: [...readOfKey(handler, key, access.span), ...related],

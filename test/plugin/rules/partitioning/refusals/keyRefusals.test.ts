@@ -87,7 +87,7 @@ it.each([
 it("describes no collision for an injective function", () => {
   const put = (key: string): string => `@On() put(m: { a: string; b: string }): void { this.store.set(${key}, 1); }`;
   expect(refuse(put("tag(m.a)"), '"b"')).toMatchObject({ code: "RVN306", scenario: [] });
-  expect(refuse(put("m.a.trim()"), '"b"').scenario[0]).toContain("can compute the same key");
+  expect(refuse(put("m.a.trim()"), '"b"').scenario[0]).toContain("compute the same key");
 });
 
 it("names the handler that reads the key from state before it forwards", () => {

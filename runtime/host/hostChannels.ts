@@ -272,12 +272,12 @@ export class HostChannels {
     if (this.#parking.size === 0 && !isHandedOver) return;
     const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
     if (wakes === undefined) return;
-    const payload = decodePayload(message.payload);
     for (const { field, key } of wakes) {
-      const value = keyOf(key, payload, message);
-      if (!hasEntry(this.#options.peek(field), value)) continue;
-      if (isHandedOver) this.#parking.recordArrival(field, value);
-      this.#woken.push(...this.#parking.wake(field, value));
+      // A test in the forwarded code may protect the key. The activation has succeeded, so it did not use a key that throws.
+      const found = tryKeyOf(key, message);
+      if (found === undefined || !hasEntry(this.#options.peek(field), found.key)) continue;
+      if (isHandedOver) this.#parking.recordArrival(field, found.key);
+      this.#woken.push(...this.#parking.wake(field, found.key));
     }
   }
 }
@@ -307,14 +307,10 @@ function isStamped(message: Incoming): message is Incoming & { readonly stamp: N
   return message.stamp !== undefined;
 }
 
-function keyOf(key: KeyFunction, payload: unknown, { from }: Incoming): KeyValue {
-  return key(payload as never, from);
-}
-
 /** Returns undefined when the payload is malformed or the key function throws, which must not end the process. */
 function tryKeyOf(key: KeyFunction, message: Incoming): { readonly key: KeyValue } | undefined {
   try {
-    return { key: keyOf(key, decodePayload(message.payload), message) };
+    return { key: key(decodePayload(message.payload) as never, message.from) };
   } catch {
     return undefined;
   }

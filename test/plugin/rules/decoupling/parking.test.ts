@@ -1,4 +1,5 @@
 import { applySource, codesOf, componentOf, textAt } from "../../../support/protocolInMemory.ts";
+import { expectVerified } from "../../../support/serverFixture.ts";
 
 const ferry = (bought: string, boarding: string, more = ""): string => `
 @Role({ external: true }) export abstract class Driver {
@@ -53,3 +54,20 @@ it.each([
     ["RVN217", `this.permits.has(${boarding})`],
   ]);
 });
+
+it.each([
+  ["{ o?: { id: string } }", "if (m.o) this.open.add(lower(m.o.id));", "m.id"],
+  ["{ items: { id: string }[] }", "if (m.items[0]) this.open.add(m.items[0].id);", "m.id"],
+  ["{ items: { id: string }[] }", "this.open.add(m.items[0]?.id);", "m.id"],
+  ["{ id?: string }", "this.open.add(m.id);", "m.byName.first?.id"],
+])("parks and wakes if a part of the key is missing: %s, `%s`, `%s`", (type, write, key) =>
+  expectVerified(
+    `private count = 0; private readonly open = new Set<string | undefined>();
+    @On() begin(m: ${type}, from: Ref<Client>): void { ${write} from.got({ text: String(this.count++) }); }
+    @On() check(m: { id?: string; byName: Record<string, { id: string }> }, from: Ref<Client>): void {
+      if (this.open.has(${key})) from.got({ text: "open" });
+    }`,
+    '{ gate: { moves: ["check", "open"] } }',
+    "export const lower = pure((text: string) => text.toLowerCase());",
+  ),
+);

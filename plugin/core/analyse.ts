@@ -195,6 +195,7 @@ function createWorld(
       for (const object of reachable(type.objects)) heap.flag(object, "borrowed");
       return type;
     },
+    trustedParameter: declarations.trustedParameter,
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(

@@ -46,7 +46,13 @@ export type Callee =
   | { readonly kind: "closure"; readonly closure: Closure }
   | { readonly kind: "library"; readonly name: string; readonly row: Row }
   /** The result of `pure(f)` or `injective(f)`. */
-  | { readonly kind: "trusted"; readonly inner: Value; readonly injective: boolean; readonly result: Type }
+  | {
+      readonly kind: "trusted";
+      readonly inner: Value;
+      readonly injective: boolean;
+      readonly result: Type;
+      readonly declaredAt: Span;
+    }
   | { readonly kind: "resolver"; readonly target: HeapObject; readonly rejects: boolean }
   /** A closure that a handler has stored; see `storedFunctions.ts`. */
   | { readonly kind: "stored"; readonly cell: HeapObject }

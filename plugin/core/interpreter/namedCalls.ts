@@ -1,12 +1,26 @@
 /** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
+import type { Schema } from "../../../decorators/schema.ts";
 import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { prototypesOf } from "../domain/classes.ts";
+import { bitsOfSchema } from "../domain/declaredTypes.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
-import { BIGINT, BOOLEAN, NOTHING, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
+import {
+  BIGINT,
+  BOOLEAN,
+  NOTHING,
+  NULLISH,
+  NUMBER,
+  PRIMITIVE,
+  primitive,
+  STRING,
+  UNDEFINED,
+  union,
+  type Type,
+} from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
@@ -79,6 +93,23 @@ function definitionOf(run: Activation, mark: Mark, result: Value, args: readonly
   return { ...(means && { means }), ...(failsAt && { failsAt }) };
 }
 
+function wholeKinds(bits: number): number {
+  return [BOOLEAN, NUMBER, STRING, BIGINT].reduce((all, kind) => ((bits & kind) === 0 ? all : all | kind), bits);
+}
+
+/** Returns the values that a sender may find in a column. It is undefined below an object that is missing. */
+function unguardedBits({ columns, terms }: Activation, term: Term): number {
+  const parents = term.kind === "payload" ? term.path.map((_, i) => terms.payload(term.path.slice(0, i))) : [];
+  const isOptional = parents.some((parent) => ((columns.get(parent) ?? 0) & NULLISH) !== 0);
+  return (columns.get(term) ?? 0) | (isOptional ? UNDEFINED : 0);
+}
+
+/** Returns the kinds of primitives that a declared type admits. */
+function admittedBits(schema: Schema): number {
+  if (schema.kind === "union") return schema.members.map(admittedBits).reduce((all, bits) => all | bits, 0);
+  return schema.kind === "unknown" ? PRIMITIVE : wholeKinds(bitsOfSchema(schema));
+}
+
 /** Repeats a call without the guard, which may have decided any test inside it. */
 function withoutGuard(
   run: Activation,
@@ -89,9 +120,7 @@ function withoutGuard(
   const widened = args.map((arg) => {
     const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
     if (term === undefined || term.kind === "literal") return arg;
-    const bits = bitsOf(arg) | (run.columns.get(term) ?? 0);
-    const kinds = [BOOLEAN, NUMBER, STRING, BIGINT].filter((kind) => (bits & kind) !== 0);
-    return run.data(term, primitive(kinds.reduce((all, kind) => all | kind, bits)));
+    return run.data(term, primitive(wholeKinds(bitsOf(arg) | unguardedBits(run, term))));
   });
   const [mark, { speculates, traces, inFunction, steps }] = [run.mark(), run];
   Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
@@ -180,7 +209,7 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 export function callTrusted(
   run: Activation,
   callInner: () => Value,
-  { injective, result: declared }: Extract<Callee, { kind: "trusted" }>,
+  { injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
 ): Value {
@@ -215,6 +244,17 @@ export function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
+  // The author's word covers only arguments of the declared types. A sender has no guard, and survives an exception but no endless loop.
+  const mayHang = !isAnalysed || events.some(({ kind }) => kind === "progress");
+  const isUndeclared = (more: (term: Term) => number): boolean =>
+    mayHang &&
+    !("spread" in args) &&
+    args.some((arg, i) => {
+      const bits = isPrimitive(arg) ? bitsOf(arg) | more(terms[i] ?? run.terms.literal(undefined)) : 0;
+      return bits !== 0 && (bits & PRIMITIVE & ~admittedBits(run.world.trustedParameter(declaredAt, i))) !== 0;
+    });
+  if (run.isUnguarded && isUndeclared(() => 0)) run.mayThrow("this argument may not have its declared type");
+  const failsAt = isUndeclared((one) => unguardedBits(run, one)) ? run.span : undefined;
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
@@ -225,7 +265,7 @@ export function callTrusted(
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
-  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }) });
+  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }), ...(failsAt && { failsAt }) });
   return run.data(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,

@@ -1,4 +1,5 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
+import type { Schema } from "../../../decorators/schema.ts";
 import {
   causeOf,
   type Access,
@@ -63,6 +64,8 @@ export interface World {
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Type;
+  /** Returns the declared type of that function's parameter at a position. */
+  readonly trustedParameter: (call: Span, position: number) => Schema;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
   /** Tests whether a role declares a member of this name. */

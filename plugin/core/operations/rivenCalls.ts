@@ -144,6 +144,7 @@ export function callRiven(
         inner,
         injective: primitiveName === "injective",
         result: run.world.trustedResult(run.span),
+        declaredAt: run.span,
       };
       return run.data(run.terms.pure(`trusted ${String(site.id)}`, []), pointerTo(site));
     }

@@ -261,13 +261,21 @@ export function analyseClasses(
       ).map(desugared.slotOf),
       parametersOf: ({ span }) => parametersOf(desugared.nodeOf(span)),
       trustedResult: (call) => {
-        const node = desugared.nodeOf(call);
-        const [signature] = node === undefined ? [] : checker.getTypeAtLocation(node).getCallSignatures();
+        const signature = signatureAt(call);
         return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
+      },
+      trustedParameter: (call, position) => {
+        const signature = signatureAt(call);
+        return signature === undefined ? { kind: "unknown" } : describe(signature.getTypeParameterAtPosition(position));
       },
     },
     placeIn({ text: "" }, 0, 0, ""),
   );
+
+  function signatureAt(expression: Span): ts.Signature | undefined {
+    const node = desugared.nodeOf(expression);
+    return node && checker.getTypeAtLocation(node).getCallSignatures()[0];
+  }
 
   function body(
     owner: ClassDeclaration,

@@ -95,3 +95,22 @@ describe("a key that is computed from an optional column", () => {
       ["RVN420", "RVN306"],
     ));
 });
+
+describe("a key whose function a sender may call with an undeclared type", () => {
+  const top = `export const bits = pure((n: number) => { let all = 0; for (let x = n; x !== 0; x = Math.trunc(x / 2)) all++; return all; });
+    export const digits = pure((n?: number) => { let all = 0; for (let x = (n ?? 0) | 0; x !== 0; x >>>= 1) all++; return all; });
+    export function shard(n: number): number { return bits(n) % 4; }`;
+
+  it.each([
+    ["bits(m.user)", "number | undefined", "m.user === undefined"],
+    ["bits(m.user)", "number | string", 'typeof m.user === "string"'],
+    ["bits(m.user.id)", "{ id: number } | null", "m.user === null"],
+    ["shard(m.user)", "number | undefined", "m.user === undefined"],
+    ["shard(m.user.id)", "{ id: number } | undefined", "!m.user"],
+  ])("is refused for `%s` of a `%s`", (key, type, isInvalid) =>
+    expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual(["RVN306"]),
+  );
+
+  it("is accepted if the function declares that type", () =>
+    expectVerified(counter("number | undefined", "false", "digits(m.user)"), PLAN, top));
+});

@@ -64,6 +64,6 @@ it("names the field whose replication makes a legal partitioning useless", async
   const module = (await import(join(folderOf("versioned-store"), "protocol.ts"))) as object;
   const { prediction } = await plannerFor(openFolder(folderOf("versioned-store")), { module })({ machines: 30 });
   expect(prediction.suggestions).toMatchObject([
-    { enables: "partitioning `Primary`", blockers: [{ field: "version" }] },
+    { enables: "partitioning `Primary` without a coordinator", blockers: [{ field: "version" }] },
   ]);
 });

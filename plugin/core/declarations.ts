@@ -26,8 +26,8 @@ export interface Declarations {
   readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
-  /** Returns the type of that function's parameter at a position. */
-  readonly trustedParameter: (call: Span, position: number) => Schema;
+  /** Lists the kinds of primitives of which that function's parameter at a position admits every value. */
+  readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
   readonly imports: Imports;

@@ -97,7 +97,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
           return call(run, inline, callee.inner, self, args);
         return callTrusted(
           run,
-          () => call(run, inline, callee.inner, run.undefined, args),
+          (given) => call(run, inline, callee.inner, run.undefined, given),
           callee,
           name ?? `pure ${String(one.kind === "data" && one.objects[0]?.id)}`,
           args,

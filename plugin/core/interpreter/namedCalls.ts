@@ -1,5 +1,4 @@
 /** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
-import type { Schema } from "../../../decorators/schema.ts";
 import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -104,30 +103,46 @@ function unguardedBits({ columns, terms }: Activation, term: Term): number {
   return (columns.get(term) ?? 0) | (isOptional ? UNDEFINED : 0);
 }
 
-/** Returns the kinds of primitives that a declared type admits. */
-function admittedBits(schema: Schema): number {
-  if (schema.kind === "union") return schema.members.map(admittedBits).reduce((all, bits) => all | bits, 0);
-  return schema.kind === "unknown" ? PRIMITIVE : wholeKinds(bitsOfSchema(schema));
-}
-
-/** Repeats a call without the guard, which may have decided any test inside it. */
-function withoutGuard(
-  run: Activation,
-  args: readonly Value[],
-  terms: readonly Term[],
-  call: (args: readonly Value[]) => Value,
-): Definition {
+/** Repeats a call without the guard, which may have decided any test inside it. The repetition leaves no events. */
+function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: readonly Value[], mark: Mark) => T): T {
   const widened = args.map((arg) => {
     const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
     if (term === undefined || term.kind === "literal") return arg;
     return run.data(term, primitive(wholeKinds(bitsOf(arg) | unguardedBits(run, term))));
   });
-  const [mark, { speculates, traces, inFunction, steps }] = [run.mark(), run];
+  const [mark, { isUnguarded, speculates, traces, inFunction, steps }] = [run.mark(), run];
   Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
-  const definition = definitionOf(run, mark, call(widened), terms);
-  Object.assign(run, { isUnguarded: false, speculates, traces, inFunction, steps });
+  const found = call(widened, mark);
+  Object.assign(run, { isUnguarded, speculates, traces, inFunction, steps });
   run.rewind(mark);
-  return definition;
+  return found;
+}
+
+/**
+ * Tests whether a sender may never return from a `pure` function. The author's word covers only arguments of the declared
+ * types. A sender has no guard, and survives an exception but no endless loop.
+ */
+function mayHangSender(
+  run: Activation,
+  declaredAt: Span,
+  args: readonly Value[],
+  terms: readonly Term[],
+  call: (args: readonly Value[]) => Value,
+): boolean {
+  // If nothing can have stopped the handler, it makes every call that the sender makes.
+  const isProtected = run.isUnguarded || run.guard.facts.size > 0 || run.events.some(({ kind }) => kind === "throw");
+  const isUndeclared = (arg: Value, i: number): boolean => {
+    const term = terms[i];
+    if (!isPrimitive(arg) || term === undefined || term.kind === "literal") return false;
+    const admitted = run.world.trustedParameter(declaredAt, i).reduce((all, one) => all | bitsOfSchema(one), 0);
+    return (wholeKinds(bitsOf(arg) | unguardedBits(run, term)) & PRIMITIVE & ~admitted) !== 0;
+  };
+  const isOptional = terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
+  if (!(isProtected || isOptional) || !args.some(isUndeclared)) return false;
+  return withoutGuard(run, args, (any, mark) => {
+    call(any);
+    return run.since(mark).some(({ kind }) => kind === "progress" || kind === "opaque");
+  });
 }
 
 /** Bytes that a function has filled are final once it returns. */
@@ -183,7 +198,9 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
       ? definitionOf(run, mark, result, terms)
       : run.isUnguarded
         ? {}
-        : withoutGuard(run, args, terms, (any) => enter(run, inline, closure, run.undefined, any));
+        : withoutGuard(run, args, (any, start) =>
+            definitionOf(run, start, enter(run, inline, closure, run.undefined, any), terms),
+          );
   return asFunction(run, mark, result, name, terms, { ...general, ...(failsAt && { failsAt }) });
 }
 
@@ -208,7 +225,7 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 /** Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed. */
 export function callTrusted(
   run: Activation,
-  callInner: () => Value,
+  callInner: (args: Given) => Value,
   { injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
@@ -219,7 +236,7 @@ export function callTrusted(
       "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
     );
   [run.speculates, run.traces] = [true, false];
-  const result = callInner();
+  const result = callInner(args);
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.since(mark);
   const isAnalysed = events.every(({ kind }) => kind !== "opaque") && run.reachable;
@@ -244,17 +261,12 @@ export function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  // The author's word covers only arguments of the declared types. A sender has no guard, and survives an exception but no endless loop.
-  const mayHang = !isAnalysed || events.some(({ kind }) => kind === "progress");
-  const isUndeclared = (more: (term: Term) => number): boolean =>
-    mayHang &&
-    !("spread" in args) &&
-    args.some((arg, i) => {
-      const bits = isPrimitive(arg) ? bitsOf(arg) | more(terms[i] ?? run.terms.literal(undefined)) : 0;
-      return bits !== 0 && (bits & PRIMITIVE & ~admittedBits(run.world.trustedParameter(declaredAt, i))) !== 0;
-    });
-  if (run.isUnguarded && isUndeclared(() => 0)) run.mayThrow("this argument may not have its declared type");
-  const failsAt = isUndeclared((one) => unguardedBits(run, one)) ? run.span : undefined;
+  const failsAt = !("spread" in args) && mayHangSender(run, declaredAt, args, terms, callInner) ? run.span : undefined;
+  // The term of an enclosing function hides this one, so that function learns of the loop from the events.
+  if (failsAt !== undefined && run.isUnguarded) {
+    run.mayThrow("this argument may not have its declared type");
+    run.record({ kind: "progress", born: 0, objects: [] });
+  }
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);

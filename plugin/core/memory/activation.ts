@@ -64,8 +64,8 @@ export interface World {
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Type;
-  /** Returns the declared type of that function's parameter at a position. */
-  readonly trustedParameter: (call: Span, position: number) => Schema;
+  /** Lists the kinds of primitives of which that function's parameter at a position admits every value. */
+  readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
   /** Tests whether a role declares a member of this name. */

@@ -146,8 +146,9 @@ function detailsOf({
   injective,
   means,
   gives,
+  failsAt,
 }: Extract<Term, { readonly kind: "pure" }>): Parameters<Activation["terms"]["pure"]>[2] {
-  return { injective, ...(means && { means }), ...(gives && { gives }) };
+  return { injective, ...(means && { means }), ...(gives && { gives }), ...(failsAt && { failsAt }) };
 }
 
 /** Returns a read with other keys. Rules find a read's access by the identity of its cell, so the access is listed again. */

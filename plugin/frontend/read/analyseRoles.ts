@@ -265,8 +265,24 @@ export function analyseClasses(
         return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
       },
       trustedParameter: (call, position) => {
-        const signature = signatureAt(call);
-        return signature === undefined ? { kind: "unknown" } : describe(signature.getTypeParameterAtPosition(position));
+        const declared = signatureAt(call)?.getTypeParameterAtPosition(position);
+        if (declared === undefined) return [];
+        const type = checker.getBaseConstraintOfType(declared) ?? declared;
+        // TypeScript lets any number pass for a numeric enumeration.
+        const isEnum = (type.isUnion() ? type.types : [type]).some(
+          ({ flags }) => (flags & ts.TypeFlags.EnumLike) !== 0,
+        );
+        const kinds = [
+          ["string", checker.getStringType()],
+          ["number", checker.getNumberType()],
+          ["bigint", checker.getBigIntType()],
+          ["boolean", checker.getBooleanType()],
+          ["null", checker.getNullType()],
+          ["undefined", checker.getUndefinedType()],
+        ] as const;
+        return kinds
+          .filter(([kind, whole]) => !(isEnum && kind === "number") && checker.isTypeAssignableTo(whole, type))
+          .map(([kind]) => ({ kind }));
       },
     },
     placeIn({ text: "" }, 0, 0, ""),

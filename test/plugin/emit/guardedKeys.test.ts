@@ -99,7 +99,16 @@ describe("a key that is computed from an optional column", () => {
 describe("a key whose function a sender may call with an undeclared type", () => {
   const top = `export const bits = pure((n: number) => { let all = 0; for (let x = n; x !== 0; x = Math.trunc(x / 2)) all++; return all; });
     export const digits = pure((n?: number) => { let all = 0; for (let x = (n ?? 0) | 0; x !== 0; x >>>= 1) all++; return all; });
-    export function shard(n: number): number { return bits(n) % 4; }`;
+    export function shard(n: number): number { return bits(n) % 4; }
+    export const nested = pure((n: number) => bits(n) % 4);
+    export const late = pure((n: number) => (typeof n === "number" ? n % 4 : bits(n)));
+    const stride = (step: number): number => { let all = 0; for (let x = 0; x < 8; x += step) all++; return all; };
+    enum Step { One = 1, Two }
+    type Positive = number & { readonly brand: "positive" };
+    const isPositive = (n: number): n is Positive => n > 0;
+    export const byLiteral = pure((step: 1 | 2) => stride(step));
+    export const byEnum = pure((step: Step) => stride(step));
+    export const byBrand = pure((step: Positive) => stride(step));`;
 
   it.each([
     ["bits(m.user)", "number | undefined", "m.user === undefined"],
@@ -107,9 +116,17 @@ describe("a key whose function a sender may call with an undeclared type", () =>
     ["bits(m.user.id)", "{ id: number } | null", "m.user === null"],
     ["shard(m.user)", "number | undefined", "m.user === undefined"],
     ["shard(m.user.id)", "{ id: number } | undefined", "!m.user"],
+    ["nested(m.user)", "number | undefined", "m.user === undefined"],
+    ["late(m.user)", "number | undefined", "m.user === undefined"],
+    ["byLiteral(m.user)", "0 | 1 | 2", "m.user === 0"],
+    ["byEnum(m.user)", "number", "m.user !== 1 && m.user !== 2"],
+    ["byBrand(m.user)", "number", "!isPositive(m.user)"],
   ])("is refused for `%s` of a `%s`", (key, type, isInvalid) =>
     expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual(["RVN306"]),
   );
+
+  it("is accepted for a narrow type if no test precedes the call", () =>
+    expectVerified(counter("1 | 2", "false", "byLiteral(m.user)"), PLAN, top));
 
   it("is accepted if the function declares that type", () =>
     expectVerified(counter("number | undefined", "false", "digits(m.user)"), PLAN, top));

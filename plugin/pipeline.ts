@@ -22,7 +22,7 @@ import { defaultEnding } from "./emit/text/specifiers.ts";
 import { deepNesting } from "./frontend/deepNesting.ts";
 import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
-import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
+import { rootOfDiagnostics, openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { unreadableCode } from "./frontend/unreadableCode.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
@@ -155,7 +155,8 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
 export function compile(folder: string, options: CompileOptions = {}): CompileResult {
   const timed = timer(options);
   const opened = timed("openProject", () => openProject(folder));
-  if (opened.diagnostics !== undefined) return emptyResult(folder, opened.diagnostics);
+  if (opened.diagnostics !== undefined)
+    return { ...emptyResult(folder, opened.diagnostics), root: rootOfDiagnostics(folder) };
   return compileProject(opened.project, options);
 }
 
@@ -277,7 +278,9 @@ function concernsUnreadablePlan({ span, related }: Diagnostic, { plans, diagnost
   const places = [span, ...related.map((one) => one.span)];
   const components = plans.flatMap((plan) => plan.components.flatMap((component) => component.span ?? []));
   return components
-    .filter((component) => diagnostics.some((diagnostic) => contains(component, diagnostic.span)))
+    .filter((component) =>
+      diagnostics.flatMap((one) => [one, ...one.related]).some((one) => contains(component, one.span)),
+    )
     .some((component) => places.some((place) => contains(component, place)));
 }
 

@@ -386,7 +386,7 @@ const entries = {
     name: "stale-check",
     severity: "warning",
     group: "language",
-    label: "this test may be outdated after the wait",
+    label: "what this reads may be outdated after the wait",
     help: "claim the entry before the `await`, or repeat the test after it.",
   },
   RVN173: {

@@ -83,7 +83,8 @@ export function forwardedValues({ live, references, hoisted }: Slice): readonly 
 /** Says how two messages can have the same compound key, and how to prevent it. */
 export const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readonly help: string }> = {
   "two-strings": {
-    collision: 'either string may contain the separator, so "a/b" and "c" give the same key as "a" and "b/c"',
+    collision:
+      'nothing marks where one string ends, because either may contain any separator: "a/b" and "c" give the same key as "a" and "b/c"',
     help: "build the key with `JSON.stringify([a, b])`",
   },
   "no-separator": {

@@ -63,11 +63,16 @@ export function locateProtocol(
   for (const module of [PLAN_FILE, "run.ts"]) {
     const [first = "", second] = variantsOf(absolute, module).filter((path) => existsSync(path));
     if (second !== undefined)
-      return refuse("RVN404", second, `the folder has both \`${basename(first)}\` and \`${basename(second)}\``);
+      return refuse("RVN404", second, `the folder has both \`${basename(first)}\` and \`${basename(second)}\``, root);
   }
   const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
   return "diagnostics" in config ? config : { root, configFile, ...config, files: protocolFiles(absolute) };
+}
+
+/** Returns the folder to which the paths in the diagnostics of {@link openProject} are relative. */
+export function rootOfDiagnostics(folder: string): string {
+  return rootOf(resolve(folder)) ?? process.cwd();
 }
 
 function rootOf(folder: string): string | undefined {
@@ -196,7 +201,7 @@ function refuse(
   code: "RVN400" | "RVN401" | "RVN403" | "RVN404",
   path: string,
   message: string,
-  root = process.cwd(),
+  root = rootOfDiagnostics(path),
 ): { readonly diagnostics: readonly Diagnostic[] } {
   return { diagnostics: [createDiagnostic(code, message, wholeFile(path, root))] };
 }

@@ -9,6 +9,7 @@ import {
   type RequestedKey,
   type RequestedKeySegment,
 } from "../../model/requestedPlan.ts";
+import { contains } from "../../model/span.ts";
 import { subterms, type Term } from "../../model/term.ts";
 import { propertiesOf } from "./planProperties.ts";
 import type { Report } from "../reporter.ts";
@@ -81,7 +82,13 @@ function readFunction(
   const { parts, problems } = analyseProject(open).key(key.compilerNode);
   const [problem] = problems;
   if (problem !== undefined) {
-    report("RVN420", "senders cannot evaluate this key", problem.span, { label: problem.why, scenario: [SENDER_NOTE] });
+    const isInKey = contains(spanOf(key, open.root), problem.span);
+    const related = isInKey ? [] : [{ message: "the plan's key runs that code", at: key }];
+    report("RVN420", "senders cannot evaluate this key", problem.span, {
+      label: problem.why,
+      related,
+      scenario: [SENDER_NOTE],
+    });
     return undefined;
   }
   if (parts.length === 0) {

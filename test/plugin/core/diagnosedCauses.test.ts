@@ -92,3 +92,10 @@ it("does not claim that an element of a list of the message comes from the state
     @Ask() get(m: { id: string }): number { const ids = [m.id]; let n = 0; for (let i = 0; i < ids.length; i++) n += this.all.get(ids[i]!) ?? 0; return n; }`;
   expect(checkFixture(serverFixture(members, BY_ID)).errors[0]?.label).toContain("cannot show");
 });
+
+it("reports only the key if senders cannot evaluate a function that it calls", () => {
+  const top =
+    'export function spell(id: string) { let all = ""; for (const one of id) all += one.repeat(id.length - 9); return all; }';
+  const members = `private readonly all = new Set<string>(); @Ask() put(m: { id: string }): void { this.all.add(spell(m.id)); }`;
+  expect(codesOf(members, "{ main: { by: (m) => spell(m.id), into: 3 } }", top)).toEqual(["RVN420"]);
+});

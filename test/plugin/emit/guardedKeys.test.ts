@@ -92,7 +92,7 @@ describe("a key that is computed from an optional column", () => {
 
   it("is refused if the function throws without the column", () =>
     expect(codesOf(role("m", "measure(m.tenant)"), "{ main: { by: (m) => measure(m.tenant), into: 3 } }", top)).toEqual(
-      ["RVN420", "RVN306"],
+      ["RVN420"],
     ));
 });
 

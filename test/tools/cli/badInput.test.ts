@@ -90,6 +90,7 @@ test("reports a folder without a role, and writes nothing", async () => {
   const { exitCode, out } = await inFolder("build");
   expect(exitCode).toBe(1);
   expect(out).toContain("error RVN403 no-role: ");
+  expect(out).not.toMatch(/--> (.+\/)\1/);
   expect(out).toContain("Nothing was written.");
 });
 

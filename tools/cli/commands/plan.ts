@@ -2,6 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import {
+  compile,
   compileProject,
   type CompileResult,
   isUneditedPlan,
@@ -96,7 +97,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   progress("analyzing the protocol ...");
   const opened = openProject(path);
   if (opened.diagnostics !== undefined)
-    return { diagnostics: opened.diagnostics, root: io.cwd, text: "", result: null };
+    return { diagnostics: opened.diagnostics, root: compile(path).root, text: "", result: null };
   const open = opened.project;
   const planPath = open.plan?.getFilePath();
   const requireReplaceable = (): void => {

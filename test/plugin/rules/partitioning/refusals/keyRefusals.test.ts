@@ -56,7 +56,7 @@ it.each([
   [
     "two strings",
     "@On() put(m: { a: string; b: string }): void { this.store.set(`${m.a}${m.b}`, 1); }",
-    "either string may contain the separator",
+    "either may contain any separator",
     "`JSON.stringify([a, b])`",
   ],
   [

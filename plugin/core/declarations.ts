@@ -137,7 +137,7 @@ export interface Identities {
 export interface AnalysedKey {
   /** The elements of the tuple that the function returns, or its one value. */
   readonly parts: readonly Term[];
-  /** What keeps senders from evaluating it. */
+  /** The constructs that keep senders from evaluating the key. */
   readonly problems: readonly OpaqueConstruct[];
 }
 

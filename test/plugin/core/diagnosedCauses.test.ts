@@ -86,6 +86,13 @@ it.each([
   expect(codesOf(members, BY_ID, table)).toEqual(codes);
 });
 
+it("refuses `@Forget` in a helper", () => {
+  const table = `import { Forget } from "riven";
+    class Table { @Forget((n: number) => n > 3) private readonly all = new Map<string, number>(); add(id: string) { this.all.set(id, 1); } }`;
+  const members = "private readonly table = new Table(); @Ask() put(m: { id: string }): void { this.table.add(m.id); }";
+  expect(codesOf(members, BY_ID, table)).toEqual(["RVN145"]);
+});
+
 it("does not claim that an element of a list of the message comes from the state", () => {
   const members = `private readonly all = new Map<string, number>();
     @Ask() put(m: { id: string }): void { this.all.set(m.id, 1); }

@@ -183,6 +183,7 @@ function createWorld(
     violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
     called: new Set(),
     executed: new Set(),
+    borrowed: new Set(),
     prototypeOf: (name) => {
       const slot = declarations.classNamed(name);
       const value = slot && world.globals.get(slot)?.value;

@@ -17,7 +17,7 @@ export interface Trace {
   readonly viaLibrary?: boolean;
   /** The constructor runs the function too. */
   readonly constructs?: boolean;
-  /** The receiver of the call is certainly the node. */
+  /** The receiver of the call is certainly the node, and the function was read from the node. A component then runs its own copy. */
   readonly isOnNode?: boolean;
   /** The caller uses the function's result, which may be other than undefined. */
   readonly yields?: true;

@@ -81,8 +81,8 @@ export function checkNames(
     if (original === undefined || wanted.length === 0) return true;
     return found.some((declaration) => {
       if (declaration.getSourceFile() !== file) return wanted.includes(declaration);
-      const source = originalOf(ts.getNameOfDeclaration(declaration) ?? declaration);
-      if (source !== undefined) return wanted.some((one) => ts.getNameOfDeclaration(one) === source);
+      const source = originalOf(writtenName(declaration));
+      if (source !== undefined) return wanted.some((one) => writtenName(one) === source);
       // The copy of an anonymous class has a generated name.
       if (ts.isClassDeclaration(declaration)) {
         const place = placeOf(keywordOf(declaration));
@@ -111,6 +111,12 @@ type Name = ts.Identifier | ts.StringLiteral;
 
 function isName(node: ts.Node): node is Name {
   return ts.isIdentifier(node) || ts.isStringLiteral(node);
+}
+
+/** Returns the token that names a declaration. For a computed name, that is the last token inside the brackets. */
+function writtenName(declaration: ts.Declaration): ts.Node {
+  const name = ts.getNameOfDeclaration(declaration) ?? declaration;
+  return ts.isComputedPropertyName(name) ? (name.expression.getLastToken() ?? name.expression) : name;
 }
 
 /** Returns the last name of a base class such as `api.Store`, given its first. The name of a copied base replaces the whole expression. */

@@ -23,7 +23,7 @@ import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
-import { escape, globalBinding, loseTrack } from "../memory/publish.ts";
+import { closuresOf, escape, globalBinding, loseTrack } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
@@ -117,7 +117,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
         callSite: span,
         viaLibrary: frame.isModel,
         constructs: run.instance.constructing?.has(code.span) === true,
-        isOnNode: isNode(run, receiver),
+        isOnNode: isNode(run, receiver) && !run.world.borrowed.has(code.span),
       },
       closure.bindings.size === 0 ? [] : code.mentions,
       own,
@@ -334,8 +334,13 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const object = run.site("regexp", "", (created) => (created.regexp = { pattern, flags }));
       return run.data(run.terms.pure(`/${pattern}/${flags}`, []), pointerTo(object));
     }
-    case "load":
-      return load(run, value(instruction.object), value(instruction.key), optional(instruction.receiver));
+    case "load": {
+      const [object, receiver] = [value(instruction.object), optional(instruction.receiver)];
+      const found = load(run, object, value(instruction.key), receiver);
+      if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
+        for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
+      return found;
+    }
     case "store":
       return store(run, value(instruction.object), value(instruction.key), value(instruction.value), instruction.hint);
     case "define":

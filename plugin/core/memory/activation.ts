@@ -48,6 +48,8 @@ export interface World {
   readonly called: Set<Span>;
   /** All code that has run, in any phase. */
   readonly executed: Set<Span>;
+  /** The functions that code has read from an object other than a node, such as the prototype of its class. */
+  readonly borrowed: Set<Span>;
   readonly program: Program;
   readonly heap: Heap;
   readonly terms: Terms;

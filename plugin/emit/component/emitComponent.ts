@@ -231,6 +231,7 @@ function escapingSelves(
     const symbol = owner?.name && checker.getSymbolAtLocation(owner.name);
     if (symbol === undefined || !ts.isExpression(self) || self.kind !== ts.SyntaxKind.ThisKeyword) return [];
     if (ts.isVariableDeclaration(self.parent) && self.parent.type === undefined) return [];
+    if (isDestructured(self)) return [];
     const cast = { self, use: { symbol, asValue: false }, typeArguments: typeArgumentsOf(owner) };
     if (boundsOf(self, selected, checker).some((bound) => requiresRole(bound, selected))) return [cast];
     // Only a class with private or protected members is nominal. `bind` and `call` take `this` as it is.
@@ -242,6 +243,15 @@ function escapingSelves(
     if (ts.isCallExpression(self.parent) && sources.libraryName(self.parent.expression) !== undefined) return [];
     return [cast];
   });
+}
+
+/** Tests for the right side of an assignment to an object pattern, which accepts any class. */
+function isDestructured({ parent }: ts.Node): boolean {
+  return (
+    ts.isBinaryExpression(parent) &&
+    parent.operatorToken.kind === ts.SyntaxKind.EqualsToken &&
+    ts.isObjectLiteralExpression(parent.left)
+  );
 }
 
 function typeArgumentsOf(owner: ts.ClassLikeDeclaration | undefined): string {

@@ -224,18 +224,27 @@ export class FileScope {
   /** A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public. */
   private hiddenInPatterns(range: Range): readonly Edit[] {
     const { checker } = this.context.sources;
-    return findNodes([range], ts.isObjectBindingPattern).flatMap(({ elements, parent: { initializer } }) => {
-      const source = initializer && unwrapped(initializer);
-      if (initializer === undefined || source === undefined || !ts.isIdentifier(source)) return [];
-      const members = elements.flatMap((element) => {
-        const key = element.propertyName ?? element.name;
+    return objectPatterns(range).flatMap(({ keys, initializer, type }) => {
+      const source = unwrapped(initializer);
+      if (!ts.isIdentifier(source)) return [];
+      const members = keys.flatMap((key) => {
         const isNamed = ts.isIdentifier(key) || ts.isStringLiteral(key);
         return (isNamed && checker.getTypeAtLocation(source).getProperty(key.text)) || [];
       });
       if (!members.some((member) => isHiddenStatic(member, range))) return [];
       const owner = this.nameOf(referencedSymbol(source, checker)) ?? source.text;
-      const types = members.map(({ name }) => JSON.stringify(name)).map((key) => `${key}: (typeof ${owner})[${key}]`);
-      return [insertAt(range, initializer.end, ` as unknown as { ${types.join("; ")} }`)];
+      const names = members.map(({ name }) => JSON.stringify(name));
+      const publicType = `{ ${names.map((key) => `${key}: (typeof ${owner})[${key}]`).join("; ")} }`;
+      return [
+        // The annotation stays inside a conditional type, because its names may be edited, and its imports must remain in use.
+        ...(type === undefined
+          ? []
+          : [
+              insertAt(range, type.getStart(), "["),
+              insertAt(range, type.end, `] extends [never] ? never : ${publicType}`),
+            ]),
+        insertAt(range, initializer.end, ` as unknown as ${publicType}`),
+      ];
     });
   }
 
@@ -261,6 +270,27 @@ export class FileScope {
       return JSON.stringify(specifierOf(file ?? path, folder, ending));
     });
   }
+}
+
+interface ObjectPattern {
+  readonly keys: readonly ts.Node[];
+  readonly initializer: ts.Expression;
+  readonly type?: ts.TypeNode | undefined;
+}
+
+/** Lists the object patterns of declarations and assignments, with the expressions that they take apart. */
+function objectPatterns(range: Range): readonly ObjectPattern[] {
+  const declared = findNodes([range], ts.isObjectBindingPattern).flatMap(({ elements, parent }) => {
+    const keys = elements.map(({ propertyName, name }) => propertyName ?? name);
+    const type = ts.isBindingElement(parent) ? undefined : parent.type;
+    return parent.initializer === undefined ? [] : [{ keys, initializer: parent.initializer, type }];
+  });
+  const assigned = findNodes([range], ts.isBinaryExpression).flatMap(({ left, operatorToken, right }) =>
+    operatorToken.kind === ts.SyntaxKind.EqualsToken && ts.isObjectLiteralExpression(left)
+      ? [{ keys: left.properties.flatMap(({ name }) => name ?? []), initializer: right }]
+      : [],
+  );
+  return [...declared, ...assigned];
 }
 
 /** Refuses to copy code that asks where its module is, because the copy lies in another file and another folder. */

@@ -93,6 +93,7 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   const helper = helperOf(node, owner, checker);
   if (helper !== undefined) {
     // A forward reaches its component through `this`, which a method that was passed as a value may lack.
+    // A method from the prototype of the role is the original, which has no forward.
     const isPinned = inside.isPinned || trace.isOnNode !== true;
     const region = describe("call", body, trace, childrenOf(trace, { ...inside, isPinned }), seen);
     const caller = trace.callSite && find(trace.callSite);

@@ -90,6 +90,8 @@ it.each([
 it.each([
   ["LIMIT + size", "const { LIMIT, SETTINGS: { size } } = Server;"],
   ["limit", 'const { "LIMIT": limit } = (Server);'],
+  ["limit", "let limit; ({ LIMIT: limit } = Server);"],
+  ["LIMIT", "const { LIMIT }: typeof Server = Server;"],
   ["(1 as typeof Server.SETTINGS.size)", ""],
 ])("builds a component that uses private static members in `%s`", (value, statement) => {
   const statics = "private static readonly LIMIT = 3; private static readonly SETTINGS = { size: 1 };";

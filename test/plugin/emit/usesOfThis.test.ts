@@ -2,7 +2,8 @@
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { codesOf, expectVerified } from "../../support/serverFixture.ts";
 
-const TOP = `function loose(this: any): string { return String(this.prefix); }
+const TOP = `const LIST = "list";
+  function loose(this: any): string { return String(this.prefix); }
   function typed(this: Server): string { return this.prefix; }
   function rename(this: { prefix: string }): number { this.prefix = "changed"; return 1; }
   function patch(node: { text(): string }): number { node.text = () => "patched"; return 1; }
@@ -36,6 +37,8 @@ describe.each([
     ['readonly first = (this.tags = []); readonly second = this.tags.push("a");', "this.tags.join()"],
     ['readonly first = (this.extra = "merged"); readonly second = delete this.extra;', "this.extra"],
     ["size = 1; readonly text: (size: typeof this.size) => string = (size) => String(size);", "this.text(2)"],
+    ["private size = 2; text() { let size; ({ size } = this); return size; }", "this.text()"],
+    ["[LIST]: number[] = []; readonly done = this.list.push(1);", "this.list.length"],
     ["", "Object.keys({ [(this as any).prefix]() {} })"],
     ['readonly table = { [(this.prefix = "changed")]() {} };', "this.prefix"],
   ])("keeps what `%s` needs for `%s`", (members, value) => expectVerified(role(members, statement, value), plan, TOP));
@@ -81,7 +84,9 @@ describe("a helper that pushes to a list and then replies", () => {
     "this.say.call(m.yes ? this : undefined, from, this.log)",
     "const { say } = this; say(from, this.log)",
     "Server.prototype.say(from, this.log)",
-  ])("keeps its reply after `%s`, whose receiver may not be the node", (call) =>
+    "Server.prototype.say.call(this, from, this.log)",
+    "const { say } = Server.prototype; say.call(this, from, this.log)",
+  ])("keeps its reply after `%s`, which may not run the component's method on the node", (call) =>
     expect(codesOf(calling(call), MOVE_REPLY)).toEqual(["RVN209"]),
   );
 });

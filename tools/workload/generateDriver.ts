@@ -93,8 +93,11 @@ export function generateDriver(
       const fitting = state.received.filter(([, value]) => !findMismatch(property.schema, value, definitions));
       const namesakes = fitting.filter(([key]) => key === property.name);
       // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
-      const [candidates, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
-      if (candidates.length === 0 || choose(oneIn) !== 1) return undefined;
+      const [likely, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
+      // A client cannot guess an id that a server has created, so only this choice reaches the entry behind it.
+      const created = likely.filter(([, value]) => resemblesId(value));
+      const candidates = created.length > 0 ? created : likely;
+      if (candidates.length === 0 || (created.length > 0 ? choose(4) === 0 : choose(oneIn) !== 1)) return undefined;
       const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
       // A server may send what a client may not, and a generated client must never be rejected.
       const isAccepted =
@@ -114,7 +117,7 @@ export function generateDriver(
     const reply = send(rivenPeers.get(roleOf(role).name), choose, handler, payload);
     if (reply !== undefined) {
       // A reply that is not a record has no property name under which a request would look for it.
-      const received = reply.then((value) => remember(state, typeof value === "object" ? value : { value }));
+      const received = reply.then((value) => remember(state, isRecord(value) ? value : { value }));
       if (profile.waits) return received;
       received.catch(() => undefined);
     }
@@ -193,8 +196,19 @@ function send(members: Peers<object> | undefined, choose: Choose, handler: strin
   return receiver && (Reflect.get(receiver, handler) as Call).call(receiver, payload);
 }
 
-/** Lists the properties of a payload and of the records nested in it. */
+/** Tests for a string such as a UUID, a token or `order-17`, as opposed to a word or a short number. */
+function resemblesId(value: unknown): boolean {
+  return typeof value === "string" && value.length >= 7 && /^\S*\d\S*$/.test(value);
+}
+
+function isRecord(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !(Symbol.iterator in value);
+}
+
+/** Lists the properties of a payload and of the records nested in it. The last element of a list counts as the list's property. */
 function propertiesIn(payload: unknown): readonly (readonly [string, unknown])[] {
-  if (typeof payload !== "object" || payload === null || Symbol.iterator in payload) return [];
-  return Object.entries(payload).flatMap((property) => [property, ...propertiesIn(property[1])]);
+  return Object.entries(isRecord(payload) ? payload : {}).flatMap(([name, value]: [string, unknown]) => {
+    const last: readonly unknown[] = Array.isArray(value) ? value.slice(-1) : [];
+    return [value, ...last].flatMap((one) => [[name, one] as const, ...propertiesIn(one)]);
+  });
 }

@@ -146,3 +146,30 @@ it("reports the forward that no well-typed message reaches, and stops at the bud
   expect(coverage.steps).toBeLessThan(1600);
   expect(verify().coverage).toEqual(coverage);
 });
+
+it.each([
+  ["string", "id"],
+  ["{ id: string; status: string }", '{ id, status: "open" }'],
+  ["{ id: string }[]", "[{ id }]"],
+])("often sends back an id that a server has created and returned as `%s`", async (type, reply) => {
+  const protocol = `import { randomUUID } from "node:crypto";
+    import { Ask, Role } from "riven";
+    @Role({ external: true }) export abstract class Client {}
+    @Role() export class Sessions {
+      private readonly all = new Set<string>();
+      @Ask() create(): ${type} { const id: string = randomUUID(); this.all.add(id); return ${reply}; }
+      @Ask() touch(m: { session: string }): boolean { return this.all.has(m.session); }
+    }`;
+  const plan = `import { plan } from "riven";
+    import { Sessions } from "./protocol.ts";
+    export default plan(Sessions, { main: { into: 2 } });`;
+  const files = { "protocol.ts": protocol, "riven.plan.ts": plan };
+  const loaded = await loadGenerated({ name: `created-ids-${String(type.length)}`, files }, checkFixture({ files }));
+  const requests = loaded.workloads.slice(0, 1).flatMap(({ system }) => {
+    const deployment = deploy(system, { clients: 2 });
+    return SEEDS.flatMap((seed) => simulate({ deployment, operations: 8, scheduler: randomScheduler(seed) }).external)
+      .filter(({ event }) => event.kind === "sent" && event.message === "touch")
+      .map(({ event }) => JSON.stringify(event.payload));
+  });
+  expect(requests.filter((text) => /[\da-f-]{36}/.test(text)).length).toBeGreaterThan(requests.length / 4);
+});

@@ -321,7 +321,10 @@ function printExpression(term: Term, printing: Printing): Printed {
       return tight("timerKey");
     case "element": {
       const variable = variables.get(term.loop);
-      return variable === undefined ? loose(`each ${print(term.of)}`) : tight(variable);
+      if (variable !== undefined) return tight(variable);
+      const { of } = term;
+      const isWhole = of.kind === "read" && (of.cell.aspect === "entries" || of.cell.aspect === "order");
+      return loose(isWhole ? `each of ${printCell({ ...of.cell, aspect: "value" }, print)}` : `each ${print(of)}`);
     }
     case "read": {
       const text = printCell(term.cell, print);

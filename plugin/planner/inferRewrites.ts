@@ -14,6 +14,7 @@ import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { stayingDraft } from "./draft.ts";
 import { findHandlerSets } from "./findCandidates.ts";
+import { accessedKeys } from "./legalKeys.ts";
 import { resolveMoves } from "./resolveMoves.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
@@ -297,9 +298,12 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
   const stateful = analysis.groups.flatMap((group) => group.handlers);
   const considered = stateful.length > 0 ? stateful : handlers;
   const policies = analysis.groups.length === 1 ? (analysis.groups[0]?.policies ?? []) : [];
+  const receivers = considered.flatMap((name) => findHandler(role, name) ?? []);
+  // A handler that spans keys leaves no policy, although partial partitioning may accept the key of the other handlers.
+  const accessed = policies.length > 0 ? [] : receivers.flatMap((handler) => accessedKeys(role, handler));
   const candidates = new Map(
     [
-      ...considered.flatMap((name) => findHandler(role, name) ?? []).flatMap(routableKeys),
+      ...receivers.flatMap(routableKeys),
       ...policies.flatMap(({ keys }) => Object.values(keys)).filter(isRouteTerm),
     ].map((key) => [printKey(key), key] as const),
   );
@@ -317,6 +321,11 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
     else legal.push({ by, ...describeLegal(proved), routes: routesIn(proved.outcome) });
   };
   for (const [by, key] of candidates) attempt(by, { kind: "everywhere", key: [key], span });
+  for (const [by, key] of new Map(accessed.map((key) => [printKey(key), key] as const))) {
+    if (candidates.has(by)) continue;
+    const proved = decideKey({ kind: "everywhere", key: [key], span }).find((verdict) => verdict.kind === "proved");
+    if (proved !== undefined) legal.push({ by, ...describeLegal(proved), routes: routesIn(proved.outcome) });
+  }
   for (const policy of policies) {
     const routed = Object.entries(policy.keys).filter((entry): entry is [string, RouteTerm] => isRouteTerm(entry[1]));
     if (new Set(routed.map(([, key]) => printKey(key))).size < 2) continue;

@@ -3,7 +3,7 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { findRole, type Protocol, type Role } from "../model/protocol.ts";
+import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains } from "../model/span.ts";
 import { memoise, sameTerm } from "../model/term.ts";
@@ -58,15 +58,20 @@ function search(protocol: Protocol, plan: RequestedPlan, component: RequestedCom
 
 /** Lists the keys that state is accessed by, and then the other columns. */
 function candidatesIn(role: Role): readonly RouteTerm[] {
-  const used = role.handlers.flatMap((handler) =>
-    inferFootprint(role, handler)
-      .accesses.flatMap(({ cell }) => cell.keys)
-      .filter(isKeyTerm)
-      .filter(isRouteTerm)
-      .filter((key) => findRoutingProblem(handler, key) === undefined),
-  );
-  const all = [...used, ...role.handlers.flatMap(routableKeys)];
+  const all = [
+    ...role.handlers.flatMap((handler) => accessedKeys(role, handler)),
+    ...role.handlers.flatMap(routableKeys),
+  ];
   return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);
+}
+
+/** Lists the keys by which a handler accesses state, and which its senders could compute. */
+export function accessedKeys(role: Role, handler: Handler): readonly RouteTerm[] {
+  return inferFootprint(role, handler)
+    .accesses.flatMap(({ cell }) => cell.keys)
+    .filter(isKeyTerm)
+    .filter(isRouteTerm)
+    .filter((key) => findRoutingProblem(handler, key) === undefined);
 }
 
 export interface Concerned {

@@ -120,3 +120,14 @@ it("lists handlers that can leave their group only together", () => {
   expect(proposer?.groups).toHaveLength(1);
   expect(proposer?.sets.map(({ handlers }) => handlers)).toContainEqual(["voted", "overdue"]);
 });
+
+it("finds a computed key although a sweep spans all keys", () => {
+  const swept = readSource(`
+    @Role({ external: true }) export abstract class Client {}
+    @Role() export class Attempts {
+      private readonly failures = new Map<string, number>();
+      @On() fail(m: { user: string }): void { this.failures.set(m.user.toLowerCase(), 1); }
+      @Every(1000) sweep(): void { for (const [key, n] of this.failures) if (n > 0) this.failures.delete(key); }
+    }`);
+  expect(inferRewrites(swept.protocol)[0]?.keys.legal.map(({ by }) => by)).toEqual(["user.toLowerCase()"]);
+});

@@ -14,8 +14,7 @@ function renderRole(
   // A key that is refused for one group is refused for the whole role for the same reason, so list it once.
   const known = new Set(isSeparable ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
-  return [
-    `Possible rewrites of ${colours.bold(role)}`,
+  const options = [
     ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, inseparable }) => [
       ...(isSeparable && rule !== null
         ? [possible(`move ${listed(handlers, fields)} to a separate component`, rule, colours)]
@@ -42,7 +41,14 @@ function renderRole(
         : [possible(`move ${name} to a separate component, with a fragment of ${split.join(", ")}`, rule, colours)],
     ),
     ...renderKeys(role, whole, colours),
-  ].join("\n");
+  ];
+  const sorted = options.toSorted((a, b) => Number(b.isLegal) - Number(a.isLegal));
+  return [`Possible rewrites of ${colours.bold(role)}`, ...sorted.flatMap(({ lines }) => lines)].join("\n");
+}
+
+interface Option {
+  readonly isLegal: boolean;
+  readonly lines: readonly string[];
 }
 
 function listed(handlers: readonly string[], fields: readonly string[]): string {
@@ -51,7 +57,7 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
     : `${handlers.join(", ")} (with ${fields.length === 1 ? "field" : "fields"} ${fields.join(", ")})`;
 }
 
-function renderKeys(subject: string, { legal, refused }: RoutingOptions, colours: Colours): readonly string[] {
+function renderKeys(subject: string, { legal, refused }: RoutingOptions, colours: Colours): readonly Option[] {
   return [
     ...legal.map(({ by, rule, chosen, replicatedFields, replicatedHandlers }) => {
       const why = [
@@ -85,23 +91,24 @@ function withoutKey(message: string, by: string): string {
   return message.replace(` by \`${by}\`: `, ": ");
 }
 
-function possible(subject: string, rule: string, { green, dim }: Colours): string {
-  return `  ${green("yes")}  ${subject}  ${dim(`(${rule})`)}`;
+function possible(subject: string, rule: string, { green, dim }: Colours): Option {
+  return { isLegal: true, lines: [`  ${green("yes")}  ${subject}  ${dim(`(${rule})`)}`] };
 }
 
 /** Limits the output: mutually dependent handlers produce one reason for each pair. */
 const REASONS_SHOWN = 3;
 
 /** Renders a refusal with its distinct reasons. Several handlers often produce the same reason. */
-function refusals(subject: string, why: readonly Refusal[], { red, dim }: Colours): readonly string[] {
+function refusals(subject: string, why: readonly Refusal[], { red, dim }: Colours): readonly Option[] {
   if (why.length === 0) return [];
   const reasons = [...new Map(why.map((refused) => [`${refused.place} ${refused.code}`, refused])).values()];
   const others = reasons.length - REASONS_SHOWN;
-  return [
+  const lines = [
     `  ${red("no")}   ${subject}`,
     ...reasons
       .slice(0, REASONS_SHOWN)
       .flatMap(({ message, code, place }) => [wrap(message, "         "), `         ${dim(`${place}, ${code}`)}`]),
     ...(others > 0 ? [`         and ${count(others, "more reason")}; use --json to list all`] : []),
   ];
+  return [{ isLegal: false, lines }];
 }

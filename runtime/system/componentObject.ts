@@ -1,5 +1,6 @@
 /** Constructs the object of a component, and finds its handler methods. */
-import type { Trigger } from "../../decorators/markers.ts";
+import type { RoleClass } from "../../decorators/binding.ts";
+import { describeDurable, type Trigger } from "../../decorators/markers.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent } from "./deployment.ts";
@@ -10,6 +11,7 @@ import { messageOf } from "../routing/variants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "../schema/isCopyable.ts";
 import { rawOf } from "../state/membraneViews.ts";
+import { dataEntries, walkReferences } from "../state/walkReferences.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
@@ -51,7 +53,7 @@ interface Copying {
   readonly instances: Set<object> | undefined;
 }
 
-/** @throws Error when an argument contains itself, or the arguments contain one instance twice. */
+/** @throws Error when an argument contains itself, the arguments contain one instance twice, or a helper's `@Durable` would have no effect. */
 export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
@@ -59,7 +61,28 @@ export function constructComponent(
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
   const copying = { className: componentClass.name, instances: isExternal ? undefined : new Set<object>() };
-  return new constructor(...configuration.map((value) => copyTree(value, [], copying)));
+  const object = new constructor(...configuration.map((value) => copyTree(value, [], copying)));
+  if (!isExternal) refuseDurableHelpers(object, componentClass);
+  return object;
+}
+
+/** The log holds only the fields of a role, so a restart would silently lose such a helper's data. The compiler reports RVN143. */
+function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
+  const durable = describeDurable(componentClass);
+  for (const [field, root] of dataEntries(object).filter(([name]) => !durable.includes(name))) {
+    const visit = (value: object): void => {
+      const prototype = value === object || typeof value === "function" ? undefined : classOf(value);
+      const helper = prototype?.constructor as RoleClass | undefined;
+      if (helper === undefined || helper.prototype !== prototype) return;
+      const [lost] = describeDurable(helper);
+      if (lost === undefined) return;
+      throw new Error(
+        `@Durable() has no effect on ${helper.name}.${lost}, because only the fields of a role are stored. ` +
+          `Put it on ${componentClass.name}.${field}, which holds that helper.`,
+      );
+    };
+    walkReferences(root, visit, { has: (value) => value === object });
+  }
 }
 
 /**

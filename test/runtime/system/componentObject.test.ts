@@ -1,3 +1,4 @@
+import { Durable } from "../../../decorators/index.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
 import { findArgumentProblem } from "../../../runtime/schema/inputRules.ts";
 
@@ -80,4 +81,19 @@ it("validates the arguments of a rest parameter", () => {
   const schema = { roles: { R: { external: false, parameters, rest, durable: {}, handlers: {} } }, definitions: {} };
   expect(findArgumentProblem(schema, "R", [1, "a"])).toBeUndefined();
   expect(findArgumentProblem(schema, "R", [1, "a", 2])).toBe("names[1] is 2, but must be a string");
+});
+
+it("refuses a helper with a durable field, unless the role stores the whole helper", () => {
+  class Table {
+    @Durable() readonly rows = new Map<string, number>();
+  }
+  class Forgetful {
+    readonly tables = { main: new Table() };
+  }
+  class Storing {
+    @Durable() readonly table = new Table();
+    readonly back = { owner: this };
+  }
+  expect(() => constructComponent({ componentClass: Forgetful }, [])).toThrow(/Table\.rows.*Forgetful\.tables/);
+  expect(() => constructComponent({ componentClass: Storing }, [])).not.toThrow();
 });

@@ -155,8 +155,7 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
 export function compile(folder: string, options: CompileOptions = {}): CompileResult {
   const timed = timer(options);
   const opened = timed("openProject", () => openProject(folder));
-  if (opened.diagnostics !== undefined)
-    return { ...emptyResult(folder, opened.diagnostics), root: rootOfDiagnostics(folder) };
+  if (opened.diagnostics !== undefined) return emptyResult(folder, opened.diagnostics);
   return compileProject(opened.project, options);
 }
 
@@ -358,7 +357,7 @@ function timer({ trace, beforePass }: CompileOptions): Timed {
 /** Returns the result for a project that could not be opened. */
 export function emptyResult(folder: string, diagnostics: readonly Diagnostic[]): CompileResult {
   return {
-    root: folder,
+    root: rootOfDiagnostics(folder),
     folder,
     protocol: { roles: [], modules: [] },
     plans: [],

@@ -13,18 +13,24 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const program = `
   import { test } from "@jest/globals";
   import { appendFileSync } from "node:fs";
+  import os from "node:os";
   import { runOwnSystems } from "./ownSystems.ts";
   import { runEcho } from "./application.ts";
   test("echo", async () => {
     const own = await runOwnSystems();
+    os.ambient = globalThis[Symbol.for("riven.ambient")];
     appendFileSync("ran.jsonl", JSON.stringify({ isModule: typeof require === "undefined", own, ...(await runEcho()) }) + "\\n");
   });
 `;
+
+/** A timer may outlive its test file, so Jest's `globalsCleanup` must leave the ambient object alone. */
+const teardown = `module.exports = () => require("node:assert").ok(require("node:os").ambient.scope);`;
 
 test("runs the rewritten protocol in CommonJS and ES modules, and maps failures to the source", () => {
   writeFileSync(join(folder, "echo.test.ts"), program);
   const project = {
     rootDir: folder,
+    testEnvironmentOptions: { globalsCleanup: "on" },
     transform: {
       // Jest uses the first matching transform.
       [`^${folder}/.*\\.ts$`]: join(repository, "tools", "bundler", "jest.ts"),
@@ -37,7 +43,8 @@ test("runs the rewritten protocol in CommonJS and ES modules, and maps failures 
     cacheDirectory: join(folder, "cache"),
   };
   const projects = [project, { ...project, id: "modules", extensionsToTreatAsEsm: [".ts"] }];
-  writeFileSync(join(folder, "jest.config.json"), JSON.stringify({ projects }));
+  writeFileSync(join(folder, "jest.config.json"), JSON.stringify({ projects, globalTeardown: "./teardown.cjs" }));
+  writeFileSync(join(folder, "teardown.cjs"), teardown);
   const jest = join(repository, "node_modules", "jest", "bin", "jest.js");
   // In the repository the transformer is TypeScript, so it needs tsx.
   const argv = ["--experimental-vm-modules", "--import", "tsx", jest, "--runInBand", "--config", "jest.config.json"];

@@ -25,7 +25,7 @@ import {
   otherUse,
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { isQuotable, quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteKey, refuse, requestsTuple, type Refusal } from "./refusal.ts";
 import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
@@ -359,13 +359,14 @@ function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" 
 
 type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
-function explainComputed({ role }: PartitioningStep, { kind, access, key, route }: ComputedKey): Refusal {
+function explainComputed(step: PartitioningStep, { kind, access, key, route }: ComputedKey): Refusal {
+  const { role } = step;
   const { field } = access.cell;
   const name = access.handler;
   const handler = findHandler(role, name);
   const routedBy = route === undefined ? "a column of this message" : quoteKey(route);
-  const related =
-    handler === undefined ? [] : [{ message: `\`${name}\` would be routed by ${routedBy}`, span: handler.nameSpan }];
+  const routed = `\`${name}\` would be routed ${requestsTuple(step) ? "in part " : ""}by ${routedBy}`;
+  const related = handler === undefined ? [] : [{ message: routed, span: handler.nameSpan }];
   const common = { route, span: access.span, related };
   switch (kind) {
     case "derived": {

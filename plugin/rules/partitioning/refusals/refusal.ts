@@ -32,8 +32,14 @@ export function refuse(
   const subject = `cannot partition \`${step.component}\``;
   const rename = (text: string): string =>
     generatedNames(step).reduce((result, [name, written]) => result.replaceAll(`\`${name}\``, written), text);
-  const byKey =
-    route?.kind === "payload" || route?.kind === "sender" ? `${subject} by ${rename(quoteKey(route))}` : subject;
+  const isPart = route !== undefined && requestsTuple(step);
+  const isColumn = route?.kind === "payload" || route?.kind === "sender";
+  const byKey = isColumn && !isPart ? `${subject} by ${rename(quoteKey(route))}` : subject;
+  const notes = isPart
+    ? [
+        `${quoteKey(route)} is one part of the routing key. Messages that differ in any part may go to different partitions.`,
+      ]
+    : [];
   const reason = rename(summary);
   const message = headline(
     `${byKey}: ${reason}`,
@@ -45,9 +51,15 @@ export function refuse(
   return createDiagnostic(code, message, span, {
     label: rename(label),
     related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
-    scenario: scenario.map(rename),
+    scenario: [...notes, ...scenario].map(rename),
     help: rename(help),
   });
+}
+
+/** Tests whether the plan asks for a key of several parts, of which a refusal concerns one. */
+export function requestsTuple({ by }: PartitioningStep): boolean {
+  const keys = by === undefined ? [] : by.kind === "everywhere" ? [by.key] : Object.values(by.keys);
+  return keys.some((key) => key.length > 1);
 }
 
 /** Pairs the generated names of fragments and forwarded locals with words that users find in their source. */

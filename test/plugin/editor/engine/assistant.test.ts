@@ -142,3 +142,9 @@ test("reports a syntax error in an imported module at that module", () => {
   workspace.write("importing/protocol.ts", `${VOTING}export { n } from "../lib.ts";`);
   expect(compile(workspace.at("importing")).diagnostics).toMatchObject([{ code: "RVN100", span: { file: "lib.ts" } }]);
 });
+
+it("does not call a configuration field unused in its hover", () => {
+  const protocol = countVotes(VOTING).replace("> 99", "> this.limit").replace("private seen", "private limit = 9; $&");
+  type(protocol, LEADER_ONLY);
+  expect(JSON.stringify(assistant.describe(file, protocol.indexOf("limit = 9")))).toContain("No handler changes it.");
+});

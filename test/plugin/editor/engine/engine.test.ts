@@ -156,3 +156,10 @@ describe("Engine", () => {
     expect(codes(engine, "packages/counter")).toEqual(["RVN100"]);
   });
 });
+
+it("locates the error of a folder that cannot be opened", () => {
+  write("echo/riven.plan.ts", "");
+  write("echo/riven.plan.mts", "");
+  const { root, diagnostics } = new Engine().check(at("echo"));
+  expect(diagnostics.map(({ span }) => join(root, span.file))).toEqual([at("echo/riven.plan.mts")]);
+});

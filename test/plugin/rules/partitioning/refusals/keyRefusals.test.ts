@@ -182,3 +182,11 @@ it.each([
   );
   expect(diagnostics.map(({ help }) => help)).toEqual(helps.map((help) => expect.stringContaining(help) as string));
 });
+
+it("does not describe one part of a tuple key as the whole key", () => {
+  const put = "@On() put(m: { a: string; b: string }): void { this.store.set(m.a.toLowerCase() + m.b, 1); }";
+  const { message, related, scenario } = refuse(put, '["a", "b"]');
+  expect(message).not.toContain("by `a`");
+  expect(related[0]?.message).toBe("`put` would be routed in part by `a`");
+  expect(scenario[0]).toContain("`a` is one part of the routing key");
+});

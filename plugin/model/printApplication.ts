@@ -21,7 +21,8 @@ export function loose(text: string): Printed {
 }
 
 export function printLiteral(value: string | number | boolean): Printed {
-  return typeof value === "string" ? tight(JSON.stringify(value)) : { text: String(value), binds: UNARY };
+  if (typeof value === "string") return tight(JSON.stringify(value));
+  return { text: Object.is(value, -0) ? "-0" : String(value), binds: UNARY };
 }
 
 /**

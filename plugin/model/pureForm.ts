@@ -3,7 +3,7 @@
  *
  * | name | arguments | written |
  * |---|---|---|
- * | `` `${}/${}` `` | the values in the holes | the template; in its literal text, `\`, `` ` ``, `$` and `{` are escaped |
+ * | `` `${}/${}` `` | the values in the holes | the template; in its literal text, `\`, `` ` ``, `$`, `{` and control characters are escaped |
  * | `+`, `%`, `>>>`, `===` … | two | `a + b` |
  * | `!`, `-`, `+`, `~`, `typeof` | one | `-a` |
  * | `?:` | condition, then, else | `a ? b : c` |
@@ -73,14 +73,18 @@ export function shortName(name: string): string {
   return exported ?? unexported ?? name;
 }
 
-/** Escapes text for use in a template literal. JavaScript would read a raw carriage return there as a line feed. */
+/** Escapes text for use in a template literal. The result is one well-formed line, which no indentation or encoding changes. */
 export function escapeTemplate(text: string): string {
-  return text.replace(/[\\`${]/g, "\\$&").replace(/\r/g, "\\r");
+  return JSON.stringify(text)
+    .slice(1, -1)
+    .replace(/\\.|[`${]/g, (one) => (one === '\\"' ? '"' : one.padStart(2, "\\")));
 }
 
 /** Inverts {@link escapeTemplate}. */
 export function unescapeTemplate(text: string): string {
-  return text.replace(/\\(.)/g, (_, escaped: string) => (escaped === "r" ? "\r" : escaped));
+  return JSON.parse(
+    `"${text.replace(/\\([`${])|\\.|"/g, (one, own?: string) => own ?? one.padStart(2, "\\"))}"`,
+  ) as string;
 }
 
 const MODULE_NAME =

@@ -131,3 +131,11 @@ describe("a key whose function a sender may call with an undeclared type", () =>
   it("is accepted if the function declares that type", () =>
     expectVerified(counter("number | undefined", "false", "digits(m.user)"), PLAN, top));
 });
+
+describe("the constants of a key", () => {
+  it.each([
+    "`${m.user}\\n${m.user}`.slice(0, 3)",
+    '`${m.user}\\ud800"\\\\n\\0`.indexOf("\\ufffd")',
+    "Math.max(m.user.length / -0, m.user.length)",
+  ])("are printed exactly in %s", (key) => expectVerified(counter("string", "false", key), PLAN));
+});

@@ -196,7 +196,13 @@ function createWorld(
       for (const object of reachable(type.objects)) heap.flag(object, "borrowed");
       return type;
     },
-    trustedParameter: declarations.trustedParameter,
+    fitsParameter: (run, site, position, value) => {
+      const admitted = declarations.trustedParameter(site, position);
+      const constant = value.kind === "data" && value.term.kind === "literal" ? value.term.value : undefined;
+      // Conformance compares only the kind of a literal.
+      const members = admitted.filter((one) => one.kind !== "literal" || one.value === constant);
+      return conforms(run, value, { kind: "union", members }, declarations.definitions());
+    },
     conforms: (run, roles, message, payload) =>
       roles.every((role) =>
         conforms(

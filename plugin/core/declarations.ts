@@ -26,7 +26,7 @@ export interface Declarations {
   readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
-  /** Lists the kinds of primitives of which that function's parameter at a position admits every value. */
+  /** Lists the members of the type of that function's parameter at a position; see `admittedBy`. */
   readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;

@@ -69,6 +69,8 @@ export type Term =
       readonly gives?: Primitive;
       /** A place where a module function may fail for some values of its arguments, even if guards exclude them at this call. */
       readonly failsAt?: Span;
+      /** A call that ends for the messages of the handler that makes it, but may not end for other arguments of the same kinds. */
+      readonly partialAt?: Span;
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }

@@ -84,7 +84,11 @@ function isTotal(handler: Handler, term: Term): boolean {
 function hasOneType(handler: Handler, term: Term): boolean {
   if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
   const form = pureForm(term.name, term.args.length);
-  if (form?.kind === "tuple") return term.args.every((arg) => hasOneType(handler, arg));
+  // A function is analysed again for all values of a column that is its argument, but not of a column inside an argument.
+  if (form?.kind === "tuple")
+    return term.args.every((arg) =>
+      arg.kind === "pure" ? hasOneType(handler, arg) : primitiveOfTerm(handler, arg) !== "unknown",
+    );
   return form?.kind === "language" || (form?.kind === "method" && !["at", "codePointAt"].includes(form.name));
 }
 
@@ -104,4 +108,10 @@ function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
 /** Returns a place where a module function in a term may fail. */
 export function thrownByFunctions(term: Term): Span | undefined {
   return termsWithin(term).flatMap((one) => (one.kind === "pure" ? (one.failsAt ?? []) : []))[0];
+}
+
+/** Returns a function as it applies to the messages of a handler that does not call it, which may have other values. */
+export function inAnyHandler<T extends Term>(term: T): T {
+  if (term.kind !== "pure") return term;
+  return { ...term, args: term.args.map(inAnyHandler), ...(term.partialAt && { failsAt: term.partialAt }) };
 }

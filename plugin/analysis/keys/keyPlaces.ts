@@ -10,6 +10,7 @@ import {
   recoverableSegments,
   type Ownership,
 } from "../dependencies/ownership.ts";
+import { inAnyHandler } from "../dependencies/routeFunctions.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, type KeyTerm } from "./keyTerms.ts";
@@ -59,7 +60,8 @@ export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPl
   if (key === undefined) return [];
   if (problem.scope === undefined) return isColumn(key) ? [key] : [];
   const equations = equationsOf(problem, access.handler);
-  const owners = applyOwnership(place.ownership, problem.handlers.get(access.handler), key, equations);
+  const ownership = { ...place.ownership, image: inAnyHandler(place.ownership.image) };
+  const owners = applyOwnership(ownership, problem.handlers.get(access.handler), key, equations);
   const routes = owners.filter(isKeyTerm);
   return [...routes.filter(isColumn), ...routes.filter((route) => !isColumn(route))];
 }

@@ -24,7 +24,7 @@ export interface Iteration {
 export type Element = Extract<Term, { readonly kind: "element" }>;
 type Pure = Extract<Term, { readonly kind: "pure" }>;
 
-export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "failsAt" | "display">>;
+export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "failsAt" | "partialAt" | "display">>;
 
 /** An opaque term for a value that a loop carries. Its inputs are known only after the loop's last pass. */
 export type Pending = Omit<Extract<Term, { readonly kind: "opaque" }>, "inputs"> & { inputs: readonly Term[] };
@@ -127,8 +127,9 @@ export class Terms {
 
   pure(name: string, args: readonly Term[], details: Details = {}): Term {
     // The details depend on the types of the arguments, which differ between guards and between handlers.
-    const { gives = "", failsAt, means } = details;
-    const key = `pure ${this.#ids(args)} ${gives} ${String(failsAt !== undefined)} ${means ? JSON.stringify(means) : ""} ${name}`;
+    const { gives = "", failsAt, partialAt, means } = details;
+    const limits = [failsAt, partialAt].map(Boolean).join();
+    const key = `pure ${this.#ids(args)} ${gives} ${limits} ${means ? JSON.stringify(means) : ""} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }
 

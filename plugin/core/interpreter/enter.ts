@@ -47,6 +47,7 @@ interface Generic {
   hasGrown: boolean;
   isQuiet: boolean;
   mayThrow: boolean;
+  mayNotEnd: boolean;
   takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
   witness: Event | undefined;
@@ -170,6 +171,7 @@ function callGeneric(
         hasGrown: true,
         isQuiet: true,
         mayThrow: false,
+        mayNotEnd: false,
         takesInput: false,
         witness: undefined,
         born: 0,
@@ -208,6 +210,8 @@ function callGeneric(
     run.mayThrow(`${closure.code().name} leads to another call of itself, so Riven assumes that it may throw`);
   else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
   else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
+  // The stack bounds the depth of a recursion, but not its number of calls.
+  if (generic.recurs || generic.mayNotEnd) run.endless += 1;
   if (
     !generic.isQuiet ||
     closure.bindings.size > 0 ||
@@ -260,7 +264,7 @@ function execute(
 ): void {
   const mark = run.mark();
   generic.isRunning = true;
-  const { traces } = run;
+  const { traces, endless } = run;
   run.traces = false;
   while (generic.hasGrown) {
     generic.hasGrown = false;
@@ -302,5 +306,6 @@ function execute(
   generic.born = mark.born;
   generic.takesInput ||= events.some(({ kind }) => kind === "input" || kind === "opaque");
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
+  generic.mayNotEnd ||= run.endless > endless;
   generic.witness = run.record({ kind: "use", place: { path: [], after: 0, scope: undefined } });
 }

@@ -424,7 +424,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "loop": {
       // Senders may evaluate a module's function to route a message, and must not hang.
       if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
-      if (!instruction.terminates) run.record({ kind: "progress", born: 0, objects: [] });
+      if (!instruction.terminates) {
+        run.record({ kind: "progress", born: 0, objects: [] });
+        if (!run.frame.isModel) run.endless += 1;
+      }
       const { span } = run;
       return repeat(run, { target: targetOf(frame, instruction.label), span }, () => {
         const mark = run.mark();
@@ -435,7 +438,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
           !run.frame.isModel &&
           growsMeasuredList(run, frame, instruction.region, mark)
         )
-          withGuard(run, mark.guard, () => run.mayThrowAnyway("this loop may never end", span));
+          withGuard(run, mark.guard, () => run.mayNotEnd(span));
       });
     }
     case "each":

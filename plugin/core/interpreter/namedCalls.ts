@@ -3,7 +3,6 @@ import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { prototypesOf } from "../domain/classes.ts";
-import { bitsOfSchema } from "../domain/declaredTypes.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
@@ -13,7 +12,6 @@ import {
   NOTHING,
   NULLISH,
   NUMBER,
-  PRIMITIVE,
   primitive,
   STRING,
   UNDEFINED,
@@ -72,7 +70,7 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
 }
 
 /** The facts that hold wherever a call's term appears. Equal calls share one term, and a sender evaluates it without any guard. */
-type Definition = Pick<Details, "means" | "failsAt">;
+type Definition = Pick<Details, "means" | "failsAt" | "partialAt">;
 
 /** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
 function failureIn(run: Activation, mark: Mark): Span | undefined {
@@ -110,39 +108,46 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
     if (term === undefined || term.kind === "literal") return arg;
     return run.data(term, primitive(wholeKinds(bitsOf(arg) | unguardedBits(run, term))));
   });
-  const [mark, { isUnguarded, speculates, traces, inFunction, steps }] = [run.mark(), run];
+  const [mark, { isUnguarded, speculates, traces, inFunction, steps, endless }] = [run.mark(), run];
   Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
   const found = call(widened, mark);
-  Object.assign(run, { isUnguarded, speculates, traces, inFunction, steps });
+  Object.assign(run, { isUnguarded, speculates, traces, inFunction, steps, endless });
   run.rewind(mark);
   return found;
 }
 
 /**
- * Tests whether a sender may never return from a `pure` function. The author's word covers only arguments of the declared
- * types. A sender has no guard, and survives an exception but no endless loop.
+ * Describes a call, begun at a mark, that may not end for some arguments. A sender has no guard, and survives an exception but no
+ * endless loop. If nothing can have stopped the handler, it makes every call that the senders of its own messages make.
  */
-function mayHangSender(
-  run: Activation,
-  declaredAt: Span,
-  args: readonly Value[],
-  terms: readonly Term[],
-  call: (args: readonly Value[]) => Value,
-): boolean {
-  // If nothing can have stopped the handler, it makes every call that the sender makes.
-  const isProtected = run.isUnguarded || run.guard.facts.size > 0 || run.events.some(({ kind }) => kind === "throw");
-  const isUndeclared = (arg: Value, i: number): boolean => {
-    const term = terms[i];
-    if (!isPrimitive(arg) || term === undefined || term.kind === "literal") return false;
-    const admitted = run.world.trustedParameter(declaredAt, i).reduce((all, one) => all | bitsOfSchema(one), 0);
-    return (wholeKinds(bitsOf(arg) | unguardedBits(run, term)) & PRIMITIVE & ~admitted) !== 0;
-  };
-  const isOptional = terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
-  if (!(isProtected || isOptional) || !args.some(isUndeclared)) return false;
-  return withoutGuard(run, args, (any, mark) => {
-    call(any);
-    return run.since(mark).some(({ kind }) => kind === "progress" || kind === "opaque");
+function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Definition {
+  const isProtected =
+    mark.guard.facts.size > 0 ||
+    run.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
+    terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
+  return isProtected ? { failsAt: run.span } : { partialAt: run.span };
+}
+
+/** Tests whether some code, begun at a mark and at a count of endless loops, may not end. */
+function mayHang(run: Activation, mark: Mark, endless: number): boolean {
+  return run.endless > endless || run.since(mark).some(({ kind }) => kind === "opaque");
+}
+
+/** Tests whether a sender may never return from a `pure` function. The author's word covers only arguments of the declared types. */
+function mayHangSender(run: Activation, declaredAt: Span, args: Given, call: (args: Given) => Value): boolean {
+  return withoutGuard(run, "spread" in args ? [] : args, (any, mark) => {
+    const [given, { endless }] = ["spread" in args ? args : any, run];
+    if (areDeclared(run, declaredAt, given)) return false;
+    call(given);
+    return mayHang(run, mark, endless);
   });
+}
+
+function areDeclared(run: Activation, declaredAt: Span, args: Given): boolean {
+  return (
+    !("spread" in args) &&
+    run.probe(() => args.every((arg, i) => run.world.fitsParameter(run, declaredAt, i, run.refine(arg))))
+  );
 }
 
 /** Bytes that a function has filled are final once it returns. */
@@ -167,7 +172,7 @@ function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | u
 }
 
 export function callNamed(run: Activation, inline: Inline, closure: Closure, name: string, args: Given): Value {
-  const [mark, before] = [run.mark(), run.inFunction];
+  const [mark, before, { endless }] = [run.mark(), run.inFunction, run];
   const isFunction = !("spread" in args) && args.every((arg) => isImmutable(run, arg));
   run.inFunction = true;
   const result = enter(run, inline, closure, run.undefined, args);
@@ -193,14 +198,19 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
   const compares = run.inComparator && args.length > 1;
   if (isExact && (isDecided || compares || isTransparent(peek(run, result), args, terms))) return result;
   const failsAt = failureIn(run, mark);
+  const describe = (start: Mark, value: Value, count: number): Definition => ({
+    ...(run.endless > count && partialCall(run, mark, terms)),
+    ...definitionOf(run, start, value, terms),
+  });
   const general =
     mark.guard.facts.size === 0
-      ? definitionOf(run, mark, result, terms)
+      ? describe(mark, result, endless)
       : run.isUnguarded
         ? {}
-        : withoutGuard(run, args, (any, start) =>
-            definitionOf(run, start, enter(run, inline, closure, run.undefined, any), terms),
-          );
+        : withoutGuard(run, args, (any, start) => {
+            const count = run.endless;
+            return describe(start, enter(run, inline, closure, run.undefined, any), count);
+          });
   return asFunction(run, mark, result, name, terms, { ...general, ...(failsAt && { failsAt }) });
 }
 
@@ -230,7 +240,7 @@ export function callTrusted(
   name: string,
   args: Given,
 ): Value {
-  const [mark, { speculates, traces }] = [run.mark(), run];
+  const [mark, { speculates, traces, endless }] = [run.mark(), run];
   const termsOf = (): readonly Term[] =>
     allArguments(args).map((arg) =>
       "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
@@ -254,19 +264,17 @@ export function callTrusted(
     : isPrimitive(result)
       ? { bits: bitsOf(result), objects: [] }
       : summarise(run, result);
+  const hasLoop = mayHang(run, mark, endless);
   run.rewind(mark);
+  // The term of an enclosing function hides this one, so that function learns of the loop from the count.
+  run.endless = endless + (hasLoop && !areDeclared(run, declaredAt, args) ? 1 : 0);
   if (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit))
     run.mayThrow("this function throws for some arguments");
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  const failsAt = !("spread" in args) && mayHangSender(run, declaredAt, args, terms, callInner) ? run.span : undefined;
-  // The term of an enclosing function hides this one, so that function learns of the loop from the events.
-  if (failsAt !== undefined && run.isUnguarded) {
-    run.mayThrow("this argument may not have its declared type");
-    run.record({ kind: "progress", born: 0, objects: [] });
-  }
+  const limits = mayHangSender(run, declaredAt, args, callInner) ? partialCall(run, mark, terms) : {};
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
@@ -277,7 +285,7 @@ export function callTrusted(
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
-  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }), ...(failsAt && { failsAt }) });
+  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }), ...limits });
   return run.data(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,

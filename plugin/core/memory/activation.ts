@@ -1,5 +1,4 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
-import type { Schema } from "../../../decorators/schema.ts";
 import {
   causeOf,
   type Access,
@@ -66,8 +65,8 @@ export interface World {
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Type;
-  /** Lists the kinds of primitives of which that function's parameter at a position admits every value. */
-  readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
+  /** Tests whether a value certainly has the type of that function's parameter at a position. */
+  readonly fitsParameter: (run: Activation, call: Span, position: number, value: Value) => boolean;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
   /** Tests whether a role declares a member of this name. */
@@ -336,6 +335,8 @@ export class Activation {
   onRead: ((subject: Binding | Local) => void) | undefined;
   /** The execution repeats a call without its guard, and is then taken back. */
   isUnguarded = false;
+  /** Counts the loops and recursions that are not known to end. A `pure` function discounts those that its author's word covers. */
+  endless = 0;
   /** The primitives that each column of the message may be, before a guard narrows them. */
   readonly columns = new Map<Term, number>();
   /** See `HandlerBody.expressions`. */
@@ -471,6 +472,12 @@ export class Activation {
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
   mayThrowAnyway(why: string, span = this.span): void {
     this.record({ kind: "throw", site: { why, span }, guard: this.guard, explicit: false }, span);
+  }
+
+  /** Notes a loop that may not end in a function that senders may evaluate. */
+  mayNotEnd(span: Span): void {
+    this.endless += 1;
+    this.mayThrowAnyway("this loop may never end", span);
   }
 
   /** Ends a path on which an operation certainly throws. */

@@ -147,8 +147,15 @@ function detailsOf({
   means,
   gives,
   failsAt,
+  partialAt,
 }: Extract<Term, { readonly kind: "pure" }>): Parameters<Activation["terms"]["pure"]>[2] {
-  return { injective, ...(means && { means }), ...(gives && { gives }), ...(failsAt && { failsAt }) };
+  return {
+    injective,
+    ...(means && { means }),
+    ...(gives && { gives }),
+    ...(failsAt && { failsAt }),
+    ...(partialAt && { partialAt }),
+  };
 }
 
 /** Returns a read with other keys. Rules find a read's access by the identity of its cell, so the access is listed again. */

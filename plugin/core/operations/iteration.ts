@@ -128,7 +128,7 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
       cursor?.mode !== "own" &&
       mayGrow(run, changing, run.since(mark))
     )
-      run.mayThrowAnyway("this loop may never end", span);
+      run.mayNotEnd(span);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
     if (site !== undefined && isChanged) run.heap.flag(site, "outruns");
   });

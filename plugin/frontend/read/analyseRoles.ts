@@ -31,6 +31,7 @@ import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
+import { admittedBy } from "../types/admittedBy.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
@@ -266,23 +267,7 @@ export function analyseClasses(
       },
       trustedParameter: (call, position) => {
         const declared = signatureAt(call)?.getTypeParameterAtPosition(position);
-        if (declared === undefined) return [];
-        const type = checker.getBaseConstraintOfType(declared) ?? declared;
-        // TypeScript lets any number pass for a numeric enumeration.
-        const isEnum = (type.isUnion() ? type.types : [type]).some(
-          ({ flags }) => (flags & ts.TypeFlags.EnumLike) !== 0,
-        );
-        const kinds = [
-          ["string", checker.getStringType()],
-          ["number", checker.getNumberType()],
-          ["bigint", checker.getBigIntType()],
-          ["boolean", checker.getBooleanType()],
-          ["null", checker.getNullType()],
-          ["undefined", checker.getUndefinedType()],
-        ] as const;
-        return kinds
-          .filter(([kind, whole]) => !(isEnum && kind === "number") && checker.isTypeAssignableTo(whole, type))
-          .map(([kind]) => ({ kind }));
+        return declared === undefined ? [] : admittedBy(declared, checker, describe);
       },
     },
     placeIn({ text: "" }, 0, 0, ""),

@@ -19,12 +19,21 @@ import {
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
 import { IDENTITY, isSameOwnership } from "../../analysis/dependencies/ownership.ts";
+import { inAnyHandler } from "../../analysis/dependencies/routeFunctions.ts";
 import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Draw, Forward } from "../../model/component.ts";
-import { findHandler, findTimer, type Handler, type Protocol, type Role, startsEmpty } from "../../model/protocol.ts";
+import {
+  findColumn,
+  findHandler,
+  findTimer,
+  type Handler,
+  type Protocol,
+  type Role,
+  startsEmpty,
+} from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";
@@ -311,7 +320,17 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
 }
 
 /** Returns the routing key that the plan requests for a handler, if any. */
-function requestedFor({ by }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
+function requestedFor({ by, role }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
-  return by.kind === "everywhere" ? by.key : lookUp(by.keys, name);
+  if (by.kind !== "everywhere") return lookUp(by.keys, name);
+  // TypeScript checks such a key for the intersection of the payloads, which may be narrower than one of them.
+  return by.key.map((segment) => (hasOneTypeInAll(role, segment) ? segment : inAnyHandler(segment)));
+}
+
+function hasOneTypeInAll({ handlers }: Role, key: RouteTerm): boolean {
+  return leavesOf(key).every((leaf) => {
+    const columns = leaf.kind === "payload" ? handlers.flatMap((one) => findColumn(one, leaf.path) ?? []) : [];
+    // The text of a type does not distinguish sets of literals.
+    return columns.length <= 1 || columns.every(({ type, listed }) => listed !== true && type === columns[0]?.type);
+  });
 }

@@ -108,7 +108,19 @@ describe("a key whose function a sender may call with an undeclared type", () =>
     const isPositive = (n: number): n is Positive => n > 0;
     export const byLiteral = pure((step: 1 | 2) => stride(step));
     export const byEnum = pure((step: Step) => stride(step));
-    export const byBrand = pure((step: Positive) => stride(step));`;
+    export const byBrand = pure((step: Positive) => stride(step));
+    export const byRecord = pure((o: { n: number }) => stride(o.n));
+    export const byPair = pure((pair: readonly [number, string]) => stride(pair[0]));
+    export const byNarrowPair = pure((pair: readonly [1 | 2, string]) => stride(pair[0]));
+    export const byRest = pure((...steps: number[]) => stride(steps[0] ?? 0));
+    const fibonacci = (n: number): number => (n < 2 ? 1 : fibonacci(n - 1) + fibonacci(n - 2));
+    export const recursive = pure((n: 1 | 2) => fibonacci(n));
+    export const growing = pure((n: 1 | 2) => { const all = [0]; for (const x of all) if (x < 8) all.push(x + n); return all.length; });
+    export function inRecord(n: number): number { return byRecord({ n }) % 4; }
+    export function spread(n: number): number { return byRest(...[n].filter((x) => x !== 7)) % 4; }
+    export function cast(n: number): number { return byLiteral(n as 1 | 2) % 4; }
+    export function constant(n: number): number { return n === 0 ? byLiteral(0 as 1) : n % 4; }
+    export function tested(n?: number): number { return n === undefined ? 0 : digits(n) + byRecord({ n: 1 + (n & 1) }) + byLiteral(2); }`;
 
   it.each([
     ["bits(m.user)", "number | undefined", "m.user === undefined"],
@@ -121,12 +133,51 @@ describe("a key whose function a sender may call with an undeclared type", () =>
     ["byLiteral(m.user)", "0 | 1 | 2", "m.user === 0"],
     ["byEnum(m.user)", "number", "m.user !== 1 && m.user !== 2"],
     ["byBrand(m.user)", "number", "!isPositive(m.user)"],
+    ["inRecord(m.user)", "number | undefined", "m.user === undefined"],
+    ['byPair([m.user, ""])', "number | string", 'typeof m.user === "string"'],
+    ['byNarrowPair([m.user, ""])', "0 | 1 | 2", "m.user === 0"],
+    ["spread(m.user)", "number | undefined", "m.user === undefined"],
+    ["recursive(m.user)", "number", "m.user !== 1 && m.user !== 2"],
+    ["growing(m.user)", "0 | 1 | 2", "m.user === 0"],
+    ["cast(m.user)", "number", "m.user !== 1 && m.user !== 2"],
+    ["cast(m.user)", "number", "BigInt(2 / m.user) && false"],
+    ["constant(m.user)", "number", "m.user === 0"],
   ])("is refused for `%s` of a `%s`", (key, type, isInvalid) =>
     expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual(["RVN306"]),
   );
 
   it("is accepted for a narrow type if no test precedes the call", () =>
     expectVerified(counter("1 | 2", "false", "byLiteral(m.user)"), PLAN, top));
+
+  it.each([
+    ["inRecord(m.user)", "number", "m.user < 0"],
+    ['byPair([m.user, ""])', "number", "m.user < 0"],
+    ["tested(m.user)", "number | undefined", "m.user === 0"],
+    ["cast(m.user)", "1 | 2", "false"],
+  ])("is accepted for `%s` of a `%s`", (key, type, isInvalid) =>
+    expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual([]),
+  );
+
+  it.each([
+    ['"city" | "state"', true],
+    ["string", false],
+  ])("routes a handler that does not call it only if its parameter is wide: `%s`", (type, isRefused) => {
+    const members = `private seen = new Set<string>(); private counts = new Map<number, number>();
+      @On() add(m: { place: "city" | "state" }): void { this.seen.add(m.place); this.counts.set(depth(m.place), 1); }
+      @Ask() has(m: { place: string }): boolean { return this.seen.has(m.place); }`;
+    const depth = `export const depth = pure((place: ${type}) => { let i = 0; while (place[i] !== "t") i++; return i; });`;
+    expect(codesOf(members, PLAN, depth).length > 0).toBe(isRefused);
+  });
+
+  it.each([
+    ["Positive", []],
+    ["number", ["RVN320", "RVN320"]],
+  ])("is checked for each handler if the plan requests it for all: `%s`", (type, codes) => {
+    const members = `private seen = new Set<string>();
+      @On() add(m: { step: Positive }): void { this.seen.add(String(cast(m.step))); }
+      @Ask() echo(m: { step: ${type} }): number { return m.step; }`;
+    expect(codesOf(members, "{ main: { by: (m) => cast(m.step), into: 3 } }", top)).toEqual(codes);
+  });
 
   it("is accepted if the function declares that type", () =>
     expectVerified(counter("number | undefined", "false", "digits(m.user)"), PLAN, top));

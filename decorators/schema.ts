@@ -79,6 +79,8 @@ export interface RoleSchema {
   readonly omitted?: Omitted;
   /** The greatest number of intervals that the constructor starts, if no handler touches one. They run like `@Every()` methods. */
   readonly intervals?: number;
+  /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
+  readonly uncopyable?: readonly string[];
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /** The message handlers. */

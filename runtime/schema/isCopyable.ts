@@ -1,5 +1,6 @@
 import { isDate } from "../wire/codec/dates.ts";
-import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { walkReferences } from "../state/walkReferences.ts";
+import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../decorators/binding.ts";
 
 /**
@@ -18,6 +19,16 @@ export function isCopyable(value: unknown, ancestors: readonly object[] = []): b
     Object.getOwnPropertySymbols(value).length === 0 &&
     Object.values(Object.getOwnPropertyDescriptors(value)).every((one) => "value" in one && isPart(one.value))
   );
+}
+
+/** Returns the first of some class names of which a value holds an instance. */
+export function findInstanceOf(names: readonly string[], root: unknown): string | undefined {
+  const found = new Set<string>();
+  if (names.length > 0)
+    walkReferences(root, (value) => {
+      for (let one = classOf(value); one !== undefined; one = classOf(one)) found.add(classNameOf(one));
+    });
+  return names.find((name) => found.has(name));
 }
 
 /** Only the source text of a class reveals such members. */

@@ -5,6 +5,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
+import { findInstanceOf } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
   coordinationHandlers,
@@ -276,6 +277,12 @@ function checkMembers(
         `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
       );
   } else if (roleClass.name === name || rewritten?.components[name] !== undefined) {
+    const timed = findInstanceOf(roleSchemaOf(schema, name)?.uncopyable ?? [], [...configurations.values()]);
+    if (timed !== undefined)
+      fail(
+        `${name} cannot be constructed: each node would get a copy of the argument's ${timed}, without the timer that its constructor has started. ` +
+          `Create the ${timed} in the role, and pass only its settings.`,
+      );
     // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
     const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
     const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];

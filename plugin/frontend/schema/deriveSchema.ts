@@ -13,6 +13,7 @@ import { findRole, memberOfField, type Handler, type Protocol, type Role } from 
 import { omitsNull } from "../config/compilerOptions.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
+import { injectedTimers } from "../read/injectedTimers.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { replyType } from "../syntax/riven/asks.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
@@ -72,12 +73,17 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
+    const owner = role.external ? undefined : roleDeclarations(open.sources).find(({ name }) => name === role.name);
+    const uncopyable = [
+      ...new Set((owner === undefined ? [] : injectedTimers(open, owner.node)).map((one) => one.class)),
+    ];
     return {
       external: role.external,
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
       ...(intervals > 0 && { intervals }),
+      ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
     };

@@ -11,6 +11,8 @@ import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ow
 export interface TypeDescriber {
   readonly describe: (type: ts.Type) => Schema;
   readonly definitions: () => Definitions;
+  /** Lists the types that the descriptions so far contain. */
+  readonly types: () => readonly ts.Type[];
 }
 
 const UNKNOWN: Schema = { kind: "unknown" };
@@ -272,7 +274,7 @@ export function createTypeDescriber(
     return { kind: "opaque", type: checker.typeToString(type) };
   }
 
-  return { describe, definitions: () => Object.fromEntries(definitions) };
+  return { describe, types: () => [...described.keys()], definitions: () => Object.fromEntries(definitions) };
 }
 
 /** Describes a property or parameter. An optional one does not repeat `undefined` in its schema. */

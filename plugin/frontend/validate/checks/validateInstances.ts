@@ -1,6 +1,7 @@
 import { Node, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
+import { injectedTimers } from "../../read/injectedTimers.ts";
 import { declaredName } from "../../syntax/declarationOf.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
@@ -85,9 +86,17 @@ function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Che
   }
 }
 
-/** Each node, partition and incarnation gets a copy of an argument, and an arrow member would still change the original. */
-function checkInjection({ classes }: RoleCode, { report }: Check): void {
+/** Each node, partition and incarnation gets a copy of an argument, and an arrow member or a timer would still change the original. */
+function checkInjection({ classes, role }: RoleCode, { report, open }: Check): void {
   const [constructor] = classes.flatMap((node) => node.getConstructors());
+  for (const timer of injectedTimers(open, role.node).filter(({ isRequired }) => isRequired)) {
+    const at = constructor?.getParameter(timer.parameter) ?? constructor ?? role.node;
+    report("RVN182", `the argument \`${timer.parameter}\` cannot be copied for each node`, at, {
+      label: `the constructor of \`${timer.class}\` starts a timer`,
+      related: [{ message: "this timer would keep using the original", at: timer.span }],
+      help: `create the \`${timer.class}\` in the role, for example as the parameter's default, and pass only its settings.`,
+    });
+  }
   for (const parameter of constructor?.getParameters().filter((one) => !one.isOptional()) ?? []) {
     const owner = parameter.getType().getSymbol()?.getDeclarations().find(Node.isClassDeclaration);
     const arrow = owner && arrowMemberOf(owner);

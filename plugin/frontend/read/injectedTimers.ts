@@ -1,0 +1,48 @@
+/** Finds the timers that an argument of a role would lose. A node gets a copy of the argument, and the timer keeps the original. */
+import { ts, type ClassDeclaration } from "ts-morph";
+import type { Span } from "../../model/span.ts";
+import { memoise } from "../../model/term.ts";
+import type { OpenProject } from "../project/project.ts";
+import { createTypeDescriber } from "../types/describeType.ts";
+import { analyseClasses, analyseProject, type ProjectAnalysis } from "./analyseRoles.ts";
+import { classesOf } from "./classesOf.ts";
+
+export interface InjectedTimer {
+  /** The name of the role's parameter. */
+  readonly parameter: string;
+  /** The class of the argument, or of a part of it, whose constructor starts the timer. */
+  readonly class: string;
+  /** No argument without that class has the parameter's type. */
+  readonly isRequired: boolean;
+  readonly span: Span;
+}
+
+export function injectedTimers(open: OpenProject, role: ClassDeclaration): readonly InjectedTimer[] {
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const classes = classesOf(open);
+  const [constructor] = checker.getTypeOfSymbol(role.getType().compilerType.symbol).getConstructSignatures();
+  return (constructor?.parameters ?? []).flatMap((parameter) => {
+    const { describe, types } = createTypeDescriber(checker, classes);
+    const [declared, node] = [checker.getTypeOfSymbol(parameter), parameter.valueDeclaration];
+    const isOptional = node === undefined || !ts.isParameter(node) || checker.isOptionalParameter(node);
+    describe(declared);
+    return types().flatMap((type) => {
+      const [name] = [...classes].find(([, one]) => one === type.getSymbol()?.valueDeclaration) ?? [];
+      const span = name === undefined ? undefined : timerOf(open, name);
+      return name === undefined || span === undefined
+        ? []
+        : [{ parameter: parameter.name, class: name, isRequired: type === declared && !isOptional, span }];
+    });
+  });
+}
+
+const timersIn = memoise((_: ProjectAnalysis) => new Map<string, Span | undefined>());
+
+/** Runs the constructor of a class as if it were that of a role, and returns its first timer. */
+function timerOf(open: OpenProject, name: string): Span | undefined {
+  const analysis = analyseProject(open);
+  const [known, node] = [timersIn(analysis), analysis.classNamed(name)];
+  if (node !== undefined && !known.has(name))
+    known.set(name, analyseClasses(open, [{ name, node, methods: [] }]).role(node)?.timers[0]?.span);
+  return known.get(name);
+}

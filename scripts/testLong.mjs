@@ -20,6 +20,10 @@ const campaigns = {
     about: "variants of the code that each extension of a rule accepts",
     command: tsx("test/fuzz/rules/fuzzRules.ts"),
   },
+  "fuzz-keys": {
+    about: "random computed keys, to test the generated routing table against V8",
+    command: tsx("test/fuzz/keys/fuzzKeys.ts"),
+  },
   "fuzz-loading": {
     about: "random modules and constructors, to test initialisation against V8",
     command: tsx("test/fuzz/loading/fuzzLoading.ts"),

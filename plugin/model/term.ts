@@ -71,6 +71,8 @@ export type Term =
       readonly failsAt?: Span;
       /** A call that ends for the messages of the handler that makes it, but may not end for other arguments of the same kinds. */
       readonly partialAt?: Span;
+      /** In an ownership, the types of the arguments for which a module function was analysed. */
+      readonly takes?: readonly (Primitive | "unknown")[];
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }

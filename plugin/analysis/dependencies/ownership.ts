@@ -9,6 +9,7 @@ import { termSignature, termsWithin, sameTerm, type Term } from "../../model/ter
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
 import { primitiveOfTerm } from "./primitives.ts";
+import { withArgumentTypes } from "./routeFunctions.ts";
 import { ignoresSignOfZero } from "./signOfZero.ts";
 import { decompose } from "./decomposeKey.ts";
 
@@ -46,7 +47,7 @@ export function ownershipsFor(
   route: Term,
   equations: readonly Equation[],
 ): readonly Ownership[] {
-  const routes = formsOf(route, equations);
+  const routes = formsOf(route, equations).map((form) => withArgumentTypes(handler, form));
   const found = recoverableSegments(handler, key, equations).flatMap(({ segments, term }) =>
     routes.flatMap((form): readonly Ownership[] => {
       const image = [replaceTerm(form, term, KEY), overSegments(handler, term, form)].find(isOfKeyAlone);

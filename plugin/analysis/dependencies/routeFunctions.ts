@@ -115,3 +115,20 @@ export function inAnyHandler<T extends Term>(term: T): T {
   if (term.kind !== "pure") return term;
   return { ...term, args: term.args.map(inAnyHandler), ...(term.partialAt && { failsAt: term.partialAt }) };
 }
+
+/** Records the types of the arguments that a handler passes to the module functions in a term. */
+export function withArgumentTypes(handler: Handler | undefined, term: Term): Term {
+  if (term.kind !== "pure") return term;
+  const args = term.args.map((arg) => withArgumentTypes(handler, arg));
+  const isFunction = pureForm(term.name, args.length)?.kind === "module";
+  return { ...term, args, ...(isFunction && { takes: args.map((arg) => primitiveOfTerm(handler, arg)) }) };
+}
+
+/** Marks the functions to which another handler would pass other types. Nothing is known about such a call, which may not end. */
+export function forOtherTypes(handler: Handler | undefined, term: Term, span: Span): Term {
+  if (term.kind !== "pure") return term;
+  const args = term.args.map((arg) => forOtherTypes(handler, arg, span));
+  const types = args.map((arg) => primitiveOfTerm(handler, arg));
+  const isKnown = term.takes?.every((type, i) => type !== "unknown" && type === types[i]) ?? true;
+  return { ...term, args, ...(!isKnown && { failsAt: term.failsAt ?? span }) };
+}

@@ -1,6 +1,6 @@
 /** A place locates the routing key in a field's cells: a key position, and the function applied to the key there. */
+import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
-import { sameTerm } from "../../model/term.ts";
 import { formsOf, type Equation } from "../dependencies/equations.ts";
 import {
   applyOwnership,
@@ -10,7 +10,7 @@ import {
   recoverableSegments,
   type Ownership,
 } from "../dependencies/ownership.ts";
-import { inAnyHandler } from "../dependencies/routeFunctions.ts";
+import { forOtherTypes, inAnyHandler } from "../dependencies/routeFunctions.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, type KeyTerm } from "./keyTerms.ts";
@@ -61,8 +61,14 @@ export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPl
   if (problem.scope === undefined) return isColumn(key) ? [key] : [];
   const equations = equationsOf(problem, access.handler);
   const ownership = { ...place.ownership, image: inAnyHandler(place.ownership.image) };
-  const owners = applyOwnership(ownership, problem.handlers.get(access.handler), key, equations);
-  const routes = owners.filter(isKeyTerm);
+  const handler = problem.handlers.get(access.handler);
+  const owners = applyOwnership(ownership, handler, key, equations);
+  // A function that the handler calls itself has been analysed for its messages.
+  const own = (problem.footprints.get(access.handler)?.accesses ?? []).flatMap(({ cell }) => cell.keys);
+  const inHandler = (owner: Term): Term =>
+    own.flatMap((one) => termsWithin(one)).find((one) => sameTerm(one, owner)) ??
+    forOtherTypes(handler, owner, access.span);
+  const routes = owners.map((owner) => (isColumn(owner) ? owner : inHandler(owner))).filter(isKeyTerm);
   return [...routes.filter(isColumn), ...routes.filter((route) => !isColumn(route))];
 }
 

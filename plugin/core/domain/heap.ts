@@ -135,7 +135,7 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
-  /** The store by which a handler has first given the object a second path, for diagnostics. */
+  /** The store by which a handler has first given the object a second path. An object that starts with two has none. */
   sharedAt?: Span;
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
   self?: Slot;

@@ -127,8 +127,8 @@ export class Terms {
 
   pure(name: string, args: readonly Term[], details: Details = {}): Term {
     // The details depend on the types of the arguments, which differ between guards and between handlers.
-    const { gives = "", failsAt, partialAt, means } = details;
-    const limits = [failsAt, partialAt].map(Boolean).join();
+    const { gives = "", failsAt, partialAt, injective, means } = details;
+    const limits = [failsAt, partialAt, injective].map(Boolean).join();
     const key = `pure ${this.#ids(args)} ${gives} ${limits} ${means ? JSON.stringify(means) : ""} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }

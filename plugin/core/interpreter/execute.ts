@@ -495,11 +495,7 @@ function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Ma
   const lists = header.flatMap((one) =>
     one.op === "load" && termOf(one.key) === run.terms.literal("length") ? (frame.temps[one.object] ?? []) : [],
   );
-  const mayBeRecord = lists.some((list) =>
-    objectsOf(run, list).some(
-      ({ kind, properties }) => kind === "record" && (list.kind === "local" || properties.has("length")),
-    ),
-  );
+  const mayBeRecord = lists.some((list) => objectsOf(run, list).some(({ kind }) => kind === "record"));
   return mayBeRecord || mayGrow(run, lists, run.since(mark));
 }
 

@@ -285,7 +285,9 @@ export function callTrusted(
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
   const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
-  const term = callTerm(run, name, terms, { injective, ...(gives && { gives }), ...limits });
+  // The author's word covers only arguments of the declared types: a template does not tell 1 from "1".
+  const isInjective = injective && areDeclared(run, declaredAt, args);
+  const term = callTerm(run, name, terms, { injective: isInjective, ...(gives && { gives }), ...limits });
   return run.data(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,

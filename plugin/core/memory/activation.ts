@@ -219,7 +219,14 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | ({ readonly kind: "leave" } & Pick<Trace, "yields">)
   | { readonly kind: "value"; readonly facts: ValueFacts }
   /** An access to a mutable object whose path is unknown. */
-  | { readonly kind: "touch"; readonly objects: readonly HeapObject[]; readonly writes: boolean; readonly guard: Guard }
+  | {
+      readonly kind: "touch";
+      readonly objects: readonly HeapObject[];
+      readonly writes: boolean;
+      readonly guard: Guard;
+      /** One path is known after all, and the access is listed under it. */
+      readonly via?: Place | undefined;
+    }
 );
 
 export interface StoredFunction {

@@ -151,7 +151,10 @@ export function demote({ heap, instance }: Context, name: string | undefined): v
   }
   for (const helper of demoted) {
     for (const object of ownedBy(instance, [helper])) {
-      if (helper.flags.has("shared")) heap.flag(object, "shared");
+      if (helper.flags.has("shared")) {
+        heap.flag(object, "shared");
+        delete object.sharedAt;
+      }
       if (object !== helper && object.origin === "constructor" && object.kind !== "handle")
         object.homes.push(...helper.homes);
     }

@@ -138,7 +138,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const aliased = mutable.filter((object) => isAliased(run, object));
   // The rules reason about the keys of a collection by its writes, which an alias would hide.
   const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
-  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined);
+  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined, place);
   if (!isState(run, { path })) {
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
@@ -270,9 +270,10 @@ export function touch(
   span = run.span,
   why = UNTRACKED,
   sequential?: Sequential,
+  via?: Place,
 ): void {
   run.inexact(why, span, sequential, objects.find(({ sharedAt }) => sharedAt)?.sharedAt);
-  run.record({ kind: "touch", objects, writes, guard: run.guard }, span);
+  run.record({ kind: "touch", objects, writes, guard: run.guard, via }, span);
 }
 
 export interface Update {
@@ -316,7 +317,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
     run.inexact(
       "a change to a typed array, which may share its bytes with another; instead, replace the array, or store a `number[]`",
     );
-  if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED);
+  if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED, undefined, place);
   detachedAt(run, place, true);
   writeCell(run, path, operation, term);
   if (operation === "clear") replace(run, [...path, run.terms.opaque("any key", [])], undefined);
@@ -531,14 +532,23 @@ export function accountForUntracked(run: Activation): void {
     if (event.objects.length > 0 && isState(run, event.place))
       readCell(run, cellAt(event.place.path, "order"), primitive(0), event.span);
   const listed = new Set<string>();
-  const accounted = { reads: new Set<HeapObject>(), writes: new Set<HeapObject>() };
+  const accounted = new Map<string, Set<HeapObject>>();
   for (const event of events.filter((one) => one.kind === "touch")) {
-    const seen = accounted[event.writes ? "writes" : "reads"];
+    const entryOf = event.via !== undefined && event.via.path.length > 1 ? fieldOf(event.via) : undefined;
+    const access = `${String(event.writes)} ${entryOf ?? ""}`;
+    const seen = accounted.get(access) ?? new Set();
+    accounted.set(access, seen);
     if (event.objects.every((object) => seen.has(object))) continue;
     for (const object of event.objects) seen.add(object);
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
+    // A handler that gives an object a second path inside a field lists both paths, as it does for an object that it has created.
+    const isListed = (object: HeapObject, home: string): boolean =>
+      object.sharedAt !== undefined &&
+      !object.flags.has("single") &&
+      (home === entryOf ||
+        lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === home && objects.has(object)));
     const homes = event.objects.flatMap((object) =>
-      object.flags.has("shared") || !isLost(object) ? object.homes : [],
+      object.flags.has("shared") || !isLost(object) ? object.homes.filter((home) => !isListed(object, home)) : [],
     );
     const paths = [
       ...lost.filter(({ objects }) => event.objects.some((object) => objects.has(object))).map(({ path }) => path),

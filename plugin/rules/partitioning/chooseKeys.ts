@@ -229,7 +229,12 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
   if (first === undefined) return { policies: [], blockers: mainBlocker(step, group) };
-  return { policies: narrownessOf(step, first) < NARROW ? [first] : best, blockers: [] };
+  const routesAlike = (a: KeyPolicy, b: KeyPolicy): boolean =>
+    Object.entries(a.keys).every(([name, key]) =>
+      [lookUp(b.keys, name)].every((other) => other && sameTerm(key, other)),
+    );
+  const distinct = best.filter((one, i) => best.findIndex((other) => routesAlike(one, other)) === i);
+  return { policies: narrownessOf(step, first) < NARROW ? [first] : distinct, blockers: [] };
 }
 
 /**

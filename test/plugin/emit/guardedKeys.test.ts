@@ -190,3 +190,40 @@ describe("the constants of a key", () => {
     "Math.max(m.user.length / -0, m.user.length)",
   ])("are printed exactly in %s", (key) => expectVerified(counter("string", "false", key), PLAN));
 });
+
+describe("a function that two handlers would be routed by", () => {
+  const BITS = `export const bits = pure((n: number) => { let all = 0; for (let x = n; x !== 0; x = Math.trunc(x / 2)) all++; return all; });`;
+  const peeking = (type: string): string => `private seen = new Set<unknown>();
+    ${counter("number", "(this.seen.add(m.user + 1), false)", "bits(m.user + 1)")}
+    @Ask() peek(m: { user: ${type} }): boolean { return this.seen.has(m.user); }`;
+
+  it.each(["string", "number | string", "number | undefined"])(
+    "does not route a handler by a `%s` that it was not analysed for",
+    (type) => expect(codesOf(peeking(type), PLAN, BITS)).not.toEqual([]),
+  );
+
+  it("routes both if each calls it with an optional column", () => {
+    const top = 'export function tenant(name?: string): string { return name === undefined ? "" : name.trim(); }';
+    const peek = "@Ask() peek(m: { user?: string }): boolean { return this.counts.has(tenant(m.user)); }";
+    return expectVerified(counter("string | undefined", "false", "tenant(m.user)") + peek, PLAN, top);
+  });
+});
+
+it("refuses a key function whose counted loop measures a record", () => {
+  const top = `export function upTo(s: string | number): number {
+    const text = (typeof s === "string" ? s : { length: s }) as string;
+    let sum = 0;
+    for (let i = 0; i < text.length; i++) sum += i;
+    return sum;
+  }`;
+  expect(codesOf(counter("string | number", 'typeof m.user === "number"', "upTo(m.user)"), PLAN, top)).toEqual([
+    "RVN306",
+  ]);
+});
+
+it("does not trust an injective function with an argument outside its type", () => {
+  const members = counter("string | number", "false", "tag(m.user as string)");
+  const top = "export const tag = injective((text: string) => `t${text}`);";
+  expect(codesOf(members, '{ main: { by: "user", into: 3 } }', top)).not.toEqual([]);
+  expect(codesOf(counter("string", "false", "tag(m.user)"), '{ main: { by: "user", into: 3 } }', top)).toEqual([]);
+});

@@ -26,9 +26,10 @@ const first = { segments: [{ id: idOf(COMPOUND), index: 0 }], image: KEY };
 describe("ownershipsFor", () => {
   it("finds the key, a segment of it, and functions of both", () => {
     expect(ownershipsFor(put, A, A, [])).toEqual([IDENTITY]);
-    expect(ownershipsFor(put, A, pure(HASH, A), [])).toEqual([{ segments: [], image: pure(HASH, KEY) }]);
+    const image = { ...pure(HASH, KEY), takes: ["string"] };
+    expect(ownershipsFor(put, A, pure(HASH, A), [])).toEqual([{ segments: [], image }]);
     expect(ownershipsFor(put, COMPOUND, A, [])).toEqual([first]);
-    expect(ownershipsFor(put, COMPOUND, pure(HASH, A), [])).toEqual([{ ...first, image: pure(HASH, KEY) }]);
+    expect(ownershipsFor(put, COMPOUND, pure(HASH, A), [])).toEqual([{ ...first, image }]);
   });
 
   it("finds each ownership once, however many forms the route has", () => {

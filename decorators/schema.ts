@@ -103,6 +103,8 @@ export interface WorkloadSpec {
   /** The literals in the protocol's source: the values that its code is most likely to treat specially. */
   readonly strings: readonly string[];
   readonly numbers: readonly number[];
+  /** The handlers, as `Role.handler`, that create an entry under a key that no client can choose. */
+  readonly creators?: readonly string[];
 }
 
 /** Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process that set it. */

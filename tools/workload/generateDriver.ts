@@ -25,6 +25,8 @@ interface Target {
   readonly handler: string;
   readonly payload: Schema | undefined;
   readonly dependencies: readonly Dependency[];
+  /** See {@link WorkloadSpec.creators}. */
+  readonly creates: boolean;
 }
 
 /** The behaviour of one client in one run. Varying it between runs finds more bugs than one average (swarm testing). */
@@ -34,6 +36,8 @@ interface Profile {
   readonly variety: number;
   /** The number of received values that the client remembers. */
   readonly memory: number;
+  /** The client first creates an entry, and then mostly refers to it, as an application does. */
+  readonly follows?: boolean;
 }
 
 interface ClientState {
@@ -82,11 +86,13 @@ export function generateDriver(
     const { rivenSelf, rivenOwnRole, rivenPeers, rivenState: state } = this;
     const fresh = `${rivenSelf.id}:${String(operation)}`;
     const choose = scheduler ?? choicesOf(fresh);
-    const profile = (state.profile ??= style === "load" ? LOAD : scheduler ? drawProfile(choose) : EXHAUSTIVE);
+    const profile = (state.profile ??= style === "load" ? LOAD : scheduler ? drawProfile(choose, spec) : EXHAUSTIVE);
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
     const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
     if (permitted.length === 0) return undefined;
-    const { role, handler, payload: schema, dependencies } = pick(choose, permitted);
+    const hasId = state.received.some(([, value]) => resemblesId(value));
+    const creators = profile.follows === true && !hasId ? permitted.filter(({ creates }) => creates) : [];
+    const { role, handler, payload: schema, dependencies } = pick(choose, creators.length > 0 ? creators : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
     const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
     const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
@@ -97,7 +103,8 @@ export function generateDriver(
       // A client cannot guess an id that a server has created, so only this choice reaches the entry behind it.
       const created = likely.filter(([, value]) => resemblesId(value));
       const candidates = created.length > 0 ? created : likely;
-      if (candidates.length === 0 || (created.length > 0 ? choose(4) === 0 : choose(oneIn) !== 1)) return undefined;
+      const isLikely = created.length > 0 || (profile.follows === true && namesakes.length > 0);
+      if (candidates.length === 0 || (isLikely ? choose(6) === 0 : choose(oneIn) !== 1)) return undefined;
       const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
       // A server may send what a client may not, and a generated client must never be rejected.
       const isAccepted =
@@ -164,7 +171,13 @@ function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonl
     .filter(
       ([, { senders, payload }]) => senders.includes(sender) && (payload === undefined || isInhabited(payload, spec)),
     )
-    .map(([handler, { payload }]) => ({ role, handler, payload, dependencies: describeDependencies(role, handler) }));
+    .map(([handler, { payload }]) => ({
+      role,
+      handler,
+      payload,
+      dependencies: describeDependencies(role, handler),
+      creates: spec.creators?.includes(`${roleOf(role).name}.${handler}`) === true,
+    }));
 }
 
 function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
@@ -177,12 +190,15 @@ function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
   }
 }
 
-function drawProfile(choose: Choose): Profile {
+function drawProfile(choose: Choose, { creators }: WorkloadSpec): Profile {
+  if (creators !== undefined && choose(3) < 2) return { waits: true, keys: 2, variety: 1, memory: 32, follows: true };
   return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };
 }
 
 function remember({ received, profile }: ClientState, payload: unknown): void {
   received.unshift(...propertiesIn(payload));
+  // Later replies must not displace the ids that lead to the client's entries.
+  if (profile?.follows === true) received.sort(([, a], [, b]) => Number(resemblesId(b)) - Number(resemblesId(a)));
   received.length = Math.min(received.length, profile?.memory ?? 0);
 }
 
@@ -196,9 +212,9 @@ function send(members: Peers<object> | undefined, choose: Choose, handler: strin
   return receiver && (Reflect.get(receiver, handler) as Call).call(receiver, payload);
 }
 
-/** Tests for a string such as a UUID, a token or `order-17`, as opposed to a word or a short number. */
+/** Tests for a string such as a UUID, a token or `order-17`, as opposed to a word, a date or a short number. */
 function resemblesId(value: unknown): boolean {
-  return typeof value === "string" && value.length >= 7 && /^\S*\d\S*$/.test(value);
+  return typeof value === "string" && value.length >= 7 && /^(?!\d{4}-\d\d-\d\dT)\S*\d\S*$/.test(value);
 }
 
 function isRecord(value: unknown): value is object {

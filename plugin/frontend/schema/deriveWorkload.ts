@@ -2,7 +2,9 @@
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
-import type { Protocol } from "../../model/protocol.ts";
+import type { Handler, Protocol } from "../../model/protocol.ts";
+import { termsWithin } from "../../model/term.ts";
+import { messageOf } from "../../model/variants.ts";
 
 /** Three nodes are the fewest in which a majority differs from all of them. */
 const PEERS = 3;
@@ -19,13 +21,23 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
     return external ? [] : [[name, isReached(name, "peers") ? PEERS : 1] as const];
   });
   const literals = [...new Set(protocol.modules.flatMap(({ file, text }) => literalsIn(file, text)))];
+  const creators = protocol.roles.flatMap(({ name, handlers }) =>
+    handlers.filter(createsKeys).map((handler) => `${name}.${messageOf(handler)}`),
+  );
   return {
+    ...(creators.length > 0 && { creators }),
     name: basename(folder),
     schema,
     nodes: Object.fromEntries(nodes),
     strings: literals.filter((value) => typeof value === "string").filter(({ length }) => length <= LONGEST_LITERAL),
     numbers: literals.filter((value) => typeof value === "number").filter((value) => Number.isFinite(value)),
   };
+}
+
+/** Tests whether a handler stores an entry under a random key. */
+function createsKeys({ body }: Handler): boolean {
+  const keys = (body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? effect.cell.keys : []));
+  return keys.flatMap((key) => termsWithin(key)).some((one) => one.kind === "opaque" && one.input?.source === "random");
 }
 
 /** Lists the absolute paths of the modules that declare the roles. */

@@ -547,9 +547,9 @@ describe("an injected helper whose constructor starts a timer", () => {
   const top = `export class Cache {
     readonly entries = new Map<string, number>();
     constructor() { this.start(); }
-    private start(): void { setInterval(() => { for (const key of this.entries.keys()) this.entries.delete(key); }, 50).unref(); }
+    private start(): void { setInterval(() => { for (const key of this.entries.keys()) this.entries.delete(key); }, 50); }
   }`;
-  const body = "this.cache.entries.set(m.k, 1);";
+  const body = "this.cache.entries.set(m.k, 1); return 0;";
 
   it("is an error if the role requires it", () =>
     expect(codesOf({ top, fields: "constructor(private readonly cache: Cache) {}", body })).toContain("RVN182"));

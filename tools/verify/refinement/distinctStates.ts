@@ -6,6 +6,7 @@
  * million states, the probability of a collision is about 1 in 500.
  */
 import { createHash } from "node:crypto";
+import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import { canonicalText } from "../../simulator/modelcheck/canonicalText.ts";
@@ -61,11 +62,15 @@ function digestOf({ number }: DeployedInstance, node: object): number {
 }
 
 /** Ignores functions and topology references, which are constant and may not be serializable. */
-function textOf(value: unknown): string {
+function textOf(value: unknown, seen = new Set<object>()): string {
   if (typeof value === "function" || (typeof value === "object" && value !== null && isBound(value))) return "";
   try {
     return canonicalText(value);
   } catch {
-    return ""; // The field holds promises, resolvers or timers. The count is then a lower bound.
+    // The value holds instances, promises or timers. Only the data in it counts, so the count is a lower bound.
+    if (typeof value !== "object" || value === null || OPAQUE in value || seen.has(value)) return "";
+    seen.add(value);
+    const parts: readonly unknown[] = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+    return parts.map((part) => textOf(part, seen)).join();
   }
 }

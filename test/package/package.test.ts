@@ -173,7 +173,9 @@ test("produces the output that the tutorial shows, starting in an empty folder",
     const { status, stdout, stderr } = spawnSync(command, { cwd, env: OFFLINE, encoding: "utf8", shell: true });
     const output: unknown = expect.stringMatching(outputPattern(step.output ?? ""));
     const expectedStatus = step.output?.startsWith("error") === true ? 1 : 0;
-    expect({ command, status, output: stdout + stderr }).toEqual({ command, status: expectedStatus, output });
+    // A slow machine also prints progress.
+    const printed = stdout + stderr.replaceAll(/^\[\d+ s\] .*\n/gm, "");
+    expect({ command, status, output: printed }).toEqual({ command, status: expectedStatus, output });
   }
 });
 

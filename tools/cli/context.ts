@@ -20,7 +20,7 @@ interface SharedOptions {
 export interface Context {
   readonly io: Io;
   readonly colours: Colours;
-  /** Reports progress: on one self-overwriting line of an interactive terminal, or line by line with --verbose. */
+  /** Reports progress: on one self-overwriting line of a terminal, occasionally in a log, or line by line with --verbose. */
   readonly progress: (text: string) => void;
   /** Prints an intermediate outcome of a long-running command. The command returns its final outcome instead. */
   readonly show: (outcome: Outcome) => void;
@@ -108,11 +108,22 @@ interface ProgressLine {
   readonly end: () => void;
 }
 
+/** The least time between two lines of progress in a log, such as that of a CI job. */
+const QUIET_SECONDS = 20;
 const CLEAR_LINE = "\r\u001b[2K";
 
 function progressLine(io: Io, verbose: boolean): ProgressLine {
   if (verbose) return { show: (text) => io.err(`${text}\n`), end: () => undefined };
-  if (!io.interactive) return { show: () => undefined, end: () => undefined };
+  if (!io.interactive) {
+    let reported = 0;
+    const show = (text: string): void => {
+      const now = io.uptime?.() ?? 0;
+      if (now < reported + QUIET_SECONDS) return;
+      reported = now;
+      io.err(`[${now.toFixed(0)} s] ${text}\n`);
+    };
+    return { show, end: () => undefined };
+  }
   let drawn = false;
   return {
     show: (text) => {

@@ -7,6 +7,8 @@ export interface Io {
   readonly colour: boolean;
   /** True if `err` is a terminal, where a progress line can be redrawn. */
   readonly interactive: boolean;
+  /** Returns the seconds since the process started. Without it, a command that has no terminal reports no progress. */
+  readonly uptime?: () => number;
   /** The width of `out` in characters, if it is a terminal. */
   readonly columns?: number | undefined;
   /** Resolves on a termination signal. Once this has been called, the first signal no longer kills the process. */

@@ -35,6 +35,7 @@ async function runCommand(): Promise<number> {
     cwd: process.cwd(),
     colour: isatty(1) && process.env["NO_COLOR"] === undefined,
     interactive: isatty(2),
+    uptime: () => process.uptime(),
     columns: isatty(1) ? process.stdout.columns : undefined,
     version,
     importModule: (file) => (underTsx ? import(pathToFileURL(file).href) : importUserModule(file)),

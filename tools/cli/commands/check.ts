@@ -96,7 +96,8 @@ function outcomeOf(
   lines: readonly string[],
 ): Outcome {
   const subject = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
-  const quiet = diagnostics.length === 0 ? [`${subject}: no problems found.`] : [];
+  const verdict = diagnostics.length === 0 ? "no problems found" : "no errors";
+  const quiet = diagnostics.every(({ severity }) => severity !== "error") ? [`${subject}: ${verdict}.`] : [];
   return {
     diagnostics,
     root,

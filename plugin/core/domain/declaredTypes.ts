@@ -164,8 +164,11 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
     alternatives.find(
       (one) => one.kind === "object" && one.class !== undefined && classNamesOf(object).includes(one.class),
     );
-  // The constructor has chosen one of several instances, such as an argument or its default.
-  if (others.length > 0 && type.objects.every((one) => one.origin === "constructor" && classOf(one) !== undefined))
+  const fits = (object: HeapObject): boolean =>
+    classOf(object) !== undefined ||
+    (schema.kind === "object" && schema.class === undefined && object.kind === "record");
+  // The constructor has chosen one of several objects, such as an argument or its default.
+  if (others.length > 0 && type.objects.every((one) => one.origin === "constructor" && fits(one)))
     return type.objects.map((one) => withDeclared(pointerTo(one), schema, declaration, seen)).reduce(union, type);
   const ofClass = only && classOf(only);
   if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {

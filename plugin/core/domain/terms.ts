@@ -24,6 +24,9 @@ export interface Iteration {
 export type Element = Extract<Term, { readonly kind: "element" }>;
 type Pure = Extract<Term, { readonly kind: "pure" }>;
 
+/** Methods of strings that change nothing when they are applied again, as when two layers normalise one key. */
+export const IDEMPOTENT: ReadonlySet<string> = new Set([".toLowerCase", ".toUpperCase", ".trim"]);
+
 export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "failsAt" | "partialAt" | "display">>;
 
 /** An opaque term for a value that a loop carries. Its inputs are known only after the loop's last pass. */
@@ -126,6 +129,8 @@ export class Terms {
   }
 
   pure(name: string, args: readonly Term[], details: Details = {}): Term {
+    const [only, other] = args;
+    if (IDEMPOTENT.has(name) && other === undefined && only?.kind === "pure" && only.name === name) return only;
     // The details depend on the types of the arguments, which differ between guards and between handlers.
     const { gives = "", failsAt, partialAt, injective, means } = details;
     const limits = [failsAt, partialAt, injective].map(Boolean).join();

@@ -586,3 +586,13 @@ describe("an injected store whose entries a handler aliases", () => {
     ["the constructor has shared them", service("m.k", 'store.carts.set("b", store.carts.get("a")!);')],
   ])("is refused if %s", (_, one) => expect(codesOf(one)).toContainEqual(expect.stringMatching(/^RVN3/)));
 });
+
+it.each([
+  ["constructor(private readonly data = { seen: new Set<string>() }) {}", ""],
+  [
+    "constructor(private readonly data: Data = new Data()) {}",
+    "export class Data { readonly seen = new Set<string>(); }",
+  ],
+])("partitions a collection inside the default of `%s`", (fields, top) =>
+  expect(codesOf({ top, fields, body: "this.data.seen.add(m.k); return 0;" })).toEqual([]),
+);

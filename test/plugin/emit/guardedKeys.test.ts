@@ -1,4 +1,5 @@
 /** Routing keys that the handler computes only after a test, which does not protect the sender. */
+import { IDEMPOTENT } from "../../../plugin/core/domain/terms.ts";
 import { codesOf, expectVerified } from "../../support/serverFixture.ts";
 
 const PLAN = "{ main: { into: 3 } }";
@@ -226,4 +227,17 @@ it("does not trust an injective function with an argument outside its type", () 
   const top = "export const tag = injective((text: string) => `t${text}`);";
   expect(codesOf(members, '{ main: { by: "user", into: 3 } }', top)).not.toEqual([]);
   expect(codesOf(counter("string", "false", "tag(m.user)"), '{ main: { by: "user", into: 3 } }', top)).toEqual([]);
+});
+
+describe.each([...IDEMPOTENT].map((name) => name.slice(1) as "trim"))("a key that `%s` normalises twice", (method) => {
+  it("is the same key in V8, for every code point beside a letter", () => {
+    const changes = (text: string): boolean => text[method]()[method]() !== text[method]();
+    const all = Array.from({ length: 0x110000 }, (_, code) => String.fromCodePoint(code));
+    expect(all.filter((one) => changes(one) || changes(`A${one}`))).toEqual([]);
+  });
+
+  it("is routed like a key that is normalised once", () => {
+    const peek = `@Ask() peek(m: { user: string }): boolean { return this.counts.has(m.user.${method}().${method}()); }`;
+    return expectVerified(counter("string", "false", `m.user.${method}()`) + peek, PLAN);
+  });
 });

@@ -81,6 +81,8 @@ export interface RoleSchema {
   readonly intervals?: number;
   /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
   readonly uncopyable?: readonly string[];
+  /** For a map, the properties in which the compiler has assumed that every given or restored entry holds its key. A rewritten system checks them. */
+  readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /** The message handlers. */

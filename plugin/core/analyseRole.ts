@@ -25,6 +25,7 @@ import { areAlike, resultsOf, shareWrite } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code } from "./ir/ir.ts";
 import { Activation, type Instance, type World } from "./memory/activation.ts";
+import { assumedKeyProperties, assumeKeyProperties, dropUnestablished } from "./memory/keyProperties.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { knownElements } from "./operations/iteration.ts";
@@ -86,24 +87,30 @@ export function prepare(
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   for (const name of role.state ?? []) instance.state.add(name);
-  for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
-    const type = root?.properties.get(name) ?? primitive(UNDEFINED);
-    const isLattice = type.objects.some((object) => latticeOf(object) !== undefined);
-    if (isLattice) instance.state.add(name);
-    const declared = type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
-    if (root === undefined || declared === undefined || !isPlainSchema(declared, known(), isDurable)) continue;
-    const declaration = {
-      heap,
-      definitions: known(),
-      key: `${key} field ${name}`,
-      origin: "restored",
-      isVolatile: !isDurable,
-      open: false,
-      span: role.span,
-      prototypeOf: world.prototypeOf,
-    } as const;
-    root.properties.set(name, withDeclared(type, declared, declaration));
-  }
+  const addDeclared = (): void => {
+    for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
+      const type = root?.properties.get(name) ?? primitive(UNDEFINED);
+      const isLattice = type.objects.some((object) => latticeOf(object) !== undefined);
+      if (isLattice) instance.state.add(name);
+      const declared = type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
+      if (root === undefined || declared === undefined || !isPlainSchema(declared, known(), isDurable)) continue;
+      const declaration = {
+        heap,
+        definitions: known(),
+        key: `${key} field ${name}`,
+        origin: "restored",
+        isVolatile: !isDurable,
+        open: false,
+        span: role.span,
+        prototypeOf: world.prototypeOf,
+      } as const;
+      root.properties.set(name, withDeclared(type, declared, declaration));
+    }
+  };
+  const parts = [...(instance.helpers ?? [])].flatMap(([name, objects]) => [...partsOfHelper(name, objects)]);
+  // The runtime would take a dot in the name of a field for a step into a helper.
+  const own = [...(root?.properties ?? [])].filter(([name]) => !name.includes("."));
+  const assumed = assumeKeyProperties(new Map([...own, ...parts]), addDeclared);
 
   let declared = role.handlers.flatMap((handler) => handler.variants ?? handler);
 
@@ -126,6 +133,7 @@ export function prepare(
       }
       stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
+    if (dropUnestablished(heap, assumed)) return converge();
     // A generated component keeps the branches that only other components take.
     if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
     const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
@@ -179,7 +187,9 @@ export function prepare(
         ? []
         : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
     );
+    const keyProperties = assumedKeyProperties(assumed);
     return {
+      ...(keyProperties && { keyProperties }),
       fields,
       handlers,
       timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
@@ -212,7 +222,7 @@ export function prepare(
     type: Type,
     timers: () => readonly string[],
     isOpaque: boolean,
-  ): Pick<Field, "is" | "initial"> {
+  ): Pick<Field, "is" | "initial" | "isInjected"> {
     const isHandle =
       type.objects.length > 0 &&
       type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
@@ -227,8 +237,10 @@ export function prepare(
         (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
         initial.get(member),
       ) ?? world.terms.unknown("an initial value that is not written out");
+    const isInjected = parts.length > 0 && type.objects.some(({ flags }) => flags.has("given"));
     return {
       is,
+      ...(isInjected && { isInjected }),
       initial: withInherited(
         world,
         value,

@@ -93,7 +93,7 @@ export interface Message {
 
 export interface AnalysedRole {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
-  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial">>;
+  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "isInjected">>;
   /** The class of each helper object. */
   readonly helpers: ReadonlyMap<string, string>;
   readonly classes: readonly HeldClass[];
@@ -113,6 +113,8 @@ export interface AnalysedRole {
   readonly decorators: World["decorators"];
   /** The reasons why the role as a whole cannot be rewritten. */
   readonly opaque: readonly OpaqueConstruct[];
+  /** The result holds only if the given and restored entries of these maps hold their keys in these properties. */
+  readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** The result holds only if these arguments are omitted. */
   readonly omitted?: Omitted;
 }

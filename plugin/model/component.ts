@@ -132,6 +132,8 @@ export interface Replication {
   readonly coordinator: string;
   /** The replicated fields. All others are partitioned. */
   readonly fields: readonly string[];
+  /** The injected collections that the proof takes to be empty at the start, which the runtime checks. */
+  readonly startsEmpty?: readonly string[];
   /** The message handlers, periodic timers and start handlers that every partition runs. */
   readonly handlers: { readonly [handler: string]: ReplicatedHandler };
 }

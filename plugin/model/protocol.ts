@@ -37,7 +37,7 @@ interface Presence {
 }
 
 export type FieldRole =
-  /** At least one handler writes the field. Each entry of a volatile `Map` holds its key in `keyColumns`. */
+  /** At least one handler writes the field. Each entry of a `Map` holds its key in `keyColumns`. */
   | { readonly kind: "state"; readonly shape: Shape; readonly keyColumns?: readonly string[] }
   /** No handler writes the field, so it is constant during a run. */
   | { readonly kind: "configuration" }
@@ -60,6 +60,8 @@ export interface Field {
    * may have any entries. A record has `spreads` only to say that lookups may also find inherited properties.
    */
   readonly initial: Term;
+  /** The field is a collection of a helper that the application may pass to the constructor. */
+  readonly isInjected?: true;
   readonly type: string;
   readonly span: Span;
   readonly nameSpan: Span;
@@ -175,6 +177,8 @@ export interface Role {
   readonly opaque: readonly { readonly why: string; readonly span: Span }[];
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
+  /** The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks them. */
+  readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** A comparison by identity of the state with a constant of a module, whose result depends on the membrane's views. */
   readonly comparedConstant?: Span;
 }

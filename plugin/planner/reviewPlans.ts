@@ -145,7 +145,7 @@ function callSiteOf({ roles }: Protocol, diagnostic: Diagnostic): readonly Relat
 /** Finds a handler and its statement that lead to a diagnostic's span. A handler that the diagnostic names is preferred. */
 function siteOf(
   handlers: readonly Handler[],
-  { span, message, label = "", scenario }: Diagnostic,
+  { span, message, label = "", scenario, related }: Diagnostic,
 ): { readonly name: string; readonly site: Span } | undefined {
   const reaches = (region: Region): boolean =>
     contains(region.span, span) ||
@@ -160,5 +160,10 @@ function siteOf(
     return site === undefined || site === body?.root ? [] : [{ name, site: site.span }];
   });
   const text = [label, message, ...scenario].join();
-  return sites.find(({ name }) => text.includes(`\`${name}\``)) ?? sites[0];
+  const namedIn = (words: string): (typeof sites)[number] | undefined =>
+    sites.find(({ name }) => words.includes(`\`${name}\``));
+  // Of several handlers that share the code, the wrong one would mislead.
+  return (
+    namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? (sites.length === 1 ? sites[0] : undefined)
+  );
 }

@@ -95,7 +95,7 @@ function loopAround(region: Region, span: Span): Region | undefined {
 /** A round takes two trips to the coordinator, so a shorter period than this leaves the partitions little time. */
 const MIN_PERIOD_MS = 10;
 
-/** A replicated handler counts as frequent if its message names one key, as the keyed requests do, or if its timer is fast. */
+/** A replicated handler counts as frequent if its message names one key, as the keyed requests do, if the plan gives it a key, or if its timer is fast. */
 function warnOfFrequentRounds({
   role,
   request,
@@ -106,14 +106,16 @@ function warnOfFrequentRounds({
     const handler = findHandler(role, name);
     const column = columns.find((path) => findColumn(handler, path) !== undefined && !isBound(handler, path));
     const period = (handler?.trigger.kind === "every" ? handler.trigger.milliseconds : undefined) ?? Infinity;
-    if (handler === undefined || (column === undefined && period >= MIN_PERIOD_MS)) return [];
+    const isGivenKey = request.by?.kind === "perHandler" && Object.hasOwn(request.by.keys, name);
+    if (handler === undefined || (column === undefined && !isGivenKey && period >= MIN_PERIOD_MS)) return [];
     const message = headline(
       `each \`${name}\` pauses all partitions of \`${component}\``,
       "a frequent handler pauses all partitions",
     );
     return createDiagnostic("RVN350", message, handler.nameSpan, {
-      label:
-        column === undefined
+      label: isGivenKey
+        ? "the plan gives this handler a key, but no key can route it"
+        : column === undefined
           ? `this runs every ${String(period)} ms`
           : `this message has the routing key \`${column.join(".")}\`, so it may be as frequent as the others`,
       related: requestedAt(request.into?.span, "the partitioning"),

@@ -31,6 +31,8 @@ import type { Description, Rank } from "../wire/description.ts";
 import { Durability } from "../durability/durability.ts";
 import { createCounters, type ComponentHostOptions, type HostCounters, type HostTimer } from "./hostOptions.ts";
 import { describeDisagreement } from "../durability/sharedLogs.ts";
+import { roleSchemaOf } from "../schema/inputRules.ts";
+import { checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import { Journals } from "../durability/journals.ts";
 import { createMembrane, stateOf } from "./createMembrane.ts";
 import type { StateMembrane } from "../state/membrane.ts";
@@ -247,7 +249,10 @@ export class ComponentHost {
       channels: this.channels,
       emit,
     });
+    checkEmpty(instance, this.#membrane.fields(), routes?.components[instance.component]?.startsEmpty ?? []);
     this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
+    const keyProperties = deployment.rewritten ? roleSchemaOf(deployment.schema, role.name)?.keyProperties : undefined;
+    if (keyProperties !== undefined) checkKeyProperties(instance, this.#membrane.fields(), keyProperties);
     ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();
     const compiledLog = this.#membrane.compiledLog();

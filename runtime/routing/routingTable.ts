@@ -126,6 +126,8 @@ export interface ComponentRoute {
   readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
+  /** The collections in the constructor's arguments that must be empty, because every partition iterates them. */
+  readonly startsEmpty?: readonly string[];
   /**
    * The mutable state that the component owns, besides its replicas, by field or by a path such as `rack.coats`. State that
    * another component lists is out of bounds, and all other fields are constant. Without this property, nothing is checked.

@@ -2,7 +2,7 @@
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
-import { findStateField, findTimer, startsEmpty, type Handler, type Protocol } from "../../model/protocol.ts";
+import { findStateField, findTimer, startsEmpty, type Handler } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
@@ -101,11 +101,14 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
     );
 }
 
-/** Finds iterated fields with initial entries, which every partition would have. Clearing them on every partition does no harm. */
-export function findStartingEntries(
-  protocol: Protocol,
-  { state, replicated, others }: Division,
-): readonly DivisionBlocker[] {
+/**
+ * Finds iterated fields that may have initial entries, which every partition would have. Clearing them on every partition does no
+ * harm. Only the runtime can tell whether an injected collection is empty.
+ */
+export function findStartingEntries({ state, replicated, others }: Division): {
+  readonly blockers: readonly DivisionBlocker[];
+  readonly injected: readonly string[];
+} {
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
   const used = new Set(
     concerned.flatMap((handler) =>
@@ -117,11 +120,14 @@ export function findStartingEntries(
         .filter((field) => state.fields.has(field)),
     ),
   );
-  return [...used]
-    .filter((field) => !startsEmpty(state.role, field))
-    .map((field) => ({
+  const unknown = [...used].filter((field) => !startsEmpty(state.role, field));
+  const injected = unknown.filter((field) => findStateField(state.role, field)?.isInjected === true);
+  const blockers = unknown
+    .filter((field) => !injected.includes(field))
+    .map((field): DivisionBlocker => ({
       kind: "initial-entries",
       field,
       span: (findStateField(state.role, field) ?? state.role).nameSpan,
     }));
+  return { blockers, injected };
 }

@@ -113,6 +113,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
             object.flags.add("mayBeBuffer");
           // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
           if (declaration.isUnvalidated === true) object.flags.add("exotic");
+          if (origin === "constructor") object.flags.add("given");
           if (declaration.isSingle === true) object.flags.add("single");
           if (declaration.isVolatile === true && schema.kind === "map") object.keyProperties = "all";
           if (

@@ -78,6 +78,8 @@ export type Flag =
   | "tested"
   /** It is a class or a function whose `name` some code may read, or the prototype of such a class. */
   | "nameRead"
+  /** It is a container in an argument of a role's constructor. */
+  | "given"
   /** It is a prototype that an argument of a role's constructor may have. */
   | "received"
   /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */
@@ -114,6 +116,8 @@ export interface HeapObject {
   keys: Type;
   /** The properties in which every value that a map has received held its key; see `keyProperties.ts`. */
   keyProperties?: KeyProperties;
+  /** Set if the map starts with entries that no handler has stored, and that the runtime can check. */
+  assumedKeys?: AssumedKeys;
   /** The properties that may change after the object's construction, or {@link EVERY_KEY}. */
   readonly written: Set<string | typeof EVERY_KEY>;
   readonly flags: Set<Flag>;
@@ -162,6 +166,14 @@ export interface Escape extends OpaqueConstruct {
 }
 
 /** `all` holds vacuously, for a map that has received no value. */
+export interface AssumedKeys {
+  readonly field: string;
+  /** The properties that some store fills with the key, without relying on an earlier entry, with the version of the heap then. */
+  readonly established: Map<string, number>;
+  /** The properties on which the analysis has relied. */
+  readonly used: Set<string>;
+}
+
 export type KeyProperties = readonly string[] | "all";
 
 export function keyPropertiesOf({ keyProperties, elements }: HeapObject): KeyProperties {
@@ -263,7 +275,7 @@ export class Heap {
    * @param keyProperties For a map, the properties of the values that equal their key.
    */
   add(object: HeapObject, name: Name, type: Type, keyProperties: KeyProperties = []): void {
-    if (object.kind === "map") this.#restrictKeyProperties(object, keyProperties);
+    if (object.kind === "map") this.restrictKeyProperties(object, keyProperties);
     if (object.constants !== undefined) this.version += 1;
     object.constants = undefined;
     const before = name === undefined ? object.elements : object.properties.get(name);
@@ -274,7 +286,7 @@ export class Heap {
     this.version += 1;
   }
 
-  #restrictKeyProperties(map: HeapObject, allowed: KeyProperties): void {
+  restrictKeyProperties(map: HeapObject, allowed: KeyProperties): void {
     const before = keyPropertiesOf(map);
     map.keyProperties = before;
     if (allowed === "all" || (before !== "all" && before.every((name) => allowed.includes(name)))) return;

@@ -5,34 +5,52 @@
  * The proof is an induction over the stores. Each store keeps only the key properties that its value is known to have, and may
  * assume them for the entries that it has read. A property that any code changes is none, so an object keeps its key when it
  * leaves the map. The equality is that of maps, which ignores the sign of zero, so it applies only to keys.
+ *
+ * The entries of a constructor's argument and of the log are the base of that induction. The analysis assumes for them the key
+ * properties that the handlers establish, and a rewritten system checks those on which it has relied before it starts.
  */
 import { writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
-import { isWritten, keyPropertiesOf, type HeapObject } from "../domain/heap.ts";
+import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
-import { isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { isPrimitive, type Data, type Place, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { lookup } from "./locals.ts";
+import { fieldOf } from "./state.ts";
+
+/** Decides whether to rely on an assumed key property. */
+type Trust = (assumed: AssumedKeys, name: string) => boolean;
+
+/** Adds no assumption. */
+export const ifAssumed: Trust = ({ used }, name) => used.has(name);
+
+function assuming({ heap }: Activation): Trust {
+  return ({ used }, name) => {
+    if (!used.has(name)) heap.version += 1;
+    used.add(name);
+    return true;
+  };
+}
 
 /** Replaces a primitive key that is a key property of an entry by the key of that entry. */
-export function canonicalKey(run: Activation, key: Data): Data {
+export function canonicalKey(run: Activation, key: Data, trust = assuming(run)): Data {
   // Only a property that is present proves that its entry was.
-  const term = (key.bits & NULLISH) === 0 ? canonicalTerm(run, key.term) : key.term;
+  const term = (key.bits & NULLISH) === 0 ? canonicalTerm(run, key.term, trust) : key.term;
   return term === key.term ? key : run.data(term, key);
 }
 
-function canonicalTerm(run: Activation, term: Term): Term {
-  if (term.kind === "read") return keyAt(run, pathOf(run, term)) ?? term;
+function canonicalTerm(run: Activation, term: Term, trust: Trust): Term {
+  if (term.kind === "read") return keyAt(run, pathOf(run, term), trust) ?? term;
   const [first, yes, no] = term.kind === "pure" ? term.args : [];
   if (term.kind !== "pure" || first === undefined) return term;
   if (term.name === "?:" && yes !== undefined && no !== undefined) {
-    const common = canonicalTerm(run, yes);
-    return common === canonicalTerm(run, no) ? common : term;
+    const common = canonicalTerm(run, yes, trust);
+    return common === canonicalTerm(run, no, trust) ? common : term;
   }
   // A spread describes the properties of its copy as projections of the entry.
   const name = term.name.slice(1);
   const isProjection = first.kind === "read" && term === run.terms.project(first, name);
-  return (isProjection ? keyAt(run, [...pathOf(run, first), run.terms.literal(name)]) : undefined) ?? term;
+  return (isProjection ? keyAt(run, [...pathOf(run, first), run.terms.literal(name)], trust) : undefined) ?? term;
 }
 
 function pathOf({ terms }: Activation, { cell }: Extract<Term, { readonly kind: "read" }>): readonly Term[] {
@@ -40,7 +58,7 @@ function pathOf({ terms }: Activation, { cell }: Extract<Term, { readonly kind: 
 }
 
 /** Returns the key of the entry, if a path ends with an entry of a map and one of its key properties. */
-function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[]): Term | undefined {
+function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[], trust: Trust): Term | undefined {
   const [field, ...keys] = path.map(writtenKey);
   const name = keys.at(-1);
   if (root === undefined || field === undefined || name === undefined || keys.length < 2) return undefined;
@@ -52,14 +70,63 @@ function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[]):
     ],
     [root],
   );
-  return maps.length > 0 && maps.every((map) => isKeyProperty(map, name)) ? path.at(-2) : undefined;
+  return maps.length > 0 && maps.every((map) => isKeyProperty(map, name, trust)) ? path.at(-2) : undefined;
 }
 
-export function isKeyProperty(map: HeapObject, name: string): boolean {
+export function isKeyProperty(map: HeapObject, name: string, trust = ifAssumed): boolean {
   const isFixed = (entry: HeapObject): boolean =>
     entry.kind === "record" && entry.escape === undefined && !isWritten(entry, name);
   const names = map.kind === "map" && map.prototype === "Map" && map.escape === undefined ? keyPropertiesOf(map) : [];
-  return (names === "all" || names.includes(name)) && map.elements.objects.every(isFixed);
+  return (
+    (names === "all" || names.includes(name)) &&
+    map.elements.objects.every(isFixed) &&
+    (map.assumedKeys === undefined || trust(map.assumedKeys, name))
+  );
+}
+
+/**
+ * Assumes all key properties for the maps in some fields. `addRestored` gives the durable ones their entries. Each map must have a
+ * single path, by which the runtime finds it, and the constructor must not have filled it.
+ */
+export function assumeKeyProperties(fields: ReadonlyMap<string, Type>, addRestored: () => void): readonly HeapObject[] {
+  const maps = [...fields].flatMap(([field, { objects }]) =>
+    objects
+      .filter(({ kind, origin, flags }) => kind === "map" && origin === "constructor" && !flags.has("shared"))
+      .filter((map) => (map.flags.has("given") ? map.keyProperties === undefined : keyPropertiesOf(map) === "all"))
+      .map((map) => ({ field, map })),
+  );
+  addRestored();
+  return maps
+    .filter(({ map }) => keyPropertiesOf(map) !== "all")
+    .map(({ field, map }) =>
+      Object.assign(map, { keyProperties: "all", assumedKeys: { field, established: new Map(), used: new Set() } }),
+    );
+}
+
+/** Drops the assumptions that no store has established, and returns true if there were any. */
+export function dropUnestablished(heap: Heap, maps: readonly HeapObject[]): boolean {
+  const { version } = heap;
+  for (const map of maps) {
+    const established = [...(map.assumedKeys?.established ?? [])].filter(([, at]) => at === version);
+    heap.restrictKeyProperties(
+      map,
+      established.map(([name]) => name),
+    );
+  }
+  return heap.version !== version;
+}
+
+/** Lists the assumptions that the runtime must check, by field. */
+export function assumedKeyProperties(
+  maps: readonly HeapObject[],
+): { readonly [field: string]: readonly string[] } | undefined {
+  const found = new Map<string, readonly string[]>();
+  for (const map of maps) {
+    const { field = "", used = [] } = map.assumedKeys ?? {};
+    const names = [...used].filter((name) => isKeyProperty(map, name));
+    if (names.length > 0) found.set(field, [...new Set([...(found.get(field) ?? []), ...names])]);
+  }
+  return found.size === 0 ? undefined : Object.fromEntries(found);
 }
 
 /** Lists the key properties that a map keeps when it stores `value`, which has the type `type`. */
@@ -69,31 +136,60 @@ export function keyPropertiesAfter(
   key: Data,
   value: Value,
   type: Type,
+  place: Place | undefined,
 ): readonly string[] {
+  // A map that only this field holds keeps an assumed property of its own entries, whichever alternative of the field it is.
+  const isOnlyThere = place?.path.length === 1 && map.origin === "constructor" && !map.flags.has("shared");
+  const target = { map, field: isOnlyThere ? fieldOf(place) : undefined };
   const before = keyPropertiesOf(map);
   const candidates = before === "all" ? [...(type.objects[0]?.properties.keys() ?? [])] : before;
   // The heap forgets the writes of the initialisation, which may have changed the property.
   return run.phase === "handler" && isPrimitive(key)
-    ? candidates.filter((name) => holdsKey(run, value, name, key.term))
+    ? candidates.filter((name) => holdsKey(run, target, value, name, key.term))
     : [];
 }
 
-function holdsKey(run: Activation, given: Value, name: string, key: Term): boolean {
+interface Target {
+  readonly map: HeapObject;
+  readonly field: string | undefined;
+}
+
+function holdsKey(run: Activation, target: Target, given: Value, name: string, key: Term): boolean {
   const value = run.refine(given);
   if (isPrimitive(value)) return false;
+  if (value.kind === "choice")
+    return [value.yes, value.no].every((side, i) =>
+      run.supposing(value.on, i === 1, () => holdsKey(run, target, side, name, key)),
+    );
+  // That a property survives a store matters only if something else relies on it.
+  const isOwn: Trust = (assumed, other) => assumed.field === target.field && other === name;
+  const isEstablished = hasKey(run, value, name, key, (...one) => !isOwn(...one) && assuming(run)(...one));
+  if (isEstablished) target.map.assumedKeys?.established.set(name, run.heap.version);
+  return (
+    isEstablished ||
+    (target.field !== undefined && hasKey(run, value, name, key, (...one) => isOwn(...one) || assuming(run)(...one)))
+  );
+}
+
+function hasKey(
+  run: Activation,
+  value: Exclude<Value, { kind: "choice" }>,
+  name: string,
+  key: Term,
+  trust: Trust,
+): boolean {
   switch (value.kind) {
-    case "choice":
-      return [value.yes, value.no].every((side, i) =>
-        run.supposing(value.on, i === 1, () => holdsKey(run, side, name, key)),
-      );
     case "data":
       return value.place === undefined
         ? value.term.kind === "payload" && run.terms.project(value.term, name) === key
-        : keyAt(run, [...value.place.path, run.terms.literal(name)]) === key;
+        : keyAt(run, [...value.place.path, run.terms.literal(name)], trust) === key;
     case "local": {
       const { value: own, isExact } = lookup(run, value.object, run.constant(name), () => run.undefined);
       return (
-        isExact && own.kind !== "local" && isPrimitive(own) && canonicalKey(run, flatten(run.terms, own)).term === key
+        isExact &&
+        own.kind !== "local" &&
+        isPrimitive(own) &&
+        canonicalKey(run, flatten(run.terms, own), trust).term === key
       );
     }
   }

@@ -87,7 +87,7 @@ export function insert(run: Activation, collection: Case, key: Data, value?: Val
   for (const object of writable(run, collection)) {
     run.heap.addKeys(object, key);
     if (value !== undefined && type !== undefined)
-      run.heap.add(object, undefined, type, keyPropertiesAfter(run, object, key, value, type));
+      run.heap.add(object, undefined, type, keyPropertiesAfter(run, object, key, value, type, collection.place));
   }
   update(
     run,

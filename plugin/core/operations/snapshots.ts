@@ -4,7 +4,7 @@ import { isSender } from "../domain/heap.ts";
 import type { Binding, Local, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Activation, Snapshot } from "../memory/activation.ts";
-import { canonicalKey } from "../memory/keyProperties.ts";
+import { canonicalKey, ifAssumed } from "../memory/keyProperties.ts";
 import { factsOf, peek, unsafeColumnsOf } from "../memory/observe.ts";
 import { visitLocals } from "../memory/sharing.ts";
 import { idOf } from "./objects.ts";
@@ -39,7 +39,7 @@ export function snapshots(
 function snapshot(run: Activation, value: Value): Snapshot {
   const facts = factsOf(run, value);
   const term = peek(run, value);
-  const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value).term : term;
+  const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value, ifAssumed).term : term;
   // Code can change whatever it can reach, also through a closure or an iterator.
   const locals = new Set<Local>();
   visitLocals(

@@ -7,8 +7,13 @@ import { printTableKey } from "../text/names.ts";
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
 export function printReplication(replication: Replication | undefined): readonly string[] {
   if (replication === undefined) return [];
-  const fields = replication.fields.map((field) => JSON.stringify(field)).join(", ");
-  return [`coordinator: ${JSON.stringify(replication.coordinator)}`, `replicates: [${fields}]`];
+  const { coordinator, fields, startsEmpty } = replication;
+  const print = (names: readonly string[]): string => `[${names.map((name) => JSON.stringify(name)).join(", ")}]`;
+  return [
+    `coordinator: ${JSON.stringify(coordinator)}`,
+    `replicates: ${print(fields)}`,
+    ...(startsEmpty === undefined ? [] : [`startsEmpty: ${print(startsEmpty)}`]),
+  ];
 }
 
 /** Prints the coordinator as an additional component of the role, if any state is replicated. */

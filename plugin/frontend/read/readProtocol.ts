@@ -142,6 +142,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
     ...(analysed?.omitted && { omitted: analysed.omitted }),
+    ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.comparedConstants[0] && { comparedConstant: analysed.comparedConstants[0] }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [

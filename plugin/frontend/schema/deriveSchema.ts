@@ -82,6 +82,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
+      ...(role.keyProperties && { keyProperties: role.keyProperties }),
       ...(intervals > 0 && { intervals }),
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),

@@ -220,12 +220,13 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   // A start handler or the callback of a timer can never run on every partition, so nothing else about it matters.
   const timers = placed.filter(({ kind }) => kind === "timer");
   const starts = [...timers, ...placed.filter(({ kind }) => kind === "start")];
+  const starting = findStartingEntries(division);
   const divided: readonly DivisionBlocker[] =
     starts.length > 0
       ? starts
       : [
           ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),
-          ...findStartingEntries(step.protocol, division),
+          ...starting.blockers,
           ...placed,
         ];
   // Inexact code is reported once, and only if nothing more definite is wrong.
@@ -253,7 +254,15 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
     refusals,
     isNearMiss: looksIntended(division, checks),
     proof: prove(step, division, rest.proof, everywhere),
-    outcome: { ...rest.outcome, replication: { coordinator: "coordinator", fields: [...division.replicas], handlers } },
+    outcome: {
+      ...rest.outcome,
+      replication: {
+        coordinator: "coordinator",
+        fields: [...division.replicas],
+        handlers,
+        ...(starting.injected.length > 0 && { startsEmpty: starting.injected }),
+      },
+    },
   };
 }
 

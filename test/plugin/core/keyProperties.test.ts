@@ -1,6 +1,9 @@
 /** Keys that are read from the property in which each entry of a map holds its own key. */
-import { checkFixture } from "../../support/fixtures.ts";
-import { verifyGenerated } from "../../support/generatedClients.ts";
+import { join } from "node:path";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
+import { checkFixture, writeToScratchFolder } from "../../support/fixtures.ts";
+import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
 const BY_ID = '{ main: { by: "id", into: 3 } }';
@@ -50,10 +53,77 @@ it.each([
   expect(codesOf(members(statements), BY_ID)).toEqual([expect.stringMatching(/^RVN30/)]);
 });
 
-it.each([`@Durable() ${TABLE}`, 'private table = new Map([["a", { id: "b", n: 0 }]]);'])(
-  "refuses the key if entries come from elsewhere: `%s`",
-  (table) => expect(codesOf(members("", table), BY_ID)).toEqual(["RVN307"]),
-);
+it("refuses the key if the constructor stores entries", () =>
+  expect(codesOf(members("", 'private table = new Map([["a", { id: "b", n: 0 }]]);'), BY_ID)).toEqual(["RVN307"]));
+
+describe("entries that no handler has stored", () => {
+  const REPOSITORY = `export class Repository {
+    readonly rows = new Map<string, { id: string; name: string; n: number }>();
+    save(row: { id: string; name: string; n: number }): void { this.rows.set(row.id, row); }
+  }`;
+  const injected = (more = ""): string => `constructor(private readonly repository: Repository = new Repository()) {}
+    @Ask() count(m: { id: string }): number {
+      const row = this.repository.rows.get(m.id) ?? { id: m.id, name: m.id, n: 0 };
+      row.n++;
+      this.repository.save(row);
+      return row.n;
+    } ${more}`;
+
+  /** Starts the original or the rewritten system, with or without an initial row. */
+  async function startersOf(code: string): Promise<(row: object | undefined, isRewritten?: boolean) => () => void> {
+    const fixture = serverFixture(code, BY_ID, REPOSITORY);
+    const checked = checkFixture(fixture);
+    const { workloads, rewritten } = await loadGenerated(fixture, checked);
+    const module = join(writeToScratchFolder(fixture, checked), "protocol.ts");
+    const { Repository } = (await import(module)) as { Repository: new () => { rows: Map<string, object> } };
+    return (row, isRewritten = true) =>
+      () => {
+        const repository = new Repository();
+        if (row !== undefined) repository.rows.set("a", row);
+        for (const { system } of workloads.slice(0, 1)) {
+          const roles = system.roles.map((one) => ({ ...one, configuration: [repository] }));
+          const deployment = deploy({ ...system, roles }, isRewritten ? { rewritten } : {});
+          const { problems } = simulate({ deployment, operations: 2, scheduler: randomScheduler(1) });
+          expect(problems).toEqual([]);
+        }
+      };
+  }
+
+  it("are assumed to hold their keys in a durable field", async () => {
+    const durable = members("", `@Durable() ${TABLE}`);
+    expect(checkFixture(serverFixture(durable, BY_ID)).schema?.roles["Server"]?.keyProperties).toEqual({
+      table: ["id"],
+    });
+    await expectVerified(durable, BY_ID);
+  });
+
+  it("keep a rewritten system from starting if they lack a key that it relies on", async () => {
+    const start = await startersOf(injected());
+    expect(start({ id: "a", name: "other", n: 1 })).not.toThrow();
+    expect(start({ id: "b", name: "a", n: 1 })).toThrow('the entry "a" of repository.rows does not have its key in id');
+    expect(start({ id: "b", name: "a", n: 1 }, false)).not.toThrow();
+  });
+
+  it("keep a rewritten system from starting if every partition would sweep them", async () => {
+    const sweep =
+      "@Every(100) sweep(): void { for (const [id, row] of this.repository.rows) if (row.n > 1) this.repository.rows.delete(id); }";
+    const start = await startersOf(injected(sweep));
+    expect(start(undefined)).not.toThrow();
+    expect(start({ id: "a", name: "a", n: 1 })).toThrow("repository.rows has entries");
+  });
+
+  it("are not assumed to hold a key that no store establishes", () => {
+    const updating = `@Durable() ${TABLE} @On() count(m: { id: string }): void { const entry = this.table.get(m.id); if (entry) { ${SAVE} } }`;
+    expect(codesOf(updating, BY_ID)).toEqual(["RVN307"]);
+  });
+
+  it("are not assumed to hold their keys in a nested map", () => {
+    const nested = `@Durable() private all = new Map<string, Map<string, { id: string }>>(); private seen = new Set<string>();
+      @On() open(m: { id: string }): void { this.all.get(m.id)?.set(m.id, { id: m.id }); }
+      @On() see(m: { id: string }): void { this.seen.add(this.all.get(m.id)!.get(m.id)!.id); }`;
+    expect(codesOf(nested, BY_ID)).toContain("RVN307");
+  });
+});
 
 it("finds a counterexample if a plan with a changing id is forced", async () => {
   const fixture = serverFixture(members("this.table.set(m.id, { id: m.alias, n: 0 });"), BY_ID);

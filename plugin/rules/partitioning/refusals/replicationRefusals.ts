@@ -327,19 +327,14 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
       };
     }
     case "initial-entries": {
-      const member = memberOfField(blocker.field);
-      const injected =
-        member === blocker.field
-          ? ""
-          : ` An argument may come with entries, so let the role create \`${member}\` itself.`;
       return {
         code: "RVN340",
-        summary: `\`${blocker.field}\` ${injected === "" ? "does" : "may"} not start empty`,
+        summary: `\`${blocker.field}\` does not start empty`,
         label: "every partition would start with these entries",
         scenario: [
           `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,
         ],
-        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.${injected}`,
+        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`,
       };
     }
     case "recovery": {

@@ -95,6 +95,6 @@ it.each([
   ["accepted if each message uses one entry", ["raise", "wipeBoth"], ["put"], []],
 ])("checks for initial entries: %s", (_what, replicated, others, expected) => {
   const read = store("this.full.clear();");
-  const found = findStartingEntries(read.protocol, divisionOf(read, replicated, others));
+  const found = findStartingEntries(divisionOf(read, replicated, others)).blockers;
   expect(found.map((one) => "field" in one && one.field)).toEqual(expected);
 });

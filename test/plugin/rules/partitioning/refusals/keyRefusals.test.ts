@@ -164,10 +164,10 @@ describe("a request that uses a whole collection", () => {
 });
 
 it.each([
-  ["constructor(private readonly counts: Counts) {}", ["let the role create `counts` itself"]],
-  ["private readonly counts = new Counts();", []],
-])("explains a sweep over an object that may come with entries: %s", (member, helps) => {
-  const { diagnostics } = applySource(
+  ["constructor(private readonly counts: Counts) {}", ["counts.byId"]],
+  ["private readonly counts = new Counts();", undefined],
+])("assumes that a swept helper starts empty only if it may come with entries: %s", (member, assumed) => {
+  const { diagnostics, rewrite } = applySource(
     `export class Counts {
       private readonly byId = new Map<string, number>();
       put(id: string, n: number): void { this.byId.set(id, n); }
@@ -180,7 +180,8 @@ it.each([
     }`,
     'plan(Node, { node: { by: "id", into: 3 } })',
   );
-  expect(diagnostics.map(({ help }) => help)).toEqual(helps.map((help) => expect.stringContaining(help) as string));
+  expect(diagnostics).toEqual([]);
+  expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.startsEmpty).toEqual(assumed);
 });
 
 it("does not describe one part of a tuple key as the whole key", () => {

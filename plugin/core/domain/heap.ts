@@ -62,6 +62,8 @@ export type Callee =
 export type Flag =
   /** The object may be reachable by two paths, or two of the objects that it stands for may be the same. */
   | "shared"
+  /** It is an initial object that a handler may have passed on without reading the key of its entry, so any entry may lead to it. */
+  | "unkeyed"
   /** The interpreter has duplicated its precise description, which a later write would not update. */
   | "copied"
   /** A write may throw. */

@@ -21,7 +21,7 @@ import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
-import { fieldOf, isAt, losePlaces, UNSTABLE } from "./state.ts";
+import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
 import { demote } from "./helpers.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -108,6 +108,7 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
+  noteUnkeyed(run, value);
   if (path !== undefined && value.objects.some(({ origin }) => origin === "message"))
     run.world.violations.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {

@@ -505,9 +505,27 @@ function effectsBefore({ events }: Activation, index: number): number {
 /** Notes that the heap objects of a value are about to be known without their places. */
 export function losePlaces(run: Activation, value: Value): void {
   for (const leaf of leavesOf(run.terms, value)) {
-    if (leaf.kind === "data" && leaf.place !== undefined)
-      run.record({ kind: "lose", place: leaf.place, objects: leaf.objects });
+    if (leaf.kind !== "data" || leaf.place === undefined) continue;
+    run.record({ kind: "lose", place: leaf.place, objects: leaf.objects });
+    noteUnkeyed(run, leaf);
   }
+}
+
+/**
+ * Notes that a handler passes a value on. Its initial objects stay with one key only if the handler has found them under a
+ * computed key, because a path of constants may be followed without a read.
+ */
+export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
+  if (run.phase !== "handler") return;
+  if (place?.path.some(({ kind }) => kind !== "literal") === true) return;
+  const initial = ownedBy(run.instance, objects).filter(
+    ({ homes, flags }) => homes.length > 0 && !flags.has("unkeyed"),
+  );
+  if (initial.length === 0) return;
+  // An object that has lost its place in this activation was judged then.
+  const lost = place === undefined ? run.events.flatMap((event) => (event.kind === "lose" ? event.objects : [])) : [];
+  const judged = reachable(lost);
+  for (const object of initial) if (!judged.has(object)) run.heap.flag(object, "unkeyed");
 }
 
 /**
@@ -541,10 +559,11 @@ export function accountForUntracked(run: Activation): void {
     if (event.objects.every((object) => seen.has(object))) continue;
     for (const object of event.objects) seen.add(object);
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
-    // A handler that gives an object a second path inside a field lists both paths, as it does for an object that it has created.
+    // A handler that gives an object of an entry a second path lists both paths, as it does for an object that it has created.
     const isListed = (object: HeapObject, home: string): boolean =>
       object.sharedAt !== undefined &&
       !object.flags.has("single") &&
+      !object.flags.has("unkeyed") &&
       (home === entryOf ||
         lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === home && objects.has(object)));
     const homes = event.objects.flatMap((object) =>

@@ -1,0 +1,49 @@
+/** Initial objects to which a handler gives a second path inside their own field. */
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+
+const PLAN = '{ main: { by: "user", into: 3 } }';
+const server = (blank: string, type: string, entry: string, result: string): string => `
+  private readonly state = { blank: ${blank}, users: new Map<string, ${type}>() };
+  @Ask() hit(m: { user: string }): number {
+    if (!this.state.users.has(m.user)) this.state.users.set(m.user, ${entry});
+    const own = this.state.users.get(m.user)!;
+    return ${result};
+  }`;
+const LIST = "[] as number[]";
+
+it.each([
+  ["a default list", server(LIST, "number[]", "this.state.blank", "own.push(1)")],
+  [
+    "a default inside a new record",
+    server(LIST, "{ list: number[] }", "{ list: this.state.blank }", "own.list.push(1)"),
+  ],
+  ["a default that it appends", server(LIST, "number[][]", "[]", "(own.push(this.state.blank), own[0]!.push(1))")],
+  [
+    "a map of defaults",
+    server(`new Map([["x", ${LIST}]])`, "Map<string, number[]>", "this.state.blank", 'own.get("x")!.push(1)'),
+  ],
+  ["its own map", server("0", "{ all: Map<string, object> }", "{ all: this.state.users }", "own.all.size")],
+])("refuses to partition if every entry holds %s", (_, members) =>
+  expect(codesOf(members, PLAN)).toEqual([expect.stringMatching(/^RVN30[12]$/)]),
+);
+
+it("refuses an entry that leads to its map, and that has lost its place", () => {
+  const members = `private readonly users = new Map<string, Entry>();
+    @Ask() async hit(m: { user: string }): Promise<number> {
+      if (!this.users.has(m.user)) this.users.set(m.user, { all: this.users });
+      return (await Promise.resolve(this.users.get(m.user)!)).all.size;
+    }`;
+  expect(codesOf(members, PLAN, "interface Entry { all: Map<string, Entry> }")).toEqual(["RVN302"]);
+});
+
+it("partitions initial entries whose aliases stay under their keys", () =>
+  expectVerified(
+    `private readonly users = new Map([["a", { first: ${LIST}, now: ${LIST} }], ["b", { first: ${LIST}, now: ${LIST} }]]);
+    @Ask() hit(m: { user: string }): number {
+      const own = this.users.get(m.user);
+      if (own === undefined) return 0;
+      own.now = own.first;
+      return own.now.push(1);
+    }`,
+    PLAN,
+  ));

@@ -71,6 +71,8 @@ export type Term =
       readonly failsAt?: Span;
       /** A call that ends for the messages of the handler that makes it, but may not end for other arguments of the same kinds. */
       readonly partialAt?: Span;
+      /** For a message that the handler's guard or types exclude, the result may have another type than `gives`. */
+      readonly givesOthers?: true;
       /** In an ownership, the types of the arguments for which a module function was analysed. */
       readonly takes?: readonly (Primitive | "unknown")[];
     }

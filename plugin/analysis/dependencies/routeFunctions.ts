@@ -82,6 +82,7 @@ function isTotal(handler: Handler, term: Term): boolean {
 
 /** Tests whether an argument has the type for which its function was analysed, which a guard may have narrowed otherwise. */
 function hasOneType(handler: Handler, term: Term): boolean {
+  if (termsWithin(term).some((one) => one.kind === "pure" && one.givesOthers === true)) return false;
   if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
   const form = pureForm(term.name, term.args.length);
   // A function is analysed again for all values of a column that is its argument, but not of a column inside an argument.

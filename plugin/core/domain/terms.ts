@@ -27,7 +27,9 @@ type Pure = Extract<Term, { readonly kind: "pure" }>;
 /** Methods of strings that change nothing when they are applied again, as when two layers normalise one key. */
 export const IDEMPOTENT: ReadonlySet<string> = new Set([".toLowerCase", ".toUpperCase", ".trim"]);
 
-export type Details = Partial<Pick<Pure, "injective" | "means" | "gives" | "failsAt" | "partialAt" | "display">>;
+export type Details = Partial<
+  Pick<Pure, "injective" | "means" | "gives" | "givesOthers" | "failsAt" | "partialAt" | "display">
+>;
 
 /** An opaque term for a value that a loop carries. Its inputs are known only after the loop's last pass. */
 export type Pending = Omit<Extract<Term, { readonly kind: "opaque" }>, "inputs"> & { inputs: readonly Term[] };
@@ -132,8 +134,8 @@ export class Terms {
     const [only, other] = args;
     if (IDEMPOTENT.has(name) && other === undefined && only?.kind === "pure" && only.name === name) return only;
     // The details depend on the types of the arguments, which differ between guards and between handlers.
-    const { gives = "", failsAt, partialAt, injective, means } = details;
-    const limits = [failsAt, partialAt, injective].map(Boolean).join();
+    const { gives = "", givesOthers, failsAt, partialAt, injective, means } = details;
+    const limits = [givesOthers, failsAt, partialAt, injective].map(Boolean).join();
     const key = `pure ${this.#ids(args)} ${gives} ${limits} ${means ? JSON.stringify(means) : ""} ${name}`;
     return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }

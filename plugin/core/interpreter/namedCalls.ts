@@ -52,14 +52,19 @@ function asFunction(
   result: Value,
   name: string,
   args: readonly Term[],
-  known: Definition,
+  { mayGive = 0, ...known }: Definition,
 ): Value {
   const inner = run.events.splice(mark.events);
   run.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
+  return run.data(callTerm(run, name, args, { ...known, ...resultKind(type, mayGive) }), type);
+}
+
+/** Names the primitive type of a result, and notes whether other values of the arguments may give another. */
+function resultKind(type: Type, mayGive: number): Pick<Details, "gives" | "givesOthers"> {
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
-  return run.data(callTerm(run, name, args, { ...known, ...(gives && { gives }) }), type);
+  return { ...(gives && { gives }), ...(gives && (mayGive & ~wholeKinds(type.bits)) !== 0 && { givesOthers: true }) };
 }
 
 /** Names a call. Without arguments, the name alone would denote the function. */
@@ -70,7 +75,10 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
 }
 
 /** The facts that hold wherever a call's term appears. Equal calls share one term, and a sender evaluates it without any guard. */
-type Definition = Pick<Details, "means" | "failsAt" | "partialAt">;
+type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
+  /** The kinds of the results for all values of the arguments. */
+  readonly mayGive?: number;
+};
 
 /** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
 function failureIn(run: Activation, mark: Mark): Span | undefined {
@@ -87,11 +95,18 @@ function definitionOf(run: Activation, mark: Mark, result: Value, args: readonly
       )
     : undefined;
   const failsAt = failureIn(run, mark);
-  return { ...(means && { means }), ...(failsAt && { failsAt }) };
+  return { ...(means && { means }), ...(failsAt && { failsAt }), mayGive: bitsOf(result) };
 }
 
 function wholeKinds(bits: number): number {
   return [BOOLEAN, NUMBER, STRING, BIGINT].reduce((all, kind) => ((bits & kind) === 0 ? all : all | kind), bits);
+}
+
+/** Tests whether an argument lacks some values of its primitive type, which may have decided a test inside the call. */
+function isNarrow(run: Activation, arg: Value): boolean {
+  return (
+    isPrimitive(arg) && wholeKinds(bitsOf(arg)) !== bitsOf(arg) && run.probe(() => peek(run, arg)).kind !== "literal"
+  );
 }
 
 /** Returns the values that a sender may find in a column. It is undefined below an object that is missing. */
@@ -133,13 +148,27 @@ function mayHang(run: Activation, mark: Mark, endless: number): boolean {
   return run.endless > endless || run.since(mark).some(({ kind }) => kind === "opaque");
 }
 
-/** Tests whether a sender may never return from a `pure` function. The author's word covers only arguments of the declared types. */
-function mayHangSender(run: Activation, declaredAt: Span, args: Given, call: (args: Given) => Value): boolean {
+/**
+ * Describes a sender's call of a `pure` function. The author's word covers only arguments of the declared types: for others,
+ * the call may not end, or may be no function of its arguments.
+ */
+function sendersCall(
+  run: Activation,
+  declaredAt: Span,
+  args: Given,
+  call: (args: Given) => Value,
+): { readonly isPartial: boolean; readonly mayGive: number } {
+  // Inside a repetition, the arguments have all their values already.
+  const isGeneral =
+    run.isUnguarded || (run.guard.facts.size === 0 && !allArguments(args).some((arg) => isNarrow(run, arg)));
   return withoutGuard(run, "spread" in args ? [] : args, (any, mark) => {
     const [given, { endless }] = ["spread" in args ? args : any, run];
-    if (areDeclared(run, declaredAt, given)) return false;
-    call(given);
-    return mayHang(run, mark, endless);
+    const isDeclared = areDeclared(run, declaredAt, given);
+    if (isDeclared && isGeneral) return { isPartial: false, mayGive: 0 };
+    const result = call(given);
+    const isAnalysed = run.since(mark).every(({ kind }) => kind !== "opaque");
+    const isPartial = !isDeclared && (mayHang(run, mark, endless) || !isQuiet(run.since(mark), mark));
+    return { isPartial, mayGive: isAnalysed ? bitsOf(result) : 0 };
   });
 }
 
@@ -165,6 +194,8 @@ function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | u
   const replace = (term: Term): Term | undefined => {
     if (term === argument) return { kind: "payload", path: [] };
     if (term.kind !== "pure") return term.kind === "literal" ? term : undefined;
+    // A meaning may replace the call in any handler, and only the handler that makes a partial call protects its senders.
+    if (term.partialAt !== undefined) return undefined;
     const args = term.args.flatMap((arg) => replace(arg) ?? []);
     return args.length === term.args.length ? { ...term, args } : undefined;
   };
@@ -202,16 +233,19 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
     ...(run.endless > count && partialCall(run, mark, terms)),
     ...definitionOf(run, start, value, terms),
   });
-  const general =
-    mark.guard.facts.size === 0
-      ? describe(mark, result, endless)
-      : run.isUnguarded
-        ? {}
-        : withoutGuard(run, args, (any, start) => {
-            const count = run.endless;
-            return describe(start, enter(run, inline, closure, run.undefined, any), count);
-          });
-  return asFunction(run, mark, result, name, terms, { ...general, ...(failsAt && { failsAt }) });
+  const isGuarded = mark.guard.facts.size > 0;
+  const own = isGuarded ? undefined : describe(mark, result, endless);
+  const general: Definition =
+    run.isUnguarded || !(isGuarded || args.some((arg) => isNarrow(run, arg)))
+      ? {}
+      : withoutGuard(run, args, (any, start) => {
+          const count = run.endless;
+          return describe(start, enter(run, inline, closure, run.undefined, any), count);
+        });
+  // The messages of this handler lack the values for which only the repetition fails, but those of another may have them.
+  const { failsAt: failure, partialAt = failure, mayGive = 0 } = general;
+  const known = own === undefined ? general : { ...own, ...(partialAt && { partialAt }), mayGive };
+  return asFunction(run, mark, result, name, terms, { ...known, ...(failsAt && { failsAt }) });
 }
 
 /**
@@ -274,7 +308,8 @@ export function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
-  const limits = mayHangSender(run, declaredAt, args, callInner) ? partialCall(run, mark, terms) : {};
+  const { isPartial, mayGive } = sendersCall(run, declaredAt, args, callInner);
+  const limits = isPartial ? partialCall(run, mark, terms) : {};
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
@@ -284,10 +319,9 @@ export function callTrusted(
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
-  const gives = (fresh.bits & NULLISH) === 0 ? primitiveOf(fresh) : undefined;
   // The author's word covers only arguments of the declared types: a template does not tell 1 from "1".
   const isInjective = injective && areDeclared(run, declaredAt, args);
-  const term = callTerm(run, name, terms, { injective: isInjective, ...(gives && { gives }), ...limits });
+  const term = callTerm(run, name, terms, { injective: isInjective, ...resultKind(fresh, mayGive), ...limits });
   return run.data(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,

@@ -146,6 +146,7 @@ function detailsOf({
   injective,
   means,
   gives,
+  givesOthers,
   failsAt,
   partialAt,
 }: Extract<Term, { readonly kind: "pure" }>): Parameters<Activation["terms"]["pure"]>[2] {
@@ -153,6 +154,7 @@ function detailsOf({
     injective,
     ...(means && { means }),
     ...(gives && { gives }),
+    ...(givesOthers && { givesOthers }),
     ...(failsAt && { failsAt }),
     ...(partialAt && { partialAt }),
   };

@@ -194,7 +194,7 @@ describe("the constants of a key", () => {
 
 describe("a function that two handlers would be routed by", () => {
   const BITS = `export const bits = pure((n: number) => { let all = 0; for (let x = n; x !== 0; x = Math.trunc(x / 2)) all++; return all; });`;
-  const peeking = (type: string): string => `private seen = new Set<unknown>();
+  const peeking = (type: string): string => `private seen = new Set<number | ${type}>();
     ${counter("number", "(this.seen.add(m.user + 1), false)", "bits(m.user + 1)")}
     @Ask() peek(m: { user: ${type} }): boolean { return this.seen.has(m.user); }`;
 
@@ -240,4 +240,40 @@ describe.each([...IDEMPOTENT].map((name) => name.slice(1) as "trim"))("a key tha
     const peek = `@Ask() peek(m: { user: string }): boolean { return this.counts.has(m.user.${method}().${method}()); }`;
     return expectVerified(counter("string", "false", `m.user.${method}()`) + peek, PLAN);
   });
+});
+
+describe("a key function that behaves otherwise for the empty string", () => {
+  const TOP = `export function spin(s: string): number { if (!s) for (;;) {} return s.length; }
+    export function draw(s: string): number { return s ? s.length : Math.random(); }
+    export const pureDraw = pure((s: "a" | "bb") => (s ? s.length : Math.random()));
+    export function size(s: string): number | undefined { return s ? s.length % 3 : undefined; }
+    export const pureSize = pure((s: string) => (s ? s.length % 3 : undefined));
+    export const bits = pure((n: number) => { let all = 0; for (let x = n; x !== 0; x = Math.trunc(x / 2)) all++; return all; });
+    export const padded = pure((s: "a" | "bb") => { let t: string = s; while (t.length < 4) t += t; return t.length; });
+    export function owner(id: string): number { return padded(id.slice(0, id.lastIndexOf(":")) as "a"); }
+    export function total(s: string): number { return s ? s.length % 3 : 0; }`;
+  const twoHandlers = (type: string, key: string, peeked = "m.user"): string => `private seen = new Set<string>();
+    ${counter(type, "(this.seen.add(m.user), false)", key)}
+    @Ask() peek(m: { user: string; n: number }): boolean { return this.seen.has(${peeked}); }`;
+  const NAMES = '"a" | "bb"';
+  const refusal = [expect.stringMatching(/^RVN3/)];
+
+  it.each(["spin(m.user)", "draw(m.user)", "pureDraw(m.user)", "bits(size(m.user)!)", "bits(pureSize(m.user)!)"])(
+    "does not route a handler with a wider type by `%s`",
+    (key) => expect(codesOf(twoHandlers(NAMES, key), PLAN, TOP)).toEqual(refusal),
+  );
+
+  it.each(['pureDraw(m.user as "a")', "bits(size(m.user)!)", "bits(pureSize(m.user)!)"])(
+    "does not route by `%s` behind a guard",
+    (key) => expect(codesOf(counter("string", "!m.user", key), PLAN, TOP)).toEqual(refusal),
+  );
+
+  it("does not route another handler by a partial function inside a definition", () =>
+    expect(codesOf(twoHandlers("string", "owner(m.user)", "`${m.user}:${m.n}`"), PLAN, TOP)).toEqual(refusal));
+
+  it("routes the handler whose type excludes that string", () =>
+    expect(codesOf(counter(NAMES, "false", "spin(m.user)"), PLAN, TOP)).toEqual([]));
+
+  it("routes both handlers if the function is total", () =>
+    expectVerified(twoHandlers(NAMES, "total(m.user)"), PLAN, TOP));
 });

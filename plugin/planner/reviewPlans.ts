@@ -162,8 +162,5 @@ function siteOf(
   const text = [label, message, ...scenario].join();
   const namedIn = (words: string): (typeof sites)[number] | undefined =>
     sites.find(({ name }) => words.includes(`\`${name}\``));
-  // Of several handlers that share the code, the wrong one would mislead.
-  return (
-    namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? (sites.length === 1 ? sites[0] : undefined)
-  );
+  return namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? sites[0];
 }

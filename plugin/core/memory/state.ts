@@ -249,7 +249,7 @@ function drawnFields({ heap, instance }: Activation): HeapObject {
 
 /** Names the cause too, because it is usually far from the use. */
 export function escapedModuleObject({ why }: Escape): string {
-  const subject = "a module object that is modified or escapes";
+  const subject = "a module object that may be modified";
   return why.startsWith(subject) ? why : `${subject}, because of ${why}`;
 }
 
@@ -522,10 +522,10 @@ export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
     ({ homes, flags }) => homes.length > 0 && !flags.has("unkeyed"),
   );
   if (initial.length === 0) return;
-  // An object that has lost its place in this activation was judged then.
+  // An object that has lost its place in this activation was noted then.
   const lost = place === undefined ? run.events.flatMap((event) => (event.kind === "lose" ? event.objects : [])) : [];
-  const judged = reachable(lost);
-  for (const object of initial) if (!judged.has(object)) run.heap.flag(object, "unkeyed");
+  const noted = reachable(lost);
+  for (const object of initial) if (!noted.has(object)) run.heap.flag(object, "unkeyed");
 }
 
 /**
@@ -559,8 +559,9 @@ export function accountForUntracked(run: Activation): void {
     if (event.objects.every((object) => seen.has(object))) continue;
     for (const object of event.objects) seen.add(object);
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
-    // A handler that gives an object of an entry a second path lists both paths, as it does for an object that it has created.
+    // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that it has created.
     const isListed = (object: HeapObject, home: string): boolean =>
+      object.flags.has("given") &&
       object.sharedAt !== undefined &&
       !object.flags.has("single") &&
       !object.flags.has("unkeyed") &&

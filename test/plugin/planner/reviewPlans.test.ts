@@ -1,3 +1,4 @@
+import { serverFixture } from "../../support/serverFixture.ts";
 import { withPlanMarks } from "../../../plugin/editor/engine/planMarks.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
@@ -80,4 +81,31 @@ it("does not blame the reader of a field that only the refused handler writes", 
   const { diagnostics } = check(members, "{ main: { into: 2 } }");
   expect(diagnostics).not.toEqual([]);
   expect(diagnostics.flatMap(({ scenario }) => scenario).join()).not.toContain("still be refused");
+});
+
+describe("two handlers that share a function", () => {
+  const reviewed = (create: string): ReturnType<typeof compileProject>["diagnostics"] => {
+    const members = `private readonly seen = new Map<string, number>(); private readonly tokens = new Map<string, number>();
+      @Ask() see(m: { id: string }): number { ${create} this.seen.set(m.id, 1); return get(this.seen, m.id); }
+      @Ask() redeem(m: { token: string }): number {
+        const key = JSON.parse(m.token) as string;
+        const count = get(this.tokens, key);
+        this.tokens.set(key, count + 1);
+        return count;
+      }`;
+    const top = `import { randomUUID } from "node:crypto"; export const draw = randomUUID;
+      function get(map: Map<string, number>, id: string) { return map.get(id) ?? 0; }`;
+    const { files } = serverFixture(members, '{ main: { by: { see: "id", redeem: "token" }, into: 3 } }', top);
+    return compileProject(openInMemory(files)).diagnostics;
+  };
+
+  it("points at the call of the handler that is refused", () => {
+    const messages = reviewed("this.tokens.set(randomUUID(), 1);").flatMap(({ related }) =>
+      related.map((one) => one.message),
+    );
+    expect(messages.filter((one) => one.includes("reaches"))).toEqual(["`redeem` reaches that code from here"]);
+  });
+
+  it("warns if a handler is replicated although the plan gives it a key", () =>
+    expect(reviewed("").map(({ code }) => code)).toContain("RVN350"));
 });

@@ -36,14 +36,23 @@ it("refuses an entry that leads to its map, and that has lost its place", () => 
   expect(codesOf(members, PLAN, "interface Entry { all: Map<string, Entry> }")).toEqual(["RVN302"]);
 });
 
-it("partitions initial entries whose aliases stay under their keys", () =>
-  expectVerified(
-    `private readonly users = new Map([["a", { first: ${LIST}, now: ${LIST} }], ["b", { first: ${LIST}, now: ${LIST} }]]);
+describe("an injected store", () => {
+  const STORE = `export class Store {
+    readonly blank: number[] = [];
+    readonly users = new Map<string, { first: number[]; now: number[] }>();
+    find(user: string) { return this.users.get(user); }
+  }`;
+  const aliasing = (list: string): string => `constructor(private readonly store: Store = new Store()) {}
     @Ask() hit(m: { user: string }): number {
-      const own = this.users.get(m.user);
+      const own = this.store.find(m.user);
       if (own === undefined) return 0;
-      own.now = own.first;
+      own.now = ${list};
       return own.now.push(1);
-    }`,
-    PLAN,
-  ));
+    }`;
+
+  it("is partitioned if its aliases stay under their keys", () => expectVerified(aliasing("own.first"), PLAN, STORE));
+
+  it.each(["this.store.blank", 'this.store.find("a")!.first'])("is refused if every entry may hold `%s`", (list) =>
+    expect(codesOf(aliasing(list), PLAN, STORE)).toEqual([expect.stringMatching(/^RVN30/)]),
+  );
+});

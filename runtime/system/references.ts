@@ -203,7 +203,7 @@ class Membership implements Iterable<NodeReference> {
 function openMembership(role: string, at: (id: string) => NodeReference): Membership {
   const get = (): never => {
     throw new Error(
-      `The protocol counts or iterates over the nodes of ${role}, but any client may connect in that role. ` +
+      `The protocol counts or iterates over the nodes of ${role}, or has a peer() in it, but any client may connect in that role. ` +
         `List their ids: with riven cluster plan --client ${role}/<id>, under "clients" in riven.cluster.json, or in the clients option of start().`,
     );
   };

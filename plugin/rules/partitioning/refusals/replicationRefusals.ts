@@ -10,7 +10,7 @@ import type { DivisionBlocker } from "../../../analysis/replication/divisionBloc
 import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler, memberOfField } from "../../../model/protocol.ts";
+import { findHandler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";

@@ -19,6 +19,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
       : [
           createDiagnostic("RVN432", "the rewritten protocol does not start, although the original does", plan, {
             scenario: [brokenOutput],
+            help: "follow the note, which may concern an argument in `run.ts`. Otherwise, remove the step from the plan.",
           }),
         ]),
     ...(unstableRoute === undefined

@@ -267,8 +267,9 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
 function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
   const isOpaque = code === "RVN212" || code === "RVN315";
   // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
+  // Code that is loaded at run time may change anything.
   const repeats = (one: Diagnostic): boolean =>
-    one.code === "RVN103" || one.code === "RVN122" || overlap(span, one.span);
+    ["RVN103", "RVN122", "RVN128"].includes(one.code) || overlap(span, one.span);
   return isOpaque && language.some((one) => one.severity === "error" && repeats(one));
 }
 

@@ -86,6 +86,7 @@ export function prepare(
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   const { root } = instance;
   const initialObjects = objectsByField(instance);
+  const aliases = initialAliases(instance);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
     for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
@@ -198,7 +199,7 @@ export function prepare(
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
-      initialAliases: initialAliases(initialObjects),
+      initialAliases: aliases,
       comparedConstants: comparedConstants(instance, durable),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, construction, isOpaque),

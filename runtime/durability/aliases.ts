@@ -45,16 +45,19 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   }
   if (closures.length === 0) return;
   state.copyFields();
-  for (const [container, field] of owners) revoke(container, className, field);
+  for (const [container, field] of owners) revoke(container, field);
 }
 
-/** Makes every use of a Map or a Set throw, and every write to a record or an array. Bytes cannot be protected. */
-function revoke(container: object, className: string, field: string): void {
+/**
+ * Makes every use of a Map or a Set throw, and every write to a record or an array. Bytes cannot be protected. A client may see
+ * the error, so it does not name the class, which differs between a role and its components.
+ */
+function revoke(container: object, field: string): void {
   if (ArrayBuffer.isView(container)) return;
   if (container instanceof Map || container instanceof Set) {
     const get = (): never => {
       throw new TypeError(
-        `The initial value of the durable field ${className}.${field} is used under another name, which bypasses the log. ` +
+        `The initial value of the durable field ${field} is used under another name, which bypasses the log. ` +
           `Use this.${field} instead of a captured reference.`,
       );
     };

@@ -6,7 +6,7 @@
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { findStateField, startsEmpty, type Handler, type Role } from "../../model/protocol.ts";
 import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
@@ -188,8 +188,8 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
         : [],
     ),
   );
-  const initial = findStateField(role, field)?.initial;
-  if (initial?.kind !== "record" || Object.keys(initial.fields).length > 0) return undefined;
+  // A partition checks that an injected collection is empty if a replicated handler lists it; see `findStartingEntries`.
+  if (!startsEmpty(role, field) && findStateField(role, field)?.isInjected !== true) return undefined;
   if (column.kind === "element") {
     const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
     return ORDERED.find((type) =>

@@ -6,7 +6,7 @@ import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domai
 import { NOTHING } from "../domain/types.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { capturedBy, localPrototypes } from "../memory/helpers.ts";
+import { capturedBy, localPrototypes, usableFrom } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
 import { latticeOf } from "./fields.ts";
 
@@ -59,13 +59,17 @@ export function objectsByField(instance: Instance): ReadonlyMap<string, readonly
   return new Map([...(instance.root?.properties.keys() ?? [])].map((field) => [field, heldBy(instance, field)]));
 }
 
-/** Maps each field to another one that may start with the same mutable object. */
-export function initialAliases(initial: ReadonlyMap<string, readonly HeapObject[]>): ReadonlyMap<string, string> {
+/** Maps each field to another one that starts with the same mutable object, or with a closure over it. */
+export function initialAliases({ root }: Instance): ReadonlyMap<string, string> {
+  const initial = [...(root?.properties ?? [])].map(
+    ([field, { objects }]) =>
+      [field, [...usableFrom(objects, root === undefined ? [] : [root])].filter((one) => one !== root)] as const,
+  );
   const isMutable = ({ kind, origin, flags }: HeapObject): boolean =>
     origin === "constructor" && VIEWED_KINDS.has(kind) && !flags.has("frozen");
-  const pairs = [...initial].flatMap(([field, objects]) => {
+  const pairs = initial.flatMap(([field, objects]) => {
     const own = new Set(objects.filter(isMutable));
-    const [other] = [...initial].find(([name, theirs]) => name !== field && theirs.some((one) => own.has(one))) ?? [];
+    const [other] = initial.find(([name, theirs]) => name !== field && theirs.some((one) => own.has(one))) ?? [];
     return other === undefined ? [] : [[field, other] as const];
   });
   return new Map(pairs);

@@ -596,3 +596,19 @@ it.each([
 ])("partitions a collection inside the default of `%s`", (fields, top) =>
   expect(codesOf({ top, fields, body: "this.data.seen.add(m.k); return 0;" })).toEqual([]),
 );
+
+it.each([
+  ["counting(this.rows)", ["RVN187"]],
+  ["(id: string) => counting(this.rows)(id)", []],
+])("checks a durable helper for the closure `%s`", (closure, codes) => {
+  const top = `export class Rows { private readonly ids = new Set<string>(); add(id: string) { this.ids.add(id); } }
+    const counting = (rows: Rows) => (id: string) => rows.add(id);`;
+  const fields = `@Durable() private readonly rows = new Rows(); private readonly count = ${closure};`;
+  expect(codesOf({ top, fields, body: "return this.count(m.k);" })).toEqual(codes);
+});
+
+it("does not blame other code for what a dynamic import may change", () => {
+  const body = `const loaded = (await import("node:crypto")) as any; this.lists.set(m.k, loaded.constants);
+    this.lists.get(m.k)![m.n] = 1; return 0;`;
+  expect(codesOf({ fields: "private readonly lists = new Map<string, number[]>();", body })).toEqual(["RVN128"]);
+});

@@ -112,6 +112,12 @@ describe("entries that no handler has stored", () => {
     expect(start({ id: "a", name: "a", n: 1 })).toThrow("repository.rows has entries");
   });
 
+  it("keep a rewritten system from starting if every partition would list them", async () => {
+    const list = "@Ask() list() { return [...this.repository.rows.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }";
+    await expectVerified(injected(list), BY_ID, REPOSITORY);
+    expect((await startersOf(injected(list)))({ id: "a", name: "a", n: 1 })).toThrow("repository.rows has entries");
+  });
+
   it("are not assumed to hold a key that no store establishes", () => {
     const updating = `@Durable() ${TABLE} @On() count(m: { id: string }): void { const entry = this.table.get(m.id); if (entry) { ${SAVE} } }`;
     expect(codesOf(updating, BY_ID)).toEqual(["RVN307"]);

@@ -45,6 +45,6 @@ it("fails a closure that captured a durable container, but not one that captured
   }
   const store = start(new Store());
   expect(store.read()).toBe(1);
-  expect(store.readCaptured).toThrow(/Store\.state is used under another name/);
+  expect(store.readCaptured).toThrow(/field state is used under another name/);
   expect(store.writeCaptured).toThrow(/not extensible/);
 });

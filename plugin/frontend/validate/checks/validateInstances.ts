@@ -66,7 +66,9 @@ function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Che
     const other = analysis.role(role.node)?.initialAliases.get(field.getName());
     if (other !== undefined) {
       report("RVN187", `\`${field.getName()}\` may share an initial object with \`${other}\``, field.getNameNode(), {
-        scenario: ["the node then refuses to start, because a restart would separate the two and lose writes."],
+        scenario: [
+          "a restart would separate the two and lose writes, so the node refuses to start, or a function that has captured the object fails.",
+        ],
       });
     }
     const known = [...listed, ...held.filter(({ isInitial }) => isInitial).map(({ name }) => name)];

@@ -10,7 +10,7 @@ import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findStateField, startsEmpty, findTimer, type Handler } from "../../../model/protocol.ts";
+import { findHandler, findStateField, findTimer, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
@@ -368,12 +368,6 @@ function explainComputed(step: PartitioningStep, { kind, access, key, route }: C
   const routed = `\`${name}\` would be routed ${requestsTuple(step) ? "in part " : ""}by ${routedBy}`;
   const related = handler === undefined ? [] : [{ message: routed, span: handler.nameSpan }];
   const common = { route, span: access.span, related };
-  const foreignEntry =
-    findStateField(role, field)?.durable === true
-      ? `a restored entry of the durable field \`${field}\``
-      : startsEmpty(role, field)
-        ? undefined
-        : `an entry that \`${field}\` has from the constructor or its arguments`;
   switch (kind) {
     case "derived": {
       const columns = columnsBehind(key).map(quoteKey);
@@ -417,8 +411,8 @@ function explainComputed(step: PartitioningStep, { kind, access, key, route }: C
         scenario: [
           `the sender chooses the partition before \`${name}\` looks up this key, so the entry of \`${field}\` may live on another partition.`,
         ],
-        help: cellsRead(key).some((cell) => cell.field === field && foreignEntry !== undefined)
-          ? `use the key of the message here. Riven cannot assume that ${foreignEntry ?? ""} holds its own key.`
+        help: cellsRead(key).some((cell) => cell.field === field && cell.keys.length > 0)
+          ? `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`
           : "add the key to the message and use that column here; senders must send the value that the state holds.",
       };
     case "per-element":

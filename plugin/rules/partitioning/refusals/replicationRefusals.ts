@@ -7,7 +7,11 @@ import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
-import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
+import {
+  checkReplicated,
+  type ReplicationBlocker,
+  type ReplicationProblem,
+} from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
@@ -77,7 +81,11 @@ function explainReplication(
     case "keyed": {
       const replica = reason.write === undefined ? "shared state" : `\`${reason.write.cell.field}\``;
       const ties = `this access ties \`${handler}\` to one partition`;
-      const writers = division.replicated.map(({ name }) => name).filter((name) => name !== handler);
+      const writers = division.replicated
+        .filter((one) =>
+          checkReplicated(one, division.state).blockers.every(({ reason: other }) => other.kind !== "keyed"),
+        )
+        .map(({ name }) => name);
       return {
         code: "RVN330",
         summary: `\`${handler}\` uses one key but also writes ${replica}`,

@@ -134,7 +134,7 @@ export function prepare(
       }
       stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
-    if (dropUnestablished(heap, assumed)) return converge();
+    if (dropUnestablished(heap, instance, assumed)) return converge();
     // A generated component keeps the branches that only other components take.
     if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
     const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));

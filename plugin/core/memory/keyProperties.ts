@@ -11,10 +11,10 @@
  */
 import { writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
-import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject } from "../domain/heap.ts";
+import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
 import { isPrimitive, type Data, type Place, type Value } from "../domain/values.ts";
-import type { Activation } from "./activation.ts";
+import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
 import { fieldOf } from "./state.ts";
 
@@ -62,15 +62,19 @@ function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[], 
   const [field, ...keys] = path.map(writtenKey);
   const name = keys.at(-1);
   if (root === undefined || field === undefined || name === undefined || keys.length < 2) return undefined;
+  const maps = objectsAt(heap, root, field, keys.slice(0, -2));
+  return maps.length > 0 && maps.every((map) => isKeyProperty(map, name, trust)) ? path.at(-2) : undefined;
+}
+
+function objectsAt(heap: Heap, root: HeapObject, field: string, keys: readonly Name[] = []): readonly HeapObject[] {
   // The name of a helper's field is its path.
-  const steps = [...(root.properties.has(field) ? [field] : field.split(".")), ...keys.slice(0, -2)];
-  const maps = steps.reduce<readonly HeapObject[]>(
+  const steps = [...(root.properties.has(field) ? [field] : field.split(".")), ...keys];
+  return steps.reduce<readonly HeapObject[]>(
     (objects, step) => [
       ...new Set(objects.flatMap((one) => heap.lookup(one, one.kind === "record" ? step : undefined).objects)),
     ],
     [root],
   );
-  return maps.length > 0 && maps.every((map) => isKeyProperty(map, name, trust)) ? path.at(-2) : undefined;
 }
 
 export function isKeyProperty(map: HeapObject, name: string, trust = ifAssumed): boolean {
@@ -103,15 +107,19 @@ export function assumeKeyProperties(fields: ReadonlyMap<string, Type>, addRestor
     );
 }
 
-/** Drops the assumptions that no store has established, and returns true if there were any. */
-export function dropUnestablished(heap: Heap, maps: readonly HeapObject[]): boolean {
+/**
+ * Drops the assumptions that no store has established, and returns true if there were any. The runtime checks whichever map a
+ * restart finds in the field, so every map that a handler may put there must have the property too.
+ */
+export function dropUnestablished(heap: Heap, { root, isOpaque }: Instance, maps: readonly HeapObject[]): boolean {
   const { version } = heap;
   for (const map of maps) {
-    const established = [...(map.assumedKeys?.established ?? [])].filter(([, at]) => at === version);
-    heap.restrictKeyProperties(
-      map,
-      established.map(([name]) => name),
-    );
+    if (map.assumedKeys === undefined || root === undefined) continue;
+    const { field, established, used } = map.assumedKeys;
+    const isKept = (name: string): boolean =>
+      isOpaque !== true && (!used.has(name) || objectsAt(heap, root, field).every((one) => isKeyProperty(one, name)));
+    const names = [...established].flatMap(([name, at]) => (at === version && isKept(name) ? [name] : []));
+    heap.restrictKeyProperties(map, names);
   }
   return heap.version !== version;
 }

@@ -123,6 +123,22 @@ describe("entries that no handler has stored", () => {
     expect(codesOf(updating, BY_ID)).toEqual(["RVN307"]);
   });
 
+  const replacing = (statements: string): string =>
+    `${members(statements, `@Durable() ${TABLE}`)} private seen = new Set<string>();
+    @On() see(m: { id: string }): void { this.seen.add(m.id); }`;
+  const APART = '{ index: { moves: ["seen"] } }';
+  const OTHER = "new Map([[m.alias, { id: m.id, n: 0 }]])";
+
+  it.each([
+    [`this.table = ${OTHER};`, undefined],
+    [`Object.assign(this, { table: ${OTHER} });`, undefined],
+    [`this.table = structuredClone(${OTHER});`, undefined],
+    ["this.table = new Map();", { table: ["id"] }],
+  ])("are checked only for what a restart can find after `%s`", (statements, expected) => {
+    const { roles } = checkFixture(serverFixture(replacing(statements), APART)).protocol;
+    expect(roles.filter(({ name }) => name === "Server").map((role) => role.keyProperties)).toEqual([expected]);
+  });
+
   it("are not assumed to hold their keys in a nested map", () => {
     const nested = `@Durable() private all = new Map<string, Map<string, { id: string }>>(); private seen = new Set<string>();
       @On() open(m: { id: string }): void { this.all.get(m.id)?.set(m.id, { id: m.id }); }

@@ -375,7 +375,8 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
     if (sort !== undefined) {
       const isPlain =
         isSource(sort.list, source) || (isList(sort.list) && loop !== undefined && (second ?? inner) === undefined);
-      const order = isPlain ? sortOrder(role, sort, (column) => isUnique(column, [], source), handler) : undefined;
+      const state = { role, fields: new Set<string>() };
+      const order = isPlain ? sortOrder(state, sort, (column) => isUnique(column, [], source), handler) : undefined;
       return order?.every((column) => isOfIteration(column.term)) === true;
     }
     const [sorted, again] = item?.sorted ?? [];

@@ -126,7 +126,7 @@ function orderOf(
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;
   const isKey = (column: Term): boolean => isOwnKey(column, item.source, state);
-  const order = sortOrder(state.role, sort, isKey);
+  const order = sortOrder(state, sort, isKey);
   if (order === undefined) return sort.comparison && findTotalOrder(sort.comparison, isKey) ? "incomparable" : "ties";
   const columns = order.flatMap((column) => {
     const date = dateOf(column.term);

@@ -10,7 +10,7 @@ import { findStateField, startsEmpty, type Handler, type Role } from "../../mode
 import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
-import { hasOnlyOwnWrites, isEmpty, isWallClock } from "./partitionedState.ts";
+import { hasOnlyOwnWrites, isEmpty, isWallClock, type PartitionedState } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
@@ -29,17 +29,19 @@ const MAX_COLUMNS = 4;
 /**
  * Returns the columns by which a list is sorted, or undefined unless their order is total.
  *
+ * @param state The role, with the fields that the handler lists on every partition, if it runs on all of them.
  * @param isUnique Tests whether a column differs between any two elements.
  * @param handler The handler that sorts, if the list may come from its message.
  */
 export function sortOrder(
-  role: Role,
+  state: PartitionedState,
   { list, comparison }: { readonly list: Term; readonly comparison: Term | undefined },
   isUnique: (column: Term) => boolean,
   handler?: Handler,
 ): readonly (SortColumn & { readonly type: Primitive })[] | undefined {
+  const { role } = state;
   const typeOf = (term: Term): Primitive | undefined =>
-    ORDERED.find((type) => handler !== undefined && isPresentColumn(handler, term, type)) ?? orderedTypeOf(role, term);
+    ORDERED.find((type) => handler !== undefined && isPresentColumn(handler, term, type)) ?? orderedTypeOf(state, term);
   if (comparison === undefined) {
     // Without a comparator, `sort` compares the elements as strings.
     const [item, second] = comprehensionOf(list)?.items ?? [];
@@ -173,7 +175,7 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
  * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all numbers other
  * than NaN. The column is the key of the entry, or a value in it.
  */
-function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
+function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primitive | undefined {
   const read = column.kind === "element" ? column.of : (dateOf(column) ?? column);
   const isDate = dateOf(column) !== undefined;
   if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;
@@ -188,8 +190,9 @@ function orderedTypeOf(role: Role, column: Term): Primitive | undefined {
         : [],
     ),
   );
-  // A partition checks that an injected collection is empty if a replicated handler lists it; see `findStartingEntries`.
-  if (!startsEmpty(role, field) && findStateField(role, field)?.isInjected !== true) return undefined;
+  // The runtime checks that an injected collection is empty only if every partition lists it; see `findStartingEntries`.
+  const isChecked = fields.has(field) && findStateField(role, field)?.isInjected === true;
+  if (!startsEmpty(role, field) && !isChecked) return undefined;
   if (column.kind === "element") {
     const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
     return ORDERED.find((type) =>

@@ -23,6 +23,10 @@ interface Row {
   readonly next: readonly { readonly key: string }[];
 }
 
+class Store {
+  constructor(readonly names: Set<string | number>) {}
+}
+
 @Role({ external: true })
 export abstract class Client {
   abstract told(m: { value: number }): void;
@@ -561,4 +565,17 @@ describe("a read of a field that the enclosing loop writes", () => {
     const body = `const keys: string[] = []; for (const row of m.rows) { ${step} } client.list({ keys: keys.sort() });`;
     expect(orderSeen(body, KNOWN + SEEN + TOP)).toBe(at);
   });
+});
+
+describe("a receiver that sorts the collection of a helper", () => {
+  const body = `for (const row of m.rows) this.store.names.add(String(row.key));
+    client.row({ key: [...this.store.names].sort((a, b) => (a < b ? -1 : 1)).join(), value: 0 });`;
+  const holding = (names: string): string => `private readonly store: Store;
+    constructor(given: Set<string | number>) { this.store = new Store(${names}); }`;
+
+  it("hides the order if the collection starts empty", () =>
+    expect(orderSeen(body, holding("new Set()"))).toBeUndefined());
+
+  it("shows the order if the collection is an argument, whose entries may be incomparable", () =>
+    expect(orderSeen(body, holding("given"))).toContain("this.store.names"));
 });

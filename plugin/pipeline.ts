@@ -97,6 +97,8 @@ export interface CompileOptions {
    * @defaultValue false
    */
   readonly fixes?: boolean;
+  /** Tells whether there is time to test another fix. Once it returns false, the diagnostics get no further fixes. */
+  readonly hasTime?: () => boolean;
   /**
    * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it. With `true`, the
    * output has no run-time ownership check, which would stop most wrong rewrites before the verifier could check them.
@@ -175,7 +177,7 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
     options.beforeFix?.();
     return compileProject(edited).diagnostics;
   };
-  return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again) };
+  return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again, undefined, options.hasTime) };
 }
 
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {

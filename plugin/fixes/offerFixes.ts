@@ -21,6 +21,7 @@ const MAX_OFFERED = 3;
  *
  * @param open The project. Its syntax trees are rebuilt, which invalidates nodes obtained earlier.
  * @param isSelected Limits the search to some diagnostics, such as the one at an editor's cursor.
+ * @param hasTime Ends the search when it returns false.
  */
 export function offerFixes(
   open: OpenProject,
@@ -28,12 +29,13 @@ export function offerFixes(
   { protocol, plans }: Pick<FixContext, "protocol" | "plans">,
   compile: Compile,
   isSelected: (diagnostic: Diagnostic) => boolean = () => true,
+  hasTime: () => boolean = () => true,
 ): readonly Diagnostic[] {
   const context: FixContext = { protocol, plans, texts: textsOf(open), localsAt: (span) => localsAt(open, span) };
   const proposed = diagnostics.map((diagnostic) =>
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],
   );
-  if (proposed.every((fixes) => fixes.length === 0)) return diagnostics;
+  if (proposed.every((fixes) => fixes.length === 0) || !hasTime()) return diagnostics;
   const before: Baseline = { diagnostics, typeErrors: new Set(typeErrorsOf(open)) };
   let budget = MAX_CHECKED;
   return diagnostics.map((diagnostic, i) => {
@@ -44,7 +46,7 @@ export function offerFixes(
       ...candidates.slice(0, MAX_CHECKED_PER_DIAGNOSTIC),
       ...candidates.filter(({ suppresses }) => suppresses === true),
     ])) {
-      if (budget === 0 || fixes.length === MAX_OFFERED) break;
+      if (budget === 0 || fixes.length === MAX_OFFERED || !hasTime()) break;
       budget -= 1;
       if (checkFix(open, diagnostic, fix, before, compile)) fixes.push(fix);
     }

@@ -209,7 +209,11 @@ export class CostlyExport extends Error {}
 /** Ends an execution that is too long. The code that remains may change anything in the modules. */
 function stop(run: Activation): void {
   const { span, world } = run;
-  const cause = { why: "more code than the analysis can follow", span, reported: false };
+  const cause = {
+    why: "a call that runs this much code; instead, look for a recursion, such as a class that wraps its own interface",
+    span,
+    reported: false,
+  };
   escape(run, [], [...world.globals.values()], cause);
   for (const [slot, binding] of run.speculates ? [] : world.globals) if (isAssignable(slot)) binding.escape ??= cause;
   run.meetUnknown(cause.why);

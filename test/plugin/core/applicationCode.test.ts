@@ -612,3 +612,20 @@ it("does not blame other code for what a dynamic import may change", () => {
     this.lists.get(m.k)![m.n] = 1; return 0;`;
   expect(codesOf({ fields: "private readonly lists = new Map<string, number[]>();", body })).toEqual(["RVN128"]);
 });
+
+it.each([
+  ["Item, Items", 1],
+  ["type Item, Items", 0],
+  ["Items", 0],
+])("offers to list a durable class only if it is a value in scope: `%s`", (names, fixes) => {
+  const items = `export class Item { size(): number { return 1; } }
+    export class Items { private readonly all = new Map<string, Item>(); add(id: string) { this.all.set(id, new Item()); } }`;
+  const top = `import { ${names} } from "./items.ts";`;
+  const files = filesOf({
+    top,
+    fields: "@Durable() private readonly items = new Items();",
+    body: "return this.items.add(m.k);",
+  });
+  const { diagnostics } = compileProject(openInMemory({ ...files, "items.ts": items }));
+  expect(diagnostics.find(({ code }) => code === "RVN181")?.fixes).toHaveLength(fixes);
+});

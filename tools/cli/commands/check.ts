@@ -35,9 +35,13 @@ export function declareCheck(program: Command, run: Run): void {
     );
 }
 
+/** Each fix costs a compilation, for which the diagnostics of a large protocol should not wait. */
+const FIX_SECONDS = 45;
+
 function check(folder: string, { io, progress }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  const result = compile(path, { fixes: true, ...compilerProgress(progress) });
+  const hasTime = (): boolean => (io.uptime?.() ?? 0) < FIX_SECONDS;
+  const result = compile(path, { fixes: true, hasTime, ...compilerProgress(progress) });
   return outcomeOf(result, displayPath(path, io.cwd), {}, []);
 }
 

@@ -1,4 +1,4 @@
-import { Node, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
+import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
 import { injectedTimers } from "../../read/injectedTimers.ts";
@@ -50,7 +50,7 @@ function checkIgnoredDecorators(owner: ClassDeclaration, { report }: Check): voi
   }
 }
 
-function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Check): void {
+function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, open }: Check): void {
   const durable = everyFieldDeclaration(role.node).filter(
     (field): field is PropertyDeclaration =>
       Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined,
@@ -79,10 +79,15 @@ function checkDurableClasses({ role }: RoleCode, { analysis, report, open }: Che
     const end = decorator.getEnd() - 1;
     const newText = `{ classes: () => [${missing.join(", ")}] }`;
     const edits = [{ span: spanBetween(field.getSourceFile(), end, end, open.root), newText }];
-    const fixes: Fix[] = options === undefined ? [{ title: "List the classes", edits }] : [];
+    const isImported = (name: string): boolean => {
+      const symbol = checker.resolveName(name, field.compilerNode, ts.SymbolFlags.Value, false);
+      return symbol?.declarations?.every((one) => !ts.isTypeOnlyImportDeclaration(one)) === true;
+    };
+    const areImported = missing.every(isImported);
+    const fixes: Fix[] = options === undefined && areImported ? [{ title: "List the classes", edits }] : [];
     const names = missing.map((name) => `\`${name}\``).join(", ");
     report("RVN181", `recovery cannot find the class of ${names} in \`${field.getName()}\``, decorator, {
-      help: options === undefined ? `write \`@Durable(${newText})\`.` : `add ${names} to \`classes\`.`,
+      help: `${areImported ? "" : "import the classes as values, and "}${options === undefined ? `write \`@Durable(${newText})\`` : `add ${names} to \`classes\``}.`,
       fixes,
     });
   }

@@ -101,7 +101,8 @@ export function generateDriver(
       // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
       const [likely, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
       // A client cannot guess an id that a server has created, so only this choice reaches the entry behind it.
-      const created = likely.filter(([, value]) => resemblesId(value));
+      // Where no handler creates ids, such a string is the echo of a request, and favouring it would skew the keys.
+      const created = spec.creators === undefined ? [] : likely.filter(([, value]) => resemblesId(value));
       const candidates = created.length > 0 ? created : likely;
       const isLikely = created.length > 0 || (profile.follows === true && namesakes.length > 0);
       if (candidates.length === 0 || (isLikely ? choose(6) === 0 : choose(oneIn) !== 1)) return undefined;

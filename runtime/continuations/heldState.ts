@@ -140,7 +140,7 @@ export class HeldState {
   /** Saves the content of a container, and replaces its children with what a handler would receive for them. */
   #watch(container: object): void {
     const tracker = this.#tracker;
-    if (container instanceof Uint8Array) return void tracker.lendBytes(container);
+    if (ArrayBuffer.isView(container)) return void tracker.lendBytes(container);
     const lent = tracker.lent.get(container);
     if (lent !== undefined || tracker.fresh.has(container)) return;
     const content = contentOf(container);

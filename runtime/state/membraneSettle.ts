@@ -36,7 +36,7 @@ const FEW_ENTRIES = 128;
 
 /** Returns the number of entries that it has inspected. */
 function settleOne(container: object, state: Settler, pending: object[]): number {
-  if (lastRead.indexOf(container) >= 0 || container instanceof Uint8Array || Object.isFrozen(container)) return 0;
+  if (lastRead.indexOf(container) >= 0 || ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
   if (VIEWED in container || isBound(container)) return 0;
   if (container instanceof Map) {

@@ -3,6 +3,7 @@ import { isProxy } from "node:util/types";
 import { BOUND, runningLog } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import type { WatchedState } from "./forgetting.ts";
@@ -337,7 +338,7 @@ export class StateTracker implements WatchedState {
     const isHeld = (value: object): boolean =>
       rawOf(value) !== undefined ||
       this.isOpen(value) ||
-      (value instanceof Uint8Array && this.bytes.has(value)) ||
+      (ArrayBuffer.isView(value) && this.bytes.has(bytesOf(value))) ||
       mayCapture(value);
     dependencies.shared = shareContainers(this.fresh, isHeld);
   }
@@ -388,7 +389,7 @@ export class StateTracker implements WatchedState {
   }
 
   private wrap(value: object, holder: object, place?: Place): object {
-    if (value instanceof Uint8Array) return this.lendBytes(value);
+    if (ArrayBuffer.isView(value)) return this.lendBytes(value);
     if (value instanceof RegExp && this.patterns?.has(value) !== true)
       (this.patterns ??= new Map()).set(value, Object.assign(new RegExp(value), { lastIndex: value.lastIndex }));
     if (isLattice(value)) return this.wrapLattice(value, holder);
@@ -433,10 +434,12 @@ export class StateTracker implements WatchedState {
     );
   }
 
-  lendBytes(bytes: Uint8Array): Uint8Array {
-    if (this.observer !== undefined) this.noteReadOf(bytes, "value", bytes);
+  /** Saves the content of a typed array, whose writes no view can see. */
+  lendBytes(array: ArrayBufferView): ArrayBufferView {
+    if (this.observer !== undefined) this.noteReadOf(array, "value", array);
+    const bytes = bytesOf(array);
     if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
-    return bytes;
+    return array;
   }
 
   private noteChangedBytes(): void {

@@ -1,6 +1,6 @@
 /**
  * Typed arrays other than `Uint8Array`, as RFC 8746 encodes them: a tag over a byte string, little-endian like the machine.
- * The language allows none in a message or in state, but a forward carries whatever local values its statements use.
+ * The language lets no message or field declare one, but a forward or a value of the type `unknown` may hold one.
  */
 
 interface TypedArrayClass {
@@ -32,6 +32,16 @@ export function typedArrayTag(value: object): number | undefined {
   if (!ArrayBuffer.isView(value)) return undefined;
   const { name } = value.constructor;
   return Reflect.get(value, Symbol.toStringTag) === name ? TAGS.get(name) : undefined;
+}
+
+const BYTES = new WeakMap<ArrayBufferView, Uint8Array>();
+
+/** Returns the memory of a typed array as bytes. The result is the same object at each call. */
+export function bytesOf(array: ArrayBufferView): Uint8Array {
+  if (array instanceof Uint8Array) return array;
+  const bytes = BYTES.get(array) ?? new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+  BYTES.set(array, bytes);
+  return bytes;
 }
 
 /** Returns the class that a tag identifies, or undefined for any other tag. */

@@ -176,6 +176,15 @@ describe("fields", () => {
     expect((membrane.view as { bound: object }).bound).toBe(bound);
   });
 
+  it("return any typed array, and undo a write to it", () => {
+    const membrane = createMembrane({ vector: new Float32Array([1.5, 2]).subarray(1) }, {});
+    const view = membrane.view as { vector: Float32Array };
+    membrane.begin();
+    view.vector[0] = 7;
+    membrane.rollback();
+    expect([...view.vector]).toEqual([2]);
+  });
+
   it("reject values whose changes cannot be undone", () => {
     const membrane = createMembrane({ seen: new WeakSet() }, {});
     expect(() => (membrane.view as { seen: object }).seen).toThrow(/instance of WeakSet.*cannot be undone/);

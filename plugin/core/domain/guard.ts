@@ -93,6 +93,21 @@ export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjun
   );
 }
 
+/** Tests whether one of some conjunctions holds, whatever the truth of their terms. It finds the cases of nested branches. */
+export function isExhaustive(cases: readonly (readonly Conjunct[])[]): boolean {
+  if (cases.some(({ length }) => length === 0)) return true;
+  const [first] = cases[0] ?? [];
+  if (first === undefined) return false;
+  // Each case takes part in one side only, so the test is linear. The marker of a loop is no condition.
+  const side = (negated: boolean): readonly (readonly Conjunct[])[] =>
+    cases.flatMap(([head, ...rest]) =>
+      head?.term === first.term && head.negated === negated && head.iteration === undefined && head.ofLoop !== true
+        ? [rest]
+        : [],
+    );
+  return isExhaustive(side(false)) && isExhaustive(side(true));
+}
+
 export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term {
   return negated ? terms.not(term) : term;
 }

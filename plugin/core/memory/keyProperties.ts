@@ -13,7 +13,7 @@ import { writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
-import { isPrimitive, type Data, type Place, type Value } from "../domain/values.ts";
+import { isPrimitive, type Data, type Place, type Reference, type Value } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
 import { fieldOf } from "./state.ts";
@@ -172,11 +172,23 @@ function holdsKey(run: Activation, target: Target, given: Value, name: string, k
   // That a property survives a store matters only if something else relies on it.
   const isOwn: Trust = (assumed, other) => assumed.field === target.field && other === name;
   const isEstablished = hasKey(run, value, name, key, (...one) => !isOwn(...one) && assuming(run)(...one));
-  if (isEstablished) target.map.assumedKeys?.established.set(name, run.heap.version);
-  return (
+  const holds =
     isEstablished ||
-    (target.field !== undefined && hasKey(run, value, name, key, (...one) => isOwn(...one) || assuming(run)(...one)))
-  );
+    (target.field !== undefined && hasKey(run, value, name, key, (...one) => isOwn(...one) || assuming(run)(...one)));
+  // The copy in `{ ...(entry ?? fresh) }` establishes the property in one of its cases.
+  if (isEstablished || (holds && value.kind === "local" && casesOf(propertyOf(run, value, name)?.term).includes(key)))
+    target.map.assumedKeys?.established.set(name, run.heap.version);
+  return holds;
+}
+
+function casesOf(term: Term | undefined): readonly (Term | undefined)[] {
+  return term?.kind === "pure" && term.name === "?:" ? term.args.slice(1).flatMap(casesOf) : [term];
+}
+
+/** Returns a property of a local object, if it is a primitive with an exact term. */
+function propertyOf(run: Activation, { object }: Reference, name: string): Data | undefined {
+  const { value, isExact } = lookup(run, object, run.constant(name), () => run.undefined);
+  return isExact && value.kind !== "local" && isPrimitive(value) ? flatten(run.terms, value) : undefined;
 }
 
 function hasKey(
@@ -192,13 +204,8 @@ function hasKey(
         ? value.term.kind === "payload" && run.terms.project(value.term, name) === key
         : keyAt(run, [...value.place.path, run.terms.literal(name)], trust) === key;
     case "local": {
-      const { value: own, isExact } = lookup(run, value.object, run.constant(name), () => run.undefined);
-      return (
-        isExact &&
-        own.kind !== "local" &&
-        isPrimitive(own) &&
-        canonicalKey(run, flatten(run.terms, own), trust).term === key
-      );
+      const own = propertyOf(run, value, name);
+      return own !== undefined && canonicalKey(run, own, trust).term === key;
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Looks up keys in local objects, and follows a local object to its place in the state. */
 import type { Term } from "../../model/term.ts";
 import { at, flatten, under } from "../domain/choices.ts";
-import { conjunct, holds, type Conjunct } from "../domain/guard.ts";
+import { conjunct, holds, isExhaustive, type Conjunct } from "../domain/guard.ts";
 import { hasMember, INDEX, isWritten, type Name } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/types.ts";
@@ -98,6 +98,9 @@ export interface Found {
   readonly mayBeAbsent: boolean;
 }
 
+/** The number of conditional writes that may together cover a key. The limit keeps a lookup linear in the log. */
+export const MAX_CASES = 8;
+
 /** One write that may have set the key. Without a value, it has removed the key. */
 interface Layer {
   readonly value: Value | undefined;
@@ -135,7 +138,7 @@ export function lookup(
         value: value && pick(run, loops, value, inputs),
         when: isCertain ? [...entry.conjuncts, ...further] : undefined,
       });
-      isCovered = isCertain && entry.conjuncts.length + further.length === 0;
+      isCovered = isCertain && isExhaustive(layers.slice(-MAX_CASES).flatMap(({ when }) => (when ? [when] : [])));
     };
     switch (entry.kind) {
       case "put":

@@ -1,7 +1,7 @@
 /** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { beyond, type Guard } from "../domain/guard.ts";
+import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
 import { EVERY_KEY, holdsCode, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
@@ -19,7 +19,7 @@ import {
 import type { Code, Slot } from "../ir/ir.ts";
 import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
-import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
+import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
 import { demote } from "./helpers.ts";
@@ -258,11 +258,23 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
   const isKeyed = kind === "map" || kind === "set";
   const isPositional = entries.every((entry) => entry.kind !== "scramble" && entry.kind !== "sort");
   const properties = new Map<string, Type>();
-  const put = (name: Name, isCertain: boolean, type: Type): void => {
-    if (name === undefined) heap.add(site, undefined, type);
-    else properties.set(name, isCertain ? type : union(properties.get(name) ?? primitive(ABSENT), type));
+  // The latest conditional writes of each property. If they cover all cases, they replace whatever it held before.
+  const cases = new Map<string, readonly { readonly when: readonly Conjunct[]; readonly type: Type }[]>();
+  const put = (name: Name, when: readonly Conjunct[] | undefined, type: Type): void => {
+    if (name === undefined) return heap.add(site, undefined, type);
+    const latest = when === undefined ? [] : [{ when, type }, ...(cases.get(name) ?? [])].slice(0, MAX_CASES);
+    const covering = when?.length === 0 ? latest.slice(0, 1) : latest;
+    const isCovered = isExhaustive(covering.map((one) => one.when));
+    cases.set(name, isCovered ? [] : latest);
+    properties.set(
+      name,
+      isCovered
+        ? covering.map((one) => one.type).reduce(union)
+        : union(properties.get(name) ?? primitive(ABSENT), type),
+    );
   };
   const forget = (name: Name): void => {
+    cases.clear();
     for (const [other, type] of properties)
       if (name === undefined || name === other) properties.set(other, union(type, primitive(ABSENT)));
   };
@@ -287,7 +299,6 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
       : []),
   ];
   entries.forEach((entry, i) => {
-    const isCertain = entry.conjuncts.length === 0;
     const name = (entry.kind === "put" || entry.kind === "remove") && !isKeyed ? nameOf(entry.key) : undefined;
     switch (entry.kind) {
       case "put": {
@@ -297,7 +308,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
         // An element may have moved before its index is written again.
         const fixed = isPositional || kind !== "array" ? name : undefined;
         if (kind !== "set" && (fixed === undefined || !isOverwritten(entries, i, fixed)))
-          put(fixed, isCertain, inside(entry, entry.value, entry.key.term));
+          put(fixed, entry.conjuncts, inside(entry, entry.value, entry.key.term));
         break;
       }
       case "append": {
@@ -307,7 +318,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
             : undefined;
         put(
           index?.toString(),
-          isCertain,
+          entry.conjuncts,
           inside(entry, entry.value, index === undefined ? undefined : terms.literal(index)),
         );
         break;
@@ -322,7 +333,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
           const key = run.constant(own);
           put(
             own,
-            isCertain && (type.bits & ABSENT) === 0,
+            type.bits & ABSENT ? undefined : entry.conjuncts,
             inside(entry, copied(run, entry.source, key, { ...type, bits: type.bits & ~ABSENT }), key.term),
           );
         }
@@ -331,7 +342,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
           if (source.elements !== NOTHING)
             put(
               undefined,
-              false,
+              undefined,
               inside(
                 entry,
                 copied(run, entry.source, run.data(terms.opaque("some key", []), NOTHING), source.elements),
@@ -343,7 +354,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
       case "scramble":
         forget(undefined);
         heap.addKeys(site, entry.keys);
-        for (const value of entry.values) put(undefined, false, inside(entry, value, undefined));
+        for (const value of entry.values) put(undefined, undefined, inside(entry, value, undefined));
         break;
       case "sort":
     }

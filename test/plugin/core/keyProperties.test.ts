@@ -37,6 +37,26 @@ it("partitions a repository that saves an entity under its own id", async () => 
   await expectVerified(service, BY_ID, top);
 });
 
+describe("a copy of an entry or of a new one", () => {
+  const service = (fresh: string, more = ""): string => `@Durable() ${TABLE}
+    @Ask() count(m: { id: string; alias: string }): number {
+      const next = { ...(this.table.get(m.id) ?? ${fresh}) ${more} };
+      this.table.set(next.id, { ...next, n: next.n + 1 });
+      return next.n;
+    }`;
+
+  it("has the key of both", () => expectVerified(service("{ id: m.id, n: 0 }"), BY_ID));
+
+  it.each([
+    ["{ id: m.alias, n: 0 }", ""],
+    ["({ n: 0 } as { id: string; n: number })", ""],
+    ['(m.alias > "a" ? { id: m.id, n: 0 } : ({ n: 0 } as { id: string; n: number }))', ""],
+    ["{ id: m.id, n: 0 }", ', ...(m.alias > "a" ? { id: m.alias } : {})'],
+  ])("is refused with `%s%s`", (fresh, more) =>
+    expect(codesOf(service(fresh, more), BY_ID)).toEqual([expect.stringMatching(/^RVN30/)]),
+  );
+});
+
 it("replicates a sweep that deletes by the id of each entry", async () => {
   const sweep =
     "@Every(100) sweep(): void { for (const e of this.table.values()) if (e.n > 1) this.table.delete(e.id); }";

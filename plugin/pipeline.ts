@@ -203,7 +203,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
             .filter(explainsOpacity)
             .map(({ span }) => span),
           language.some(explainsOpacity),
-        ),
+        ).filter((one) => !repeatsLanguageError(one, language)),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...reviewPlans(protocol, requested.plans, applied).filter(
@@ -265,14 +265,16 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
   }));
 }
 
-/** Tests whether an opaque-code refusal merely repeats a language error, which gives the better reason. */
-function repeatsLanguageError({ code, span }: Diagnostic, language: readonly Diagnostic[]): boolean {
-  const isOpaque = code === "RVN212" || code === "RVN315";
-  // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
+/** Tests whether a diagnostic about opaque code merely repeats a language error, which gives the better reason. */
+function repeatsLanguageError({ code, span, related }: Diagnostic, language: readonly Diagnostic[]): boolean {
+  const errors = language.filter(({ severity }) => severity === "error");
   // Code that is loaded at run time may change anything.
+  if (errors.some((one) => one.code === "RVN128")) return ["RVN185", "RVN212", "RVN315"].includes(code);
+  // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
+  const places = [span, ...related.map((one) => one.span)];
   const repeats = (one: Diagnostic): boolean =>
-    ["RVN103", "RVN122", "RVN128"].includes(one.code) || overlap(span, one.span);
-  return isOpaque && language.some((one) => one.severity === "error" && repeats(one));
+    ["RVN103", "RVN122"].includes(one.code) || places.some((place) => overlap(place, one.span));
+  return (code === "RVN212" || code === "RVN315") && errors.some(repeats);
 }
 
 /** Tests whether a diagnostic concerns a component whose request could not be read completely. */

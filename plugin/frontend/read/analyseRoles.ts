@@ -79,16 +79,22 @@ export function analyseProject(open: OpenProject): ProjectAnalysis {
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
     .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
-  const analysis = analyseClasses(open, subjects, open.cache);
+  const analysis = analyseClasses(open, subjects, { cache: open.cache });
   analyses.set(open, { program, analysis });
   return analysis;
+}
+
+interface AnalysisOptions {
+  readonly cache?: CachedReadings | undefined;
+  /** If false, the result ignores what the application does to the modules, so no rule may use it. @defaultValue true */
+  readonly callsExports?: boolean;
 }
 
 /** Analyses classes in the program of a project, whether or not they are roles. */
 export function analyseClasses(
   open: OpenProject,
   subjects: readonly Subject[],
-  cache?: CachedReadings,
+  { cache, callsExports = true }: AnalysisOptions = {},
 ): ProjectAnalysis {
   const { root } = open;
   const program = open.project.getProgram().compilerObject;
@@ -257,7 +263,7 @@ export function analyseClasses(
         root,
       ),
       exports: exportsOf(
-        desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []),
+        callsExports ? desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []) : [],
         checker,
       ).map(desugared.slotOf),
       parametersOf: ({ span }) => parametersOf(desugared.nodeOf(span)),

@@ -1,53 +1,11 @@
 /** Each idiom of a keyed service that the compiler partitions has a twin that it must report. */
-import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
-import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
+import { verifyGenerated } from "../../support/generatedClients.ts";
+import { clocked, codesOf, COUNT, diagnosticsOf, filesOf, NOW, type Service } from "./services.ts";
 
 afterAll(removeScratchFolder);
-
-interface Service {
-  readonly top?: string;
-  readonly fields?: string;
-  readonly body: string;
-}
-
-function filesOf({ top = "", fields = "", body }: Service): Record<string, string> {
-  return {
-    "protocol.ts": `
-import { Ask, Durable, Role, sink } from "riven";
-import { randomInt, randomUUID } from "node:crypto";
-${top}
-@Role({ external: true }) export abstract class Web {}
-@Role() export class Service {
-  private readonly counts = new Map<string, number>();
-  ${fields}
-  @Ask() async h(m: { k: string; n: number }): Promise<unknown> { ${body} }
-}`,
-    "riven.plan.ts": `
-import { plan } from "riven";
-import { Service } from "./protocol.ts";
-export default plan(Service, { main: { by: "k", into: 2 } });`,
-  };
-}
-
-const PACKAGES = `declare module "pino" {
-  export interface Logger { child(fields: object): Logger; info(value: unknown): void }
-  export function pino(): Logger;
-}
-declare module "uuid" { export function v4(): string; }
-declare module "@nestjs/common" {
-  export class NotFoundException extends Error { constructor(response?: unknown); }
-}`;
-
-function codesOf(service: Service): readonly string[] {
-  const { diagnostics } = compileProject(openInMemory({ ...filesOf(service), "packages.d.ts": PACKAGES }));
-  return [...new Set(diagnostics.map(({ code }) => code))].filter((code) => code !== "RVN186");
-}
-
-const COUNT = "this.counts.set(m.k, (this.counts.get(m.k) ?? 0) + 1);";
 
 const money = (members = ""): Service => ({
   top: `export class Money {
@@ -117,11 +75,6 @@ const keyed = (key: string): Service => ({
   body: `this.counts.set(${key}, m.n); return this.counts.has(JSON.stringify([m.k, "a"]));`,
 });
 
-const clocked = (parameters: string, reading: string): Service => ({
-  fields: `constructor(${parameters}) {}`,
-  body: `this.counts.set(m.k, ${reading}); return this.counts.get(m.k);`,
-});
-const NOW = clocked("private readonly now: () => number = Date.now", "this.now()");
 const withOptions = (clock: string): Service =>
   clocked(
     `private readonly o: { ttl?: number; ${clock}: () => number } = { clock: Math.random }`,
@@ -473,15 +426,9 @@ it.each([
   ["JSON.stringify(m, (_, value) => value)", "pass no replacer"],
   ["v4()", "`randomUUID`"],
 ])("says what to write in place of %s", (value, help) => {
-  const files = filesOf({ ...returning(value), top: 'import { v4 } from "uuid";' });
-  const { diagnostics } = compileProject(openInMemory({ ...files, "packages.d.ts": PACKAGES }));
+  const diagnostics = diagnosticsOf({ ...returning(value), top: 'import { v4 } from "uuid";' });
   expect(diagnostics.map((one) => one.help)).toEqual([expect.stringContaining(help)]);
 });
-
-function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
-  const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
-  return compileProject(openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES })).diagnostics;
-}
 
 describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
   it("is reported together with an unrelated error", () => {
@@ -533,70 +480,6 @@ it("does not hint at an order that only reaches a log", () => {
   expect(codesFor(`${COUNT} return ${first};`)).toEqual(["RVN127"]);
 });
 
-it("refuses to pass a function to a role whose rewrite relies on the default", async () => {
-  const fixture = { name: "passed-clock", files: filesOf(NOW) };
-  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
-  const system = workloads[0]?.system;
-  if (system === undefined) throw new Error("The fixture has no workload.");
-  const roles = system.roles.map((one) => ({ ...one, configuration: [() => 0] }));
-  expect(() => deploy({ ...system, roles })).not.toThrow();
-  expect(() => deploy({ ...system, roles }, { rewritten })).toThrow("now is a function, but must be absent");
-});
-
-describe("an injected helper whose constructor starts a timer", () => {
-  const top = `export class Cache {
-    readonly entries = new Map<string, number>();
-    constructor() { this.start(); }
-    private start(): void { setInterval(() => { for (const key of this.entries.keys()) this.entries.delete(key); }, 50); }
-  }`;
-  const body = "this.cache.entries.set(m.k, 1); return 0;";
-
-  it("is an error if the role requires it", () =>
-    expect(codesOf({ top, fields: "constructor(private readonly cache: Cache) {}", body })).toContain("RVN182"));
-
-  it("keeps the system from starting if it replaces a default", async () => {
-    const fields = "constructor(private readonly cache: Cache = new Cache()) {}";
-    const fixture = { name: "passed-cache", files: filesOf({ top, fields, body }) };
-    const system = (await loadGenerated(fixture, checkFixture(fixture))).workloads[0]?.system;
-    if (system === undefined) throw new Error("The fixture has no workload.");
-    class Cache {
-      readonly entries = new Map<string, number>();
-    }
-    const roles = system.roles.map((one) => ({ ...one, configuration: [new Cache()] }));
-    expect(() => deploy(system)).not.toThrow();
-    expect(() => deploy({ ...system, roles })).toThrow("without the timer");
-  });
-});
-
-describe("an injected store whose entries a handler aliases", () => {
-  const service = (key: string, fields = ""): Service => ({
-    top: `export class Store {
-      readonly carts = new Map<string, { cart: { items: number[] } }>();
-      async get(id: string) { return { ...this.carts.get(id)!.cart }; }
-      async put(id: string, cart: { items: number[] }) { this.carts.get(id)!.cart = { ...cart }; return cart; }
-    }`,
-    fields: `constructor(private readonly store: Store) { ${fields} }`,
-    body: `const cart = await this.store.get(m.k); cart.items.push(m.n); return this.store.put(${key}, { ...cart });`,
-  });
-
-  it("is partitioned if the aliases stay in one entry", () => expect(codesOf(service("m.k"))).toEqual([]));
-
-  it.each([
-    ["the handler stores them under another key", service('m.k + "2"')],
-    ["the constructor has shared them", service("m.k", 'store.carts.set("b", store.carts.get("a")!);')],
-  ])("is refused if %s", (_, one) => expect(codesOf(one)).toContainEqual(expect.stringMatching(/^RVN3/)));
-});
-
-it.each([
-  ["constructor(private readonly data = { seen: new Set<string>() }) {}", ""],
-  [
-    "constructor(private readonly data: Data = new Data()) {}",
-    "export class Data { readonly seen = new Set<string>(); }",
-  ],
-])("partitions a collection inside the default of `%s`", (fields, top) =>
-  expect(codesOf({ top, fields, body: "this.data.seen.add(m.k); return 0;" })).toEqual([]),
-);
-
 it.each([
   ["counting(this.rows)", ["RVN187"]],
   ["(id: string) => counting(this.rows)(id)", []],
@@ -607,10 +490,19 @@ it.each([
   expect(codesOf({ top, fields, body: "return this.count(m.k);" })).toEqual(codes);
 });
 
-it("does not blame other code for what a dynamic import may change", () => {
-  const body = `const loaded = (await import("node:crypto")) as any; this.lists.set(m.k, loaded.constants);
-    this.lists.get(m.k)![m.n] = 1; return 0;`;
-  expect(codesOf({ fields: "private readonly lists = new Map<string, number[]>();", body })).toEqual(["RVN128"]);
+it.each(["this.lists.get(m.k)![m.n] = 1;", "await this.lists.get(m.k);"])(
+  "does not blame `%s` for what a dynamic import may change",
+  (use) => {
+    const fields = `private readonly lists = new Map<string, number[]>();
+      @Ask() async load(m: { k: string }) { this.lists.set(m.k, ((await import("node:crypto")) as any).constants); }`;
+    expect(codesOf({ fields, body: `${use} return 0;` })).toEqual(["RVN128"]);
+  },
+);
+
+it("says how to replace an AsyncLocalStorage", () => {
+  const top = 'import { AsyncLocalStorage } from "node:async_hooks"; const context = new AsyncLocalStorage<string>();';
+  const found = diagnosticsOf({ top, body: "return context.getStore();" });
+  expect(found).toMatchObject([{ code: "RVN102", help: expect.stringContaining("as a parameter") as string }]);
 });
 
 it.each([

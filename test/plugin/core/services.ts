@@ -1,0 +1,56 @@
+/** A keyed service with one request, and a plan that partitions it. */
+import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
+import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
+
+export interface Service {
+  readonly top?: string;
+  readonly fields?: string;
+  readonly body: string;
+}
+
+export function filesOf({ top = "", fields = "", body }: Service): Record<string, string> {
+  return {
+    "protocol.ts": `
+import { Ask, Durable, Role, sink } from "riven";
+import { randomInt, randomUUID } from "node:crypto";
+${top}
+@Role({ external: true }) export abstract class Web {}
+@Role() export class Service {
+  private readonly counts = new Map<string, number>();
+  ${fields}
+  @Ask() async h(m: { k: string; n: number }): Promise<unknown> { ${body} }
+}`,
+    "riven.plan.ts": `
+import { plan } from "riven";
+import { Service } from "./protocol.ts";
+export default plan(Service, { main: { by: "k", into: 2 } });`,
+  };
+}
+
+const PACKAGES = `declare module "pino" {
+  export interface Logger { child(fields: object): Logger; info(value: unknown): void }
+  export function pino(): Logger;
+}
+declare module "node:async_hooks" { export class AsyncLocalStorage<T> { getStore(): T | undefined } }
+declare module "uuid" { export function v4(): string; }
+declare module "@nestjs/common" {
+  export class NotFoundException extends Error { constructor(response?: unknown); }
+}`;
+
+export function codesOf(service: Service): readonly string[] {
+  return [...new Set(diagnosticsOf(service).map(({ code }) => code))].filter((code) => code !== "RVN186");
+}
+
+export const COUNT = "this.counts.set(m.k, (this.counts.get(m.k) ?? 0) + 1);";
+
+export function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
+  const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
+  return compileProject(openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES })).diagnostics;
+}
+
+export const clocked = (parameters: string, reading: string): Service => ({
+  fields: `constructor(${parameters}) {}`,
+  body: `this.counts.set(m.k, ${reading}); return this.counts.get(m.k);`,
+});
+export const NOW = clocked("private readonly now: () => number = Date.now", "this.now()");

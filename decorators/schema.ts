@@ -129,20 +129,104 @@ export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema)
   );
 }
 
-/** `code` is whatever has an opaque type, such as a function. `instances` adds the instances of the protocol's classes. */
-export type Omitted = "code" | "instances";
+/** Lists the members of a type that are no unions. */
+export function alternativesOf(schema: Schema, definitions: Definitions): readonly Schema[] {
+  if (schema.kind === "reference") return alternativesOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
+  return schema.kind === "union" ? schema.members.flatMap((member) => alternativesOf(member, definitions)) : [schema];
+}
 
-/** Requires the absence of each optional parameter or property that would hold such a value, so that its default applies. */
-export function omitting(omitted: Omitted | undefined, all: readonly NamedSchema[]): readonly NamedSchema[] {
+/** Tests whether a type describes only plain data and lattices, and instances of classes if they are permitted. */
+export function isPlainSchema(schema: Schema, definitions: Definitions, permitsClasses: boolean): boolean {
+  const texts = new Set([JSON.stringify(schema)]);
+  for (const text of texts) {
+    if (text.includes('"kind":"opaque"') || (!permitsClasses && text.includes('"class":'))) return false;
+    for (const [name, definition] of Object.entries(definitions))
+      if (text.includes(JSON.stringify({ kind: "reference", name }))) texts.add(JSON.stringify(definition));
+  }
+  return true;
+}
+
+/**
+ * The arguments that the analysis leaves out. Each level includes the earlier ones. `wrappers` are the wrappers of a store that lie
+ * inside another wrapper. `code` is whatever has an opaque type, such as a function. `instances` are those of the protocol's classes.
+ */
+export type Omitted = "wrappers" | "code" | "instances";
+
+/**
+ * Narrows the types of a constructor's parameters. The compiler analyses, and a rewritten system admits, only the result. The two
+ * may name different parts of a recursive type, so the result must not depend on where the references are.
+ */
+export function omitting(
+  omitted: Omitted | undefined,
+  all: readonly NamedSchema[],
+  definitions: Definitions,
+): readonly NamedSchema[] {
   if (omitted === undefined) return all;
-  const pattern = omitted === "code" ? /"kind":"opaque"/ : /"kind":"opaque"|"class":/;
+  const bounded = all.map((one) => ({ ...one, schema: withOneWrapper(one.schema, definitions, []) }));
+  return omitted === "wrappers" ? bounded : withDefaults(omitted, bounded, definitions, 0);
+}
+
+/** The paths of a recursive type multiply with their length, so deeper parts keep their declared types. */
+const MAX_NESTING = 4;
+
+/**
+ * A class that both implements and holds the interface of a store, as a logging store does, makes the type recursive, so that the
+ * store has no fixed path. Returns the type with at most one such wrapper, or the same object if that changes nothing.
+ *
+ * @param around The classes of the enclosing objects.
+ */
+function withOneWrapper(schema: Schema, definitions: Definitions, around: readonly (string | undefined)[]): Schema {
+  if (around.length === MAX_NESTING) return schema;
+  const all = alternativesOf(schema, definitions);
+  const classOf = (one: Schema): string | undefined => (one.kind === "object" ? one.class : undefined);
+  const stores = all.filter((one) => classOf(one) !== undefined && partsOf(one, definitions).some(isCollection));
+  const holdsAnother = (one: Schema): boolean =>
+    partsOf(one, definitions).some(
+      (part) => classOf(part) !== classOf(one) && stores.map(classOf).includes(classOf(part)),
+    );
+  const wrappers = stores.filter(holdsAnother);
+  const isInside = wrappers.length < stores.length && wrappers.some((one) => around.includes(classOf(one)));
+  const members = all.flatMap((one): Schema | [] => {
+    if (isInside && wrappers.includes(one)) return [];
+    if (one.kind !== "object") return one;
+    const properties = one.properties.map((part) => {
+      const inner = withOneWrapper(part.schema, definitions, [...around, one.class]);
+      return inner === part.schema ? part : { ...part, schema: inner };
+    });
+    return properties.every((part, i) => part === one.properties[i]) ? one : { ...one, properties };
+  });
+  return all.every((one, i) => one === members[i]) ? schema : { kind: "union", members };
+}
+
+/** Lists a type, and the types that its properties lead to. */
+function partsOf(schema: Schema, definitions: Definitions): readonly Schema[] {
+  const parts = new Set([schema]);
+  for (const part of parts)
+    for (const property of part.kind === "object" ? part.properties : [])
+      for (const alternative of alternativesOf(property.schema, definitions)) parts.add(alternative);
+  return [...parts];
+}
+
+function isCollection(schema: Schema): boolean {
+  return ["map", "set", "array"].includes(schema.kind) || (schema.kind === "object" && schema.index !== undefined);
+}
+
+/** Requires the absence of each optional parameter or property that would hold an omitted value, so that its default applies. */
+function withDefaults(
+  omitted: "code" | "instances",
+  all: readonly NamedSchema[],
+  definitions: Definitions,
+  depth: number,
+): readonly NamedSchema[] {
+  const isKept = (schema: Schema): boolean => isPlainSchema(schema, definitions, omitted === "code");
   return all.map((one) => {
+    if (isKept(one.schema)) return one;
+    const [only, other] = alternativesOf(one.schema, definitions);
     const schema =
-      one.schema.kind === "object" && one.schema.class === undefined
-        ? { ...one.schema, properties: omitting(omitted, one.schema.properties) }
+      only?.kind === "object" && only.class === undefined && other === undefined && depth < MAX_NESTING
+        ? { ...only, properties: withDefaults(omitted, only.properties, definitions, depth + 1) }
         : one.schema;
-    const isOmitted = one.optional === true && pattern.test(JSON.stringify(schema));
-    return { ...one, schema: isOmitted ? { kind: "undefined" } : schema };
+    return { ...one, schema: one.optional === true && !isKept(schema) ? { kind: "undefined" } : schema };
   });
 }
 

@@ -71,10 +71,11 @@ function chooseArguments(
   });
   const isFollowed = ({ result }: ReturnType<typeof attempt>): boolean =>
     result !== undefined && [result.role, ...result.role.handlers.values()].every(({ opaque }) => opaque.length === 0);
-  const differ = (a: Omitted | undefined, b: Omitted): boolean =>
-    JSON.stringify(omitting(a, parameters)) !== JSON.stringify(omitting(b, parameters));
-  let best = attempt(declared);
-  if (!isFollowed(best) && differ(undefined, "code")) best = attempt({ ...declared, omitted: "code" });
+  const textOf = (omitted?: Omitted): string =>
+    JSON.stringify(omitting(omitted, parameters, declarations.definitions()));
+  const differ = (a: Omitted | undefined, b: Omitted): boolean => textOf(a) !== textOf(b);
+  let best = attempt(differ(undefined, "wrappers") ? { ...declared, omitted: "wrappers" } : declared);
+  if (!isFollowed(best) && differ("wrappers", "code")) best = attempt({ ...declared, omitted: "code" });
   if (isFollowed(best) || !differ("code", "instances")) return best;
   const last = attempt({ ...declared, omitted: "instances" });
   return isFollowed(last) ? last : best;

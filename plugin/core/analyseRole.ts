@@ -1,10 +1,10 @@
 /** Constructs one role, and repeats its handlers until the heap stops changing. */
-import { ALL_INITIAL_TIMERS, omitting, type Definitions } from "../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { causeOf } from "../model/effect.ts";
 import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
-import { declaredType, isPlainSchema, withDeclared } from "./domain/declaredTypes.ts";
+import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
 import type { HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
@@ -71,7 +71,11 @@ export function prepare(
   const { initial, run: construction } = constructRole(
     world,
     instance,
-    { ...role, parameters: omitting(role.omitted, role.parameters), fields: role.fields.map(({ name }) => name) },
+    {
+      ...role,
+      parameters: omitting(role.omitted, role.parameters, definitions),
+      fields: role.fields.map(({ name }) => name),
+    },
     definitions,
   );
   const written = [...heap.all()].flatMap((object) =>

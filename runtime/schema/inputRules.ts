@@ -125,7 +125,7 @@ export function findArgumentProblem(
   strictness: "argument" | "analysed" = "argument",
 ): string | undefined {
   const { parameters: declared = [], rest, omitted } = roleSchemaOf(schema, role) ?? {};
-  const parameters = strictness === "analysed" ? omitting(omitted, declared) : declared;
+  const parameters = strictness === "analysed" ? omitting(omitted, declared, schema?.definitions ?? {}) : declared;
   for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
     const value = parameter === rest ? values.slice(index) : values[index];
     if (value === undefined && parameter.optional === true) continue;

@@ -310,10 +310,13 @@ function checkAnalysedArguments(
   for (const [id, own] of configurations) {
     const problem = findArgumentProblem(schema, role, own, "analysed");
     if (problem === undefined) continue;
+    const { omitted } = roleSchemaOf(schema, role) ?? {};
     const help =
-      roleSchemaOf(schema, role)?.omitted === undefined
+      omitted === undefined
         ? "The rewrite relies on the parameter's type, so declare this part in the type, or omit it."
-        : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default.";
+        : omitted === "wrappers"
+          ? "The rewrite relies on the parameter's type, with at most one wrapper around a store. Create further wrappers in the role."
+          : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default.";
     fail(`${role} ${id} cannot be constructed: ${problem}. ${help}`);
   }
 }

@@ -3,6 +3,7 @@
  * constructor arguments and restored durable state.
  */
 import {
+  alternativesOf,
   isOpaqueRecord,
   isTimerSchema,
   type Definitions,
@@ -204,24 +205,8 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
   return type;
 }
 
-function alternativesOf(schema: Schema, definitions: Definitions): readonly Schema[] {
-  if (schema.kind === "reference") return alternativesOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
-  return schema.kind === "union" ? schema.members.flatMap((member) => alternativesOf(member, definitions)) : [schema];
-}
-
 function isImpossible({ schema, optional }: NamedSchema): boolean {
   return optional !== true && schema.kind === "union" && schema.members.length === 0;
-}
-
-/** Tests whether a type describes only plain data and lattices, and instances of classes if they are permitted. */
-export function isPlainSchema(schema: Schema, definitions: Definitions, permitsClasses: boolean): boolean {
-  const texts = new Set([JSON.stringify(schema)]);
-  for (const text of texts) {
-    if (text.includes('"kind":"opaque"') || (!permitsClasses && text.includes('"class":'))) return false;
-    for (const [name, definition] of Object.entries(definitions))
-      if (text.includes(JSON.stringify({ kind: "reference", name }))) texts.add(JSON.stringify(definition));
-  }
-  return true;
 }
 
 const SEPARATOR = "\0";

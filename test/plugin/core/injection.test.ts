@@ -1,7 +1,9 @@
 /** The arguments of a role's constructor: functions, helpers and stores. */
+import { join } from "node:path";
+import { omitting, type Schema } from "../../../decorators/schema.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
-import { loadGenerated } from "../../support/generatedClients.ts";
+import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
+import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { codesOf, filesOf, NOW, type Service } from "./services.ts";
 
 afterAll(removeScratchFolder);
@@ -69,3 +71,57 @@ it.each([
 ])("partitions a collection inside the default of `%s`", (fields, top) =>
   expect(codesOf({ top, fields, body: "this.data.seen.add(m.k); return 0;" })).toEqual([]),
 );
+
+describe("an injected store with a wrapper of its own interface", () => {
+  const service = (key: string): Service => ({
+    top: `export interface Store { add(key: string): Promise<number> }
+      export class Memory implements Store {
+        private readonly rows = new Map<string, number>();
+        async add(key: string) { this.rows.set(key, (this.rows.get(key) ?? 0) + 1); return this.rows.get(key)!; }
+      }
+      export class Wrapper implements Store {
+        constructor(private readonly inner: Store) {}
+        async add(key: string) { return this.inner.add(${key}); }
+      }`,
+    fields: "constructor(private readonly store: Store = new Wrapper(new Memory())) {}",
+    body: "return this.store.add(m.k);",
+  });
+
+  it("is refused if the wrapper changes the key", () =>
+    expect(codesOf(service("key.slice(0, 1)"))).toEqual([expect.stringMatching(/^RVN30/)]));
+
+  it("is partitioned, and admits one wrapper", async () => {
+    const fixture = { name: "wrapped-store", files: filesOf(service("key")) };
+    const checked = checkFixture(fixture);
+    expect((await verifyGenerated(fixture, checked)).counterexample).toBeUndefined();
+    const { workloads, rewritten } = await loadGenerated(fixture, checked);
+    const system = workloads[0]?.system;
+    if (system === undefined) throw new Error("The fixture has no workload.");
+    const module = join(writeToScratchFolder(fixture, checked), "protocol.ts");
+    const { Memory, Wrapper } = (await import(module)) as Record<"Memory" | "Wrapper", new (inner?: object) => object>;
+    const given = (store: object): typeof system => ({
+      ...system,
+      roles: system.roles.map((one) => ({ ...one, configuration: [store] })),
+    });
+    const once = new Wrapper(new Memory());
+    expect(() => deploy(given(once), { rewritten })).not.toThrow();
+    expect(() => deploy(given(new Wrapper(once)))).not.toThrow();
+    expect(() => deploy(given(new Wrapper(once)), { rewritten })).toThrow("at most one wrapper");
+  });
+});
+
+it("omits an optional part whose code lies behind a recursive type", () => {
+  const code: Schema = { kind: "opaque", type: "() => number" };
+  const options = (next: Schema): Schema => ({
+    kind: "object",
+    properties: [
+      { name: "now", schema: code, optional: true },
+      { name: "next", schema: next, optional: true },
+    ],
+  });
+  const reference: Schema = { kind: "reference", name: "Options" };
+  const narrowed = (schema: Schema): unknown =>
+    omitting("code", [{ name: "options", schema }], { Options: options(reference) });
+  expect(narrowed(reference)).toEqual(narrowed(options(reference)));
+  expect(JSON.stringify(narrowed(reference))).not.toMatch(/opaque|reference/);
+});

@@ -53,7 +53,7 @@ const layers = {
     "validate",
     "schema",
   ],
-  "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter"],
+  "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter", "initialisation"],
   "plugin/analysis": [
     "footprints",
     "reordering",

@@ -6,7 +6,13 @@ const GROUPS = [
   ["Desugaring and the library table", ["plugin/frontend/desugar", "plugin/core/ir", "plugin/core/library"]],
   [
     "The abstract interpreter",
-    ["plugin/core/domain", "plugin/core/memory", "plugin/core/operations", "plugin/core/interpreter"],
+    [
+      "plugin/core/domain",
+      "plugin/core/memory",
+      "plugin/core/operations",
+      "plugin/core/interpreter",
+      "plugin/core/initialisation",
+    ],
   ],
   ["Declarations, types and regions", ["plugin/frontend/read", "plugin/frontend/types", "plugin/frontend/regions"]],
   ["Analyses and rules, with their refusals", ["plugin/model", "plugin/analysis", "plugin/rules"]],

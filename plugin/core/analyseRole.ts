@@ -12,7 +12,7 @@ import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten } from "./interpreter/forgetting.ts";
-import { constructRole } from "./interpreter/initialHeap.ts";
+import { constructRole } from "./initialisation/initialHeap.ts";
 import {
   arePeriodic,
   findHiddenState,

@@ -1,7 +1,8 @@
 /** `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has assigned. */
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
-import type { Activation, Event, Mark } from "../memory/activation.ts";
+import type { Activation, Mark } from "../memory/activation.ts";
+import type { Event } from "../memory/events.ts";
 import { branch, withGuard } from "../memory/branches.ts";
 import { partsOf } from "../memory/publish.ts";
 import { shareVariable, visitLocals } from "../memory/sharing.ts";

@@ -4,15 +4,14 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
-import { isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
+import { isWritten, type Escape } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import {
   LIBRARY_FILE,
   type Arguments,
   type Code,
   type Instruction,
-  type Label,
   type Region,
   type Slot,
   type Temp,
@@ -23,9 +22,7 @@ import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeat } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
-import { closuresOf, escape, globalBinding, loseTrack } from "../memory/publish.ts";
-import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
-import { noteModified, useEscaped } from "../memory/state.ts";
+import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
@@ -33,8 +30,9 @@ import { spread } from "../operations/copies.ts";
 import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
 import { allocate, libraryValue } from "../operations/objects.ts";
 import { binary, objectsOf, truth, unanalysed, unary } from "../operations/operators.ts";
-import { define, has, load, remove, store } from "../operations/properties.ts";
-import { mayBeUninitialised, snapshots } from "../operations/snapshots.ts";
+import { has, load } from "../operations/properties.ts";
+import { define, remove, store } from "../operations/assignments.ts";
+import { snapshots } from "../operations/snapshots.ts";
 import { callAsync, resolvedAtOnce } from "./asynchronous.ts";
 import { noteConstructing } from "./initialTimers.ts";
 import { attempt } from "./attempt.ts";
@@ -42,20 +40,7 @@ import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 import { superviseInstruction } from "./supervise.ts";
-
-/** One call of a function. */
-interface Frame {
-  readonly code: Code;
-  readonly temps: Value[];
-  readonly bindings: Map<Slot, Binding>;
-  readonly targets: Map<Label, object>;
-  /** Nothing uses the function's result. */
-  readonly discards: boolean;
-  /** The caller does nothing with the result but await it. */
-  readonly isAwaited: boolean;
-  /** The function is a model without a callback, so a loop over a list of known length can be unrolled. */
-  readonly unrolls: boolean;
-}
+import { type Frame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
 
 /** The number of instructions after which an activation becomes opaque. */
 const MAX_STEPS = 400_000;
@@ -155,21 +140,11 @@ export function runCode(run: Activation, code: Code): Value {
   return inline(run, { code: () => code, bindings: new Map() }, run.undefined, []);
 }
 
-function targetOf({ targets }: Frame, label: Label): object {
-  const target = targets.get(label) ?? {};
-  targets.set(label, target);
-  return target;
-}
-
 function region(run: Activation, frame: Frame, code: Region): Value {
   const { body, result } = code;
   run.reached.add(code);
   for (const instruction of body) if (run.reachable) step(run, frame, instruction);
   return !run.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
-}
-
-function use(run: Activation, { temps }: Frame, temp: Temp): Value {
-  return run.refine(temps[temp] ?? run.never);
 }
 
 /** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
@@ -551,70 +526,6 @@ function each(
   for (const item of items) if (run.reachable) block(run, target, () => body(item));
 }
 
-function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | undefined {
-  const binding = slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
-  const cause = slot.mutable && binding?.createdAt ? run.world.unsettled.get(binding.createdAt) : undefined;
-  if (binding !== undefined && cause !== undefined && binding.escape === undefined) {
-    binding.escape = cause;
-    escape(run, [], [binding], cause);
-  }
-  return binding;
-}
-
-function read(run: Activation, frame: Frame, slot: Slot): Value {
-  const binding = bindingOf(run, frame, slot);
-  if (binding !== undefined) run.noteRead(binding);
-  if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
-    return run.giveUp(`the module variable ${slot.name}: every node in the process shares it`);
-  }
-  if (binding?.escape !== undefined && (isAssignable(slot) || binding.value === undefined)) {
-    // The result may still be the value that the analysis knows.
-    escape(run, [], [binding], binding.escape);
-    return useEscaped(run, { ...binding.escape, reported: false });
-  }
-  const shared = sharedCell(run, slot, binding);
-  if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
-  if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
-  checkInitialised(run, binding);
-  return run.refine(binding.value);
-}
-
-function checkInitialised(run: Activation, binding: Binding): void {
-  if (mayBeUninitialised(run, binding)) run.mayThrowAnyway("the variable may not be initialised, and then this throws");
-}
-
-function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
-  return run.phase === "handler" && binding?.settled !== true ? run.world.sharedVariables.get(slot) : undefined;
-}
-
-function write(run: Activation, frame: Frame, slot: Slot, value: Value, initializes: boolean): void {
-  const binding = bindingOf(run, frame, slot);
-  if (binding?.value !== undefined) binding.isReassigned = true;
-  if (binding?.isCaptured === true) shareVariable(run, slot);
-  const shared = sharedCell(run, slot, binding);
-  if (shared !== undefined) useSharedVariable(run, shared, value);
-  else if (binding === undefined || (binding.value === undefined && !initializes)) {
-    unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
-  } else if (binding.settled === true) {
-    const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;
-    if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);
-    if (binding.escape === undefined && !run.speculates) {
-      binding.escape = { why, span: run.span, reported: false };
-      run.heap.version += 1;
-    }
-    unanalysed(run, why, [value]);
-  } else if (initializes && binding.value === undefined) {
-    if (run.phase === "handler") binding.declared = binding.guard;
-    [binding.guard, binding.createdAt] = [run.guard, run.heap.loading];
-    run.assign(binding, value, false);
-  } else {
-    checkInitialised(run, binding);
-    run.assign(binding, value);
-  }
-  // Unanalysed code has mentioned the variable, and may use any value that it ever has.
-  if (binding?.escape !== undefined) escape(run, [value], [], binding.escape);
-}
-
 function enterTrace(
   run: Activation,
   span: Span,
@@ -627,38 +538,6 @@ function enterTrace(
   const variables = snapshots(run, slots, frame.bindings);
   const entry = later === undefined ? trace : { ...trace, later: snapshots(run, later, frame.bindings) };
   run.record({ kind: "enter", trace: entry, variables }, span);
-}
-
-function isUnused({ code, discards }: Frame, temp: Temp): boolean {
-  const usage = usesOf(code).get(temp);
-  return usage === undefined || (usage === "returned" && discards);
-}
-
-const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();
-
-/** Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it. */
-function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
-  const known = usages.get(code);
-  if (known !== undefined) return known;
-  const uses = new Map<Temp, "returned" | "used">();
-  const note = (temp: Temp | undefined, how: "returned" | "used"): void => {
-    if (temp !== undefined && uses.get(temp) !== "used") uses.set(temp, how);
-  };
-  // A block or a branch passes the use of its own result on to the results of its regions.
-  const labels = new Map<Label, "returned" | "used" | undefined>([[code.label, "returned"]]);
-  const visit = ({ body, result }: Region, how: "returned" | "used" | undefined): void => {
-    if (how !== undefined) note(result, how);
-    for (const instruction of body.toReversed()) {
-      const own = instruction.op === "br" ? labels.get(instruction.label) : "used";
-      if (own !== undefined) for (const temp of operandsOf(instruction)) note(temp, own);
-      if (instruction.op === "block") labels.set(instruction.label, uses.get(instruction.to));
-      for (const inner of regionsOf(instruction))
-        visit(inner, "to" in instruction ? uses.get(instruction.to) : undefined);
-    }
-  };
-  visit(code.region, "returned");
-  usages.set(code, uses);
-  return uses;
 }
 
 /** Tests whether a value is certainly the node. */

@@ -9,7 +9,8 @@ import type { Activation } from "../memory/activation.ts";
 import { isReachable } from "../memory/branches.ts";
 import { cellAt, noteFailing, query } from "../memory/state.ts";
 import { truth } from "../operations/operators.ts";
-import { load, markAbsent } from "../operations/properties.ts";
+import { load } from "../operations/properties.ts";
+import { markAbsent } from "../operations/assignments.ts";
 import { runCode } from "./execute.ts";
 
 export interface Forget {

@@ -5,7 +5,8 @@
 import type { Span } from "../../model/span.ts";
 import type { Value } from "../domain/values.ts";
 import type { Region } from "../ir/ir.ts";
-import type { Activation, Event, Mark } from "../memory/activation.ts";
+import type { Activation, Mark } from "../memory/activation.ts";
+import type { Event } from "../memory/events.ts";
 
 /** Records the statement that began at a mark, if it is an `InertStatement`. */
 export function noteIfInert(run: Activation, mark: Mark, span: Span): void {

@@ -11,11 +11,11 @@ import { isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Primitive } from "../library/row.ts";
-import type { Activation, Event, Exit, Mark } from "../memory/activation.ts";
+import type { Activation, Exit, Mark } from "../memory/activation.ts";
+import { subjectsOf, type Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf, peek } from "../memory/observe.ts";
 import { UNSTABLE } from "../memory/state.ts";
-import { subjectsOf } from "./loading.ts";
 
 /** The unknown values and conditional exits that an initialisation has encountered so far. */
 interface Met {

@@ -1,15 +1,7 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
-import {
-  causeOf,
-  type Access,
-  type Effect,
-  type OpaqueConstruct,
-  type Reply,
-  type ThrowSite,
-  type ValueFacts,
-} from "../../model/effect.ts";
+import { causeOf, type OpaqueConstruct, type Reply } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import type { Input, Term } from "../../model/term.ts";
+import type { Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
 import { ALWAYS, assume, beyond, conjunct, decide, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
@@ -18,8 +10,8 @@ import type { DependenceBudget, Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
-import type { Trace, TracedVariable } from "../trace.ts";
 import type { Variant } from "../../model/protocol.ts";
+import type { InitialTimer, Distributive, Action, Sequential, Event } from "./events.ts";
 
 /** A write to an object of a message, which is frozen. */
 export interface FrozenWrite {
@@ -110,136 +102,6 @@ export interface Instance {
   readonly state: Set<string>;
   /** The objects of modules that the constructor has used, with the first use. */
   readonly moduleObjects: Map<HeapObject, Span>;
-}
-
-/** A timer that a constructor starts; see `initialTimers.ts`. */
-export interface InitialTimer {
-  readonly object: HeapObject;
-  /** The callback and its arguments. */
-  readonly operands: readonly Value[];
-  readonly delay: Term;
-  readonly repeats: boolean;
-  readonly guard: Guard;
-  /** Every node starts it. */
-  readonly isCertain: boolean;
-  /** Set if an unknown value may decide whether it starts, whatever the terms of its guard list. */
-  isByChance?: true;
-  readonly span: Span;
-}
-
-type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never;
-
-/** An effect without the parts that are known only when the activation ends. */
-export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "iterations">;
-
-/** A construct that leaves the order of execution alone; see `HandlerBody.sequence`. */
-export type Sequential = "timer" | "async" | "await" | "reply" | "alias";
-
-/** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
-export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
-  | {
-      readonly kind: "effect";
-      readonly id: number;
-      readonly action: Action;
-      readonly guard: Guard;
-      readonly scope: Iteration | undefined;
-    }
-  | {
-      readonly kind: "read";
-      readonly access: Access;
-      readonly term: Term;
-      readonly scope: Iteration | undefined;
-      readonly copyOf?: Access;
-      dropped?: true;
-      /** The code relies on an earlier access for the presence of the value. */
-      assumed?: true;
-    }
-  | {
-      readonly kind: "throw";
-      readonly site: Omit<ThrowSite, "guard">;
-      readonly guard: Guard;
-      readonly explicit: boolean;
-    }
-  | { readonly kind: "comparison" }
-  | { readonly kind: "sink" }
-  /** A result depends on the time zone of the node. */
-  | { readonly kind: "zone" }
-  /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
-  | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
-  /** The statement that has just ended has had no effect but these; see `InertStatement`. */
-  | { readonly kind: "inert"; readonly events: readonly Event[] }
-  | { readonly kind: "input"; readonly input: Input; readonly term: Term }
-  /** A timer has been started, a request sent, or a function stored. */
-  | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
-  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
-  | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
-  | {
-      readonly kind: "opaque" | "inexact";
-      readonly construct: OpaqueConstruct;
-      readonly sequential?: Sequential;
-      /** A call accesses state or takes inputs, which only an earlier execution of its function lists. */
-      readonly hidesAccesses?: true;
-    }
-  | {
-      readonly kind: "assign";
-      readonly binding: Binding;
-      readonly before: Value | undefined;
-      readonly value: Value;
-      readonly guard: Guard;
-      readonly isOuter: boolean;
-    }
-  | {
-      readonly kind: "mutate";
-      readonly object: Local;
-      readonly entry: Entry;
-      readonly isOuter: boolean;
-      readonly existed: boolean;
-    }
-  /** An operation has frozen a local object, or would throw if it were frozen, although it has written nothing. */
-  | { readonly kind: "change"; readonly object: Local; readonly isOuter: boolean; readonly existed: boolean }
-  /** A write has put `value` at `path`, or has removed what was there. */
-  | {
-      readonly kind: "replace";
-      readonly path: readonly Term[];
-      readonly value: Value | undefined;
-      readonly guard: Guard;
-      readonly id: number;
-      readonly scope: Iteration | undefined;
-    }
-  /** An object was used inside a loop by a path that was loaded before the loop. */
-  | { readonly kind: "use"; readonly place: Place }
-  /** The objects at this path are now also known without their path. */
-  | { readonly kind: "lose"; readonly place: Place; readonly objects: readonly HeapObject[] }
-  /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
-  | {
-      readonly kind: "enter";
-      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs" | "isOnNode" | "later">;
-      readonly variables: ReadonlyMap<Slot, Snapshot>;
-    }
-  | ({ readonly kind: "leave" } & Pick<Trace, "yields">)
-  | { readonly kind: "value"; readonly facts: ValueFacts }
-  /** An access to a mutable object whose path is unknown. */
-  | {
-      readonly kind: "touch";
-      readonly objects: readonly HeapObject[];
-      readonly writes: boolean;
-      readonly guard: Guard;
-      /** One path is known after all, and the access is listed under it. */
-      readonly via?: Place | undefined;
-    }
-);
-
-export interface StoredFunction {
-  readonly object: Local;
-  /** Has the arguments of all calls as properties, their results as `elements`, and their exceptions as `keys`. */
-  readonly cell: HeapObject;
-  /** The function as the heap describes it. */
-  readonly stored: HeapObject;
-}
-
-/** A variable at the beginning of a statement, with the local objects that it reaches. */
-export interface Snapshot extends Omit<TracedVariable, "changed" | "creations"> {
-  readonly locals: ReadonlySet<Local>;
 }
 
 /** A `br` or `throw` that has not reached its target yet. A throw has no target. */

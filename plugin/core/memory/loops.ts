@@ -10,7 +10,8 @@ import { assume, beyond, conjunct, holds, termOfConjunct, type Conjunct } from "
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER, primitive } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
-import type { Activation, Event, Exit, Mark } from "./activation.ts";
+import type { Activation, Exit, Mark } from "./activation.ts";
+import type { Event } from "./events.ts";
 import { conjunction, withGuard } from "./branches.ts";
 import { copyRead, renaming } from "./instantiate.ts";
 import { layoutOf } from "./locals.ts";

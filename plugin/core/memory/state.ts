@@ -16,7 +16,8 @@ import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
-import { iterationsOf, type Activation, type Event, type Sequential } from "./activation.ts";
+import { iterationsOf, type Activation } from "./activation.ts";
+import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
 import { demote, isHelperOrMissing, ownedBy, pathTo } from "./helpers.ts";
 

@@ -12,7 +12,8 @@ import {
   type Reference,
   type Value,
 } from "../domain/values.ts";
-import type { Activation, Event } from "./activation.ts";
+import type { Activation } from "./activation.ts";
+import type { Event } from "./events.ts";
 import { many } from "./instantiate.ts";
 import { mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { partsOf, summarise } from "./publish.ts";

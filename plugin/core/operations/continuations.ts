@@ -18,7 +18,8 @@ import { argumentAt, type Given } from "./arguments.ts";
 import { knownElements } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
-import { define, kindOf, load } from "./properties.ts";
+import { kindOf, load } from "./properties.ts";
+import { define } from "./assignments.ts";
 
 export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
 

@@ -9,13 +9,15 @@ import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
 import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
-import type { Activation, Event, Mark, World } from "../memory/activation.ts";
+import type { Activation, Mark, World } from "../memory/activation.ts";
+import type { Event } from "../memory/events.ts";
 import { contentsOf } from "../memory/observe.ts";
 import { partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
-import { define, load } from "./properties.ts";
+import { load } from "./properties.ts";
+import { define } from "./assignments.ts";
 
 interface Application {
   readonly span: Span;

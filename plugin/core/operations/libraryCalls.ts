@@ -29,7 +29,8 @@ import {
   truth,
   unanalysed,
 } from "./operators.ts";
-import { define, has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
+import { has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
+import { define } from "./assignments.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";

@@ -34,7 +34,8 @@ import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
-import { changeInstance, moveElements } from "./properties.ts";
+import { moveElements } from "./properties.ts";
+import { changeInstance } from "./assignments.ts";
 
 /** @param finish Builds the result from its possible kinds and its term. */
 export function callPure(

@@ -18,7 +18,8 @@ import { entryKey, get, includes, insert, size } from "./collections.ts";
 import { promise, suspend } from "./continuations.ts";
 import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
-import { define, load, writable } from "./properties.ts";
+import { load, writable } from "./properties.ts";
+import { define } from "./assignments.ts";
 import { createSink } from "./sinks.ts";
 
 /** Sends a message to a node. */

@@ -93,7 +93,7 @@ describe("an injected store with a wrapper of its own interface", () => {
   it("is partitioned, and admits one wrapper", async () => {
     const fixture = { name: "wrapped-store", files: filesOf(service("key")) };
     const checked = checkFixture(fixture);
-    expect((await verifyGenerated(fixture, checked)).counterexample).toBeUndefined();
+    expect((await verifyGenerated(fixture, checked, 200)).counterexample).toBeUndefined();
     const { workloads, rewritten } = await loadGenerated(fixture, checked);
     const system = workloads[0]?.system;
     if (system === undefined) throw new Error("The fixture has no workload.");

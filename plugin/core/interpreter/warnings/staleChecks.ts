@@ -2,7 +2,8 @@
 import type { Span } from "../../../model/span.ts";
 import { cellsRead, type Cell } from "../../../model/term.ts";
 import { holds } from "../../domain/guard.ts";
-import type { Activation, Event } from "../../memory/activation.ts";
+import type { Activation } from "../../memory/activation.ts";
+import type { Event } from "../../memory/events.ts";
 
 /** A read of a field, a later `await`, and a write to the same field whose guard depends on that read. */
 export interface StaleCheck {

@@ -2,7 +2,8 @@
 import type { Span } from "../../../model/span.ts";
 import { assume, beyond, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
 import type { Terms } from "../../domain/terms.ts";
-import type { Activation, Event } from "../../memory/activation.ts";
+import type { Activation } from "../../memory/activation.ts";
+import type { Event } from "../../memory/events.ts";
 
 /** A write, and a `throw` statement that no execution reaches without it or another write. */
 export interface UndoneWrite {

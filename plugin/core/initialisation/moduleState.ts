@@ -16,8 +16,8 @@ import { Activation, type Coverage, type World } from "../memory/activation.ts";
 import { escape, exposedBy, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
-import { construct } from "./calls.ts";
-import { CostlyExport, inline } from "./execute.ts";
+import { construct } from "../interpreter/calls.ts";
+import { CostlyExport, inline } from "../interpreter/execute.ts";
 import { distrustUnreached } from "./unreachedCode.ts";
 
 /** Returns the types of the parameters, for a rest parameter that of its elements, or undefined if only the runtime calls the function. */

@@ -2,7 +2,8 @@
 import type { Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
-import type { Activation, Event, World } from "../memory/activation.ts";
+import type { Activation, World } from "../memory/activation.ts";
+import { subjectsOf } from "../memory/events.ts";
 
 /** Each span is top-level code, also if a function that it calls is responsible. */
 export interface Loading {
@@ -107,41 +108,4 @@ function changesIn(events: readonly Event[]): readonly Change[] {
 
 function placeOf({ stack, span }: Event): Span {
   return stack[1] ?? span;
-}
-
-/** Lists the objects and the variables that an event of initialisation changes. */
-export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
-  switch (event.kind) {
-    case "mutate":
-    case "change":
-      return [event.object.site];
-    case "touch":
-      return event.writes ? event.objects : [];
-    case "progress":
-      return event.objects;
-    case "assign":
-      return event.binding.isPlace === true || event.before === undefined ? [] : [event.binding];
-    // The objects that unanalysed code can change are already marked as escaped.
-    case "opaque":
-    case "continues":
-    // Only a handler has state.
-    case "effect":
-    case "replace":
-    case "read":
-    case "use":
-    case "lose":
-    // These only observe.
-    case "throw":
-    case "comparison":
-    case "sink":
-    case "zone":
-    case "input":
-    case "wait":
-    case "inexact":
-    case "inert":
-    case "enter":
-    case "leave":
-    case "value":
-      return [];
-  }
 }

@@ -15,12 +15,12 @@ import { escape, publish } from "../memory/publish.ts";
 import { finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
-import { startedBy } from "./asynchronous.ts";
-import { construct } from "./calls.ts";
-import { inline, runCode } from "./execute.ts";
-import { collectTimers, findUncounted } from "./initialTimers.ts";
+import { startedBy } from "../interpreter/asynchronous.ts";
+import { construct } from "../interpreter/calls.ts";
+import { inline, runCode } from "../interpreter/execute.ts";
+import { collectTimers, findUncounted } from "../interpreter/initialTimers.ts";
 import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
-import { supervise } from "./supervise.ts";
+import { supervise } from "../interpreter/supervise.ts";
 import { capturedBy, demote, findHelpers, heldWithoutPath, partsOfHelper, usableFrom } from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */

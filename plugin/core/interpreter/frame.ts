@@ -1,0 +1,132 @@
+/** The variables and temporaries of one call. */
+import type { HeapObject } from "../domain/heap.ts";
+import type { Binding, Value } from "../domain/values.ts";
+import type { Code, Label, Region, Slot, Temp } from "../ir/ir.ts";
+import { isAssignable, regionsOf } from "../ir/uses.ts";
+import { operandsOf } from "../ir/verify.ts";
+import type { Activation } from "../memory/activation.ts";
+import { escape, globalBinding } from "../memory/publish.ts";
+import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
+import { noteModified, useEscaped } from "../memory/state.ts";
+import { unanalysed } from "../operations/operators.ts";
+import { mayBeUninitialised } from "../operations/snapshots.ts";
+
+/** One call of a function. */
+export interface Frame {
+  readonly code: Code;
+  readonly temps: Value[];
+  readonly bindings: Map<Slot, Binding>;
+  readonly targets: Map<Label, object>;
+  /** Nothing uses the function's result. */
+  readonly discards: boolean;
+  /** The caller does nothing with the result but await it. */
+  readonly isAwaited: boolean;
+  /** The function is a model without a callback, so a loop over a list of known length can be unrolled. */
+  readonly unrolls: boolean;
+}
+
+export function targetOf({ targets }: Frame, label: Label): object {
+  const target = targets.get(label) ?? {};
+  targets.set(label, target);
+  return target;
+}
+
+export function use(run: Activation, { temps }: Frame, temp: Temp): Value {
+  return run.refine(temps[temp] ?? run.never);
+}
+
+export function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | undefined {
+  const binding = slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
+  const cause = slot.mutable && binding?.createdAt ? run.world.unsettled.get(binding.createdAt) : undefined;
+  if (binding !== undefined && cause !== undefined && binding.escape === undefined) {
+    binding.escape = cause;
+    escape(run, [], [binding], cause);
+  }
+  return binding;
+}
+
+export function read(run: Activation, frame: Frame, slot: Slot): Value {
+  const binding = bindingOf(run, frame, slot);
+  if (binding !== undefined) run.noteRead(binding);
+  if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
+    return run.giveUp(`the module variable ${slot.name}: every node in the process shares it`);
+  }
+  if (binding?.escape !== undefined && (isAssignable(slot) || binding.value === undefined)) {
+    // The result may still be the value that the analysis knows.
+    escape(run, [], [binding], binding.escape);
+    return useEscaped(run, { ...binding.escape, reported: false });
+  }
+  const shared = sharedCell(run, slot, binding);
+  if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
+  if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
+  checkInitialised(run, binding);
+  return run.refine(binding.value);
+}
+
+function checkInitialised(run: Activation, binding: Binding): void {
+  if (mayBeUninitialised(run, binding)) run.mayThrowAnyway("the variable may not be initialised, and then this throws");
+}
+
+function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
+  return run.phase === "handler" && binding?.settled !== true ? run.world.sharedVariables.get(slot) : undefined;
+}
+
+export function write(run: Activation, frame: Frame, slot: Slot, value: Value, initializes: boolean): void {
+  const binding = bindingOf(run, frame, slot);
+  if (binding?.value !== undefined) binding.isReassigned = true;
+  if (binding?.isCaptured === true) shareVariable(run, slot);
+  const shared = sharedCell(run, slot, binding);
+  if (shared !== undefined) useSharedVariable(run, shared, value);
+  else if (binding === undefined || (binding.value === undefined && !initializes)) {
+    unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
+  } else if (binding.settled === true) {
+    const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;
+    if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);
+    if (binding.escape === undefined && !run.speculates) {
+      binding.escape = { why, span: run.span, reported: false };
+      run.heap.version += 1;
+    }
+    unanalysed(run, why, [value]);
+  } else if (initializes && binding.value === undefined) {
+    if (run.phase === "handler") binding.declared = binding.guard;
+    [binding.guard, binding.createdAt] = [run.guard, run.heap.loading];
+    run.assign(binding, value, false);
+  } else {
+    checkInitialised(run, binding);
+    run.assign(binding, value);
+  }
+  // Unanalysed code has mentioned the variable, and may use any value that it ever has.
+  if (binding?.escape !== undefined) escape(run, [value], [], binding.escape);
+}
+
+export function isUnused({ code, discards }: Frame, temp: Temp): boolean {
+  const usage = usesOf(code).get(temp);
+  return usage === undefined || (usage === "returned" && discards);
+}
+
+const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();
+
+/** Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it. */
+export function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
+  const known = usages.get(code);
+  if (known !== undefined) return known;
+  const uses = new Map<Temp, "returned" | "used">();
+  const note = (temp: Temp | undefined, how: "returned" | "used"): void => {
+    if (temp !== undefined && uses.get(temp) !== "used") uses.set(temp, how);
+  };
+  // A block or a branch passes the use of its own result on to the results of its regions.
+  const labels = new Map<Label, "returned" | "used" | undefined>([[code.label, "returned"]]);
+  const visit = ({ body, result }: Region, how: "returned" | "used" | undefined): void => {
+    if (how !== undefined) note(result, how);
+    for (const instruction of body.toReversed()) {
+      const own = instruction.op === "br" ? labels.get(instruction.label) : "used";
+      if (own !== undefined) for (const temp of operandsOf(instruction)) note(temp, own);
+      if (instruction.op === "block") labels.set(instruction.label, uses.get(instruction.to));
+      for (const inner of regionsOf(instruction))
+        visit(inner, "to" in instruction ? uses.get(instruction.to) : undefined);
+    }
+  };
+  visit(code.region, "returned");
+  usages.set(code, uses);
+  return uses;
+}

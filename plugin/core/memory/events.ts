@@ -1,0 +1,177 @@
+/** The events that an activation records. */
+import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import type { Input, Term } from "../../model/term.ts";
+import type { Guard } from "../domain/guard.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import type { Iteration } from "../domain/terms.ts";
+import type { Binding, Entry, Local, Place, Value } from "../domain/values.ts";
+import type { Slot } from "../ir/ir.ts";
+import type { Trace, TracedVariable } from "../trace.ts";
+
+/** A timer that a constructor starts; see `initialTimers.ts`. */
+export interface InitialTimer {
+  readonly object: HeapObject;
+  /** The callback and its arguments. */
+  readonly operands: readonly Value[];
+  readonly delay: Term;
+  readonly repeats: boolean;
+  readonly guard: Guard;
+  /** Every node starts it. */
+  readonly isCertain: boolean;
+  /** Set if an unknown value may decide whether it starts, whatever the terms of its guard list. */
+  isByChance?: true;
+  readonly span: Span;
+}
+
+export type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never;
+
+/** An effect without the parts that are known only when the activation ends. */
+export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "iterations">;
+
+/** A construct that leaves the order of execution alone; see `HandlerBody.sequence`. */
+export type Sequential = "timer" | "async" | "await" | "reply" | "alias";
+
+/** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
+export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
+  | {
+      readonly kind: "effect";
+      readonly id: number;
+      readonly action: Action;
+      readonly guard: Guard;
+      readonly scope: Iteration | undefined;
+    }
+  | {
+      readonly kind: "read";
+      readonly access: Access;
+      readonly term: Term;
+      readonly scope: Iteration | undefined;
+      readonly copyOf?: Access;
+      dropped?: true;
+      /** The code relies on an earlier access for the presence of the value. */
+      assumed?: true;
+    }
+  | {
+      readonly kind: "throw";
+      readonly site: Omit<ThrowSite, "guard">;
+      readonly guard: Guard;
+      readonly explicit: boolean;
+    }
+  | { readonly kind: "comparison" }
+  | { readonly kind: "sink" }
+  /** A result depends on the time zone of the node. */
+  | { readonly kind: "zone" }
+  /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
+  | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
+  /** The statement that has just ended has had no effect but these; see `InertStatement`. */
+  | { readonly kind: "inert"; readonly events: readonly Event[] }
+  | { readonly kind: "input"; readonly input: Input; readonly term: Term }
+  /** A timer has been started, a request sent, or a function stored. */
+  | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
+  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
+  | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
+  | {
+      readonly kind: "opaque" | "inexact";
+      readonly construct: OpaqueConstruct;
+      readonly sequential?: Sequential;
+      /** A call accesses state or takes inputs, which only an earlier execution of its function lists. */
+      readonly hidesAccesses?: true;
+    }
+  | {
+      readonly kind: "assign";
+      readonly binding: Binding;
+      readonly before: Value | undefined;
+      readonly value: Value;
+      readonly guard: Guard;
+      readonly isOuter: boolean;
+    }
+  | {
+      readonly kind: "mutate";
+      readonly object: Local;
+      readonly entry: Entry;
+      readonly isOuter: boolean;
+      readonly existed: boolean;
+    }
+  /** An operation has frozen a local object, or would throw if it were frozen, although it has written nothing. */
+  | { readonly kind: "change"; readonly object: Local; readonly isOuter: boolean; readonly existed: boolean }
+  /** A write has put `value` at `path`, or has removed what was there. */
+  | {
+      readonly kind: "replace";
+      readonly path: readonly Term[];
+      readonly value: Value | undefined;
+      readonly guard: Guard;
+      readonly id: number;
+      readonly scope: Iteration | undefined;
+    }
+  /** An object was used inside a loop by a path that was loaded before the loop. */
+  | { readonly kind: "use"; readonly place: Place }
+  /** The objects at this path are now also known without their path. */
+  | { readonly kind: "lose"; readonly place: Place; readonly objects: readonly HeapObject[] }
+  /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
+  | {
+      readonly kind: "enter";
+      readonly trace: Pick<Trace, "kind" | "callSite" | "viaLibrary" | "constructs" | "isOnNode" | "later">;
+      readonly variables: ReadonlyMap<Slot, Snapshot>;
+    }
+  | ({ readonly kind: "leave" } & Pick<Trace, "yields">)
+  | { readonly kind: "value"; readonly facts: ValueFacts }
+  /** An access to a mutable object whose path is unknown. */
+  | {
+      readonly kind: "touch";
+      readonly objects: readonly HeapObject[];
+      readonly writes: boolean;
+      readonly guard: Guard;
+      /** One path is known after all, and the access is listed under it. */
+      readonly via?: Place | undefined;
+    }
+);
+
+export interface StoredFunction {
+  readonly object: Local;
+  /** Has the arguments of all calls as properties, their results as `elements`, and their exceptions as `keys`. */
+  readonly cell: HeapObject;
+  /** The function as the heap describes it. */
+  readonly stored: HeapObject;
+}
+
+/** A variable at the beginning of a statement, with the local objects that it reaches. */
+export interface Snapshot extends Omit<TracedVariable, "changed" | "creations"> {
+  readonly locals: ReadonlySet<Local>;
+}
+
+/** Lists the objects and the variables that an event of initialisation changes. */
+export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
+  switch (event.kind) {
+    case "mutate":
+    case "change":
+      return [event.object.site];
+    case "touch":
+      return event.writes ? event.objects : [];
+    case "progress":
+      return event.objects;
+    case "assign":
+      return event.binding.isPlace === true || event.before === undefined ? [] : [event.binding];
+    // The objects that unanalysed code can change are already marked as escaped.
+    case "opaque":
+    case "continues":
+    // Only a handler has state.
+    case "effect":
+    case "replace":
+    case "read":
+    case "use":
+    case "lose":
+    // These only observe.
+    case "throw":
+    case "comparison":
+    case "sink":
+    case "zone":
+    case "input":
+    case "wait":
+    case "inexact":
+    case "inert":
+    case "enter":
+    case "leave":
+    case "value":
+      return [];
+  }
+}

@@ -1,0 +1,196 @@
+/** Stores, defines and deletes properties. */
+import type { Term } from "../../model/term.ts";
+import { leavesOf, samePath } from "../domain/choices.ts";
+import { INDEX, type HeapObject, type Name } from "../domain/heap.ts";
+import { ABSENT, NUMBER, primitive } from "../domain/types.ts";
+import { bitsOf, isPrimitive, single, valuesOf, type Data, type Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { dispatch, type Case } from "../memory/dispatch.ts";
+import { nameOf } from "../memory/locals.ts";
+import { peek } from "../memory/observe.ts";
+import { publish } from "../memory/publish.ts";
+import { update } from "../memory/state.ts";
+import { operand, unanalysed } from "./operators.ts";
+import { pathTo } from "../memory/helpers.ts";
+import {
+  kindOf,
+  access,
+  checkBrand,
+  arrowOf,
+  withoutPlace,
+  find,
+  prototypeOf,
+  inherited,
+  writable,
+  checkWritable,
+  holes,
+  moveElements,
+} from "./properties.ts";
+
+/** Finds the accessors that a store to a key may meet. */
+function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
+  const mayHaveOwn =
+    one.kind === "local"
+      ? one.object.log.some((entry) =>
+          valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"),
+        )
+      : one.objects.some((object) =>
+          run.heap.lookup(object, nameOf(key)).objects.some(({ kind }) => kind === "accessor"),
+        );
+  const mayBeAccessor = (value: Value | undefined): boolean =>
+    value !== undefined && leavesOf(run.terms, value).some(isAccessor);
+  const mayInherit = !mayHaveOwn && typeof prototypeOf(one) === "object" && mayBeAccessor(inherited(run, one, key));
+  // An own property hides an inherited accessor.
+  const found = mayHaveOwn || mayInherit ? find(run, one, key) : undefined;
+  return mayBeAccessor(found) ? found : undefined;
+}
+
+function isAccessor(leaf: Case): boolean {
+  return leaf.kind === "local" ? leaf.object.kind === "accessor" : leaf.objects.some(({ kind }) => kind === "accessor");
+}
+
+export function store(run: Activation, object: Value, key: Value, value: Value, hint?: "update" | "default"): void {
+  access(run, object, key, [value], true, (one, name) => {
+    if (nameOf(name) === "__proto__") return unanalysed(run, "a change of a prototype", [one, value]);
+    checkBrand(run, one, name);
+    if (kindOf(one) === "function" && run.phase === "handler")
+      run.mayThrowAnyway("a property of a function may be read-only, and then this write throws");
+    const accessors = accessorsOf(run, one, name);
+    if (accessors === undefined) return put(run, one, name, run.refine(value), { hint });
+    return dispatch(run, accessors, (member) => {
+      if (!isAccessor(member)) return put(run, one, name, run.refine(value), { hint });
+      if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [one, value]);
+      const setter = find(run, withoutPlace(member), run.constant("set"));
+      return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, one, [value]);
+    });
+  });
+}
+
+export function define(run: Activation, object: Value, key: Value, value: Value, hidden?: true): void {
+  access(run, object, key, [value], true, (one, name) => put(run, one, name, run.refine(value), { hidden }));
+}
+
+function put(
+  run: Activation,
+  one: Case,
+  key: Data,
+  value: Value,
+  { hint, hidden }: { readonly hint?: "update" | "default" | undefined; readonly hidden?: true | undefined },
+): Value {
+  const [kind, name] = [kindOf(one), nameOf(key)];
+  if (kind === undefined) return run.fail("a primitive has no properties to assign");
+  if (kind === "array" && name === "length") return setLength(run, one, value);
+  if (prototypeOf(one) === "URL" && URL_PARTS.has(name ?? "")) {
+    run.mayThrow("a URL throws for some values");
+    return changeInstance(run, one, operand(run, value).term);
+  }
+  const isElement = (kind === "array" || kind === "bytes") && (name === undefined || INDEX.test(name));
+  if (!isElement && kind !== "record" && kind !== "function" && kind !== "accessor") {
+    return unanalysed(run, "an assignment to a property of a value that is not a record", [one, value]);
+  }
+  if (one.kind === "local") {
+    checkWritable(run, one.object);
+    const staysHidden = one.object.log.some(
+      (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === name,
+    );
+    // Private names are identified by their declarations, but each evaluation of a class creates its own.
+    if (
+      hidden === true &&
+      staysHidden &&
+      name?.startsWith("#") === true &&
+      !leavesOf(run.terms, value).some(isAccessor)
+    )
+      return unanalysed(run, "a private name of a class that is evaluated twice", [one, value]);
+    run.mutate(one.object, { kind: "put", key, value, ...((hidden ?? staysHidden) && { hidden: true }) });
+    return run.undefined;
+  }
+  const path = one.place && pathTo(run, { objects: one.objects, place: one.place }, key.term);
+  const stored =
+    kind === "bytes" ? run.data(run.terms.opaque("a byte", [operand(run, value).term]), primitive(NUMBER)) : value;
+  if (kind === "bytes" && bitsOf(value) !== (bitsOf(value) & NUMBER))
+    run.mayThrow("a typed array throws for a value of another type");
+  const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
+  if (kind === "array" && path !== undefined && name === undefined && !isLength)
+    run.mayThrow("a list in the state throws for a number that is no index", undefined, run.span, [key.term]);
+  const term = peek(run, stored);
+  const type = publish(run, stored, path);
+  for (const object of writable(run, one)) {
+    const isHole =
+      kind === "array" && (name === undefined || ((object.properties.get(name)?.bits ?? ABSENT) & ABSENT) !== 0);
+    run.heap.add(object, name, type);
+    if (isHole) run.heap.add(object, undefined, primitive(ABSENT));
+  }
+  const amount =
+    hint === "update" && path !== undefined && (bitsOf(value) & ~NUMBER) === 0
+      ? incrementOf(run, term, path)
+      : undefined;
+  const operation = amount === undefined ? (hint === "default" ? "putIfAbsent" : "set") : "increment";
+  update(run, one, { key: key.term, name, operation, term: amount ?? term, value: stored });
+  return run.undefined;
+}
+
+const URL_PARTS: ReadonlySet<string> = new Set(
+  "href protocol username password host hostname port pathname search hash".split(" "),
+);
+
+/** Changes an instance of the library, such as a date. The runtime cannot undo that, so the state and messages are excluded. */
+export function changeInstance(run: Activation, one: Case, term: Term): Value {
+  const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
+  if (one.kind === "local" || one.place !== undefined || !one.objects.every(isOwn)) {
+    const why = "a change to a date or a URL that may belong to the state, a message or a module";
+    return unanalysed(run, `${why}; instead, change a copy, as in \`new Date(date)\``, [one]);
+  }
+  if (one.objects.length > 0) update(run, one, { operation: "set", term });
+  return run.undefined;
+}
+
+/** Recognises `cell += amount` whose result is unused. The read is then no observation, and is dropped. */
+function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
+  const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
+  if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
+  const event = run.events.findLast((one) => one.kind === "read" && one.term === old);
+  if (
+    event?.kind !== "read" ||
+    event.access.after !== run.effects ||
+    !samePath([run.terms.literal(old.cell.field), ...old.cell.keys], path)
+  )
+    return undefined;
+  event.dropped = true;
+  if (term.name === "+") return amount;
+  return amount.kind === "literal" && typeof amount.value === "number"
+    ? run.terms.literal(-amount.value)
+    : run.terms.pure("-", [amount]);
+}
+
+function setLength(run: Activation, array: Case, value: Value): Value {
+  const { term } = operand(run, value);
+  const isCleared = term === run.terms.literal(0);
+  if (!isCleared) run.mayThrow("`length` throws for a value that is no length");
+  moveElements(run, array, [term], isCleared ? single() : holes(run));
+  return run.undefined;
+}
+
+export function remove(run: Activation, object: Value, key: Value): Value {
+  return access(run, object, key, [], true, (one, name) => {
+    const kind = kindOf(one);
+    if ((kind !== "record" && kind !== "array") || (kind === "array" && nameOf(name) === "length"))
+      return unanalysed(run, "`delete` on a value that is not a record", [one]);
+    if (one.kind === "local") {
+      checkWritable(run, one.object);
+      run.mutate(one.object, { kind: "remove", key: name });
+    } else {
+      // The runtime may have turned the properties of an instance into accessors, as it does with the fields of a role.
+      if (typeof prototypeOf(one) === "object")
+        run.mayThrow("`delete` may throw for an instance of a class in the state");
+      for (const target of writable(run, one)) markAbsent(run, target, nameOf(name));
+      update(run, one, { key: name.term, name: nameOf(name), operation: "delete" });
+    }
+    return run.constant(true);
+  });
+}
+
+export function markAbsent({ heap }: Activation, object: HeapObject, name: Name): void {
+  for (const own of object.properties.keys())
+    if (name === undefined || own === name) heap.add(object, own, primitive(ABSENT));
+  if (object.kind === "array") heap.add(object, undefined, primitive(ABSENT));
+}

@@ -1,7 +1,7 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { Omitted } from "../../decorators/schema.ts";
 import { regionsIn, type HandlerBody } from "./effect.ts";
-import type { Span } from "./span.ts";
+import { contains, type Span } from "./span.ts";
 import type { Primitive, Term } from "./term.ts";
 
 /** The lattices of the library. */
@@ -273,4 +273,9 @@ export function mayBeMissing(handler: Handler | undefined, path: readonly string
 /** Tests whether a field's value survives a crash. */
 export function isStored({ is, durable }: Field): boolean {
   return durable || is.kind === "journal";
+}
+
+/** Lists the decorators of a role that the analysis cannot follow. */
+export function opaqueDecorators({ opaque, foreignDecorators }: Role): Role["opaque"] {
+  return opaque.filter(({ span }) => foreignDecorators.some((one) => contains(one, span)));
 }

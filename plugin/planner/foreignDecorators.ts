@@ -4,21 +4,18 @@
  */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { Role } from "../model/protocol.ts";
+import { opaqueDecorators, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { contains } from "../model/span.ts";
 
 export function refuseForeignDecorators(role: Role, plan: RequestedPlan): readonly Diagnostic[] {
   if (plan.components.every(({ moves, into }) => moves === undefined && into === undefined)) return [];
-  return role.opaque
-    .filter(({ span }) => role.foreignDecorators.some((one) => contains(one, span)))
-    .map(({ why, span }) =>
-      createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
-        related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
-        scenario: [
-          `the compiler cannot analyse ${why}.`,
-          "a decorator can hold state, such as a call counter, that each component would then have separately.",
-        ],
-      }),
-    );
+  return opaqueDecorators(role).map(({ why, span }) =>
+    createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
+      related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
+      scenario: [
+        `the compiler cannot analyse ${why}.`,
+        "a decorator can hold state, such as a call counter, that each component would then have separately.",
+      ],
+    }),
+  );
 }

@@ -3,7 +3,14 @@
  * message.
  */
 import type { SendEffect } from "../../model/effect.ts";
-import { findHandler, findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import {
+  findHandler,
+  findRole,
+  opaqueDecorators,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { receiversOf } from "../../model/variants.ts";
 
@@ -111,12 +118,20 @@ export function canLeadTo(
 export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Handler[] {
   // The variants of a handler share its order, so the first stands for all.
   return receiversOf(protocol, undefined, send)
-    .filter(isFifo)
+    .filter((handler) => mayBeFifo(protocol, handler))
     .filter((handler, i, all) => all.findIndex(({ role }) => role === handler.role) === i);
 }
 
 export function isFifo(handler: Handler): boolean {
   return handler.trigger.kind === "message" && handler.trigger.fifo;
+}
+
+/** Tests whether a handler may rely on order. An opaque decorator of its role could apply `@Fifo` to it. */
+export function mayBeFifo(protocol: Protocol, handler: Handler): boolean {
+  const role = findRole(protocol, handler.role);
+  return (
+    isFifo(handler) || (handler.trigger.kind === "message" && role !== undefined && opaqueDecorators(role).length > 0)
+  );
 }
 
 function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly Hop[] {

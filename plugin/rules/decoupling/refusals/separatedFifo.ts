@@ -1,8 +1,8 @@
 /** Preserves the per-sender order that `@Fifo` handlers rely on. That order holds only between two instances. */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
-import { fifoTargets, isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { fifoTargets, isFifo, mayBeFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { AwaitedEntry } from "../../../model/component.ts";
 import type { SendEffect } from "../../../model/effect.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
@@ -96,7 +96,7 @@ function refuseSeparatedSenders(step: DecouplingStep, other: OtherComponent): re
         label: `this would send to \`${movedSend.target.role}\` from \`${step.component}\``,
         related: [
           { message: `\`${otherSend.handler}\` sends to it from \`${other.name}\``, span: otherSend.span },
-          { message: "this `@Fifo` handler relies on per-sender order", span: movedSend.target.nameSpan },
+          describeOrdered(movedSend.target),
           ...requestedAt(step.handlers.find(({ handler }) => handler === movedSend.handler)?.request, "the move"),
         ],
         scenario: [
@@ -106,6 +106,14 @@ function refuseSeparatedSenders(step: DecouplingStep, other: OtherComponent): re
       },
     ),
   ];
+}
+
+/** Points at the receiver of an ordered send. */
+export function describeOrdered(target: Handler, subject = "this `@Fifo` handler"): Related {
+  const message = isFifo(target)
+    ? `${subject} relies on per-sender order`
+    : `an opaque decorator of \`${target.role}\` may apply \`@Fifo\` to this handler`;
+  return { message, span: target.nameSpan };
 }
 
 /** Returns the sends of a handler that may reach a `@Fifo` handler. Opaque code may reach any of them. */
@@ -118,7 +126,7 @@ export function orderedSends(protocol: Protocol, role: Role, name: string): read
   );
   const [why] = inferFootprint(role, handler).opaque;
   if (why === undefined) return known;
-  const all = protocol.roles.flatMap(({ handlers }) => handlers.filter(isFifo));
+  const all = protocol.roles.flatMap(({ handlers }) => handlers.filter((one) => mayBeFifo(protocol, one)));
   return [...known, ...all.map((target) => ({ handler: name, span: why.span, message: target.name, target }))];
 }
 
@@ -135,10 +143,7 @@ export function refuseOrderedFragment(
   return ordered.map(({ span, message, target }) =>
     createDiagnostic("RVN210", cannotSlice(handler.name, step.component, "it sends to a `@Fifo` handler"), span, {
       label: `this send to \`${target.role}\` must stay in order`,
-      related: [
-        { message: "this `@Fifo` handler relies on per-sender order", span: target.nameSpan },
-        ...requestedAt(fragment.request, "the move"),
-      ],
+      related: [describeOrdered(target), ...requestedAt(fragment.request, "the move")],
       scenario: [
         `two forwards from \`${handler.name}\` could overtake each other, and \`${target.role}\` would receive the \`${message}\` messages in reverse order.`,
       ],

@@ -5,7 +5,7 @@ import { list } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lookUp } from "../../../model/lookUp.ts";
 import { findHandler } from "../../../model/protocol.ts";
-import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
+import { describeOrdered, orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt } from "../../wording.ts";
 import { quoteKey, refuse, type Refusal } from "./refusal.ts";
@@ -45,9 +45,7 @@ function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnosti
 function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
   const sends = step.handlers.flatMap((handler) => orderedSends(step.protocol, step.role, handler));
   return sends.map(({ handler, span, target }) => {
-    const related = [
-      { message: `\`${target.role}.${target.name}\` relies on per-sender order`, span: target.nameSpan },
-    ];
+    const related = [describeOrdered(target, `\`${target.role}.${target.name}\``)];
     return refuse(
       step,
       { ...explainOrderedSend(handler), span, related },

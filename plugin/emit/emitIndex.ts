@@ -1,3 +1,5 @@
+import { ts } from "ts-morph";
+import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
@@ -53,6 +55,10 @@ export function emitIndex(
   const header = printHeader(filesOf(protocol), [
     ["The entry point of the rewritten system: its component classes and its routing table."],
   ]);
+  const roleFiles = [...new Set(protocol.roles.map(({ file }) => file))];
+  const first = (hasCycle(sources, roleFiles) ? roleFiles : []).map(
+    (file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};\n`,
+  );
   const body = [
     "const rewritten: RewrittenSystem = {",
     "  components: {",
@@ -63,8 +69,31 @@ export function emitIndex(
   ].join("\n");
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
-    text: `${header}${printImports(imports)}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
+    text: `${header}${first.join("")}${printImports(imports)}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
+}
+
+/**
+ * Tests whether a module other than those of the roles imports itself, through others. The order in which such modules run depends
+ * on which is imported first, so the roles' modules must be loaded before any generated file.
+ */
+function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
+  const importsOf = memoise((file: ts.SourceFile): readonly ts.SourceFile[] =>
+    file.statements.flatMap((one) => {
+      if (!ts.isImportDeclaration(one) && !ts.isExportDeclaration(one)) return [];
+      const isErased = ts.isExportDeclaration(one)
+        ? one.isTypeOnly
+        : one.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword;
+      const specifier = isErased ? undefined : one.moduleSpecifier;
+      const target = specifier && sources.checker.getSymbolAtLocation(specifier)?.valueDeclaration;
+      return target !== undefined && ts.isSourceFile(target) && sources.modules.has(target) ? [target] : [];
+    }),
+  );
+  return [...sources.modules].some((file) => {
+    const loaded = new Set(roleFiles.includes(sources.pathOf(file)) ? [] : importsOf(file));
+    for (const one of loaded) for (const next of importsOf(one)) loaded.add(next);
+    return loaded.has(file);
+  });
 }
 
 function printRole(role: string, entries: readonly string[]): readonly string[] {

@@ -5,7 +5,7 @@ import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
-import type { HeapObject } from "./domain/heap.ts";
+import { reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
@@ -40,7 +40,7 @@ import {
   initialAliases,
   distinguishedMethods,
   heldClasses,
-  identitiesLostByRecovery,
+  lostByRecovery,
   objectsByField,
   undeclaredFields,
   unstorableIn,
@@ -213,7 +213,7 @@ export function prepare(
         ...(instance.leaked ? [instance.leaked] : []),
         ...written,
         ...used,
-        ...identitiesLostByRecovery(instance, durable),
+        ...lostByRecovery(instance, durable, role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
       ]
@@ -334,6 +334,8 @@ function activate(
     return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
   }
   accountForUntracked(run);
+  // A view outlives its activation only if that activation stores it.
+  for (const [object, span] of run.viewed) if (reachable([...run.published]).has(object)) object.viewedAt ??= span;
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
   for (const { name, isDurable } of role.fields) {

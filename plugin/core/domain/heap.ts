@@ -141,6 +141,10 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
+  /** A write that throws if the object is frozen. */
+  refusedAt?: Span;
+  /** A place that creates a view of these bytes, which may be stored. */
+  viewedAt?: Span;
   /** The store by which a handler has first given the object a second path. An object that starts with two has none. */
   sharedAt?: Span;
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */

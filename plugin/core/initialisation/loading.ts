@@ -3,7 +3,7 @@ import type { Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
 import type { Activation, World } from "../memory/activation.ts";
-import { subjectsOf } from "../memory/events.ts";
+import { subjectsOf, type Event } from "../memory/events.ts";
 
 /** Each span is top-level code, also if a function that it calls is responsible. */
 export interface Loading {

@@ -26,13 +26,14 @@ function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
   );
 }
 
-/** Names an object in a field that the log could not store. Unlike a message, the log keeps lattices and classes. */
+/** Names an object in a field that the log could not store. Unlike a message, the log keeps lattices and classes, but few typed arrays. */
 export function unstorableIn(instance: Instance, field: string): string | undefined {
   const isKept = (object: HeapObject): boolean =>
     latticeOf(object) !== undefined || (typeof object.prototype === "object" && prototypesOf(object) !== undefined);
+  const isTypedArray = ({ kind, elements }: HeapObject): boolean => kind === "instance" && elements !== NOTHING;
   return heldBy(instance, field)
     .filter((object) => !isKept(object))
-    .map(unencodable)
+    .map((object) => (isTypedArray(object) ? "a typed array other than `Uint8Array`" : unencodable(object)))
     .find((what) => what !== undefined);
 }
 
@@ -76,22 +77,39 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
 }
 
 /**
- * Finds the comparisons whose result a restart changes. The log stores an immutable object by value, and a constant of a
- * module as a copy. A partition that restarts alone would then answer differently from the others.
+ * Finds the code whose result a restart changes, because the log does not restore all of an object. A partition that restarts alone
+ * would then answer differently from the others, and an object that was immutable could connect two keys or two components.
+ *
+ * @param span Stands for a use whose place is unknown.
  */
-export function identitiesLostByRecovery(instance: Instance, durable: readonly string[]): readonly OpaqueConstruct[] {
+export function lostByRecovery(instance: Instance, durable: readonly string[], span: Span): readonly OpaqueConstruct[] {
   return durable.flatMap((field) =>
-    heldBy(instance, field).flatMap(({ comparedAt, origin, flags, kind }) =>
-      comparedAt !== undefined && (origin === "module" || flags.has("frozen") || kind === "instance")
-        ? [
-            {
-              why: `a comparison by identity with an object in \`${field}\`, which a restart replaces by a copy`,
-              span: comparedAt,
-            },
-          ]
-        : [],
-    ),
+    heldBy(instance, field).flatMap((object) => lossOf(object, `\`${field}\``, span) ?? []),
   );
+}
+
+function lossOf(object: HeapObject, field: string, span: Span): OpaqueConstruct | undefined {
+  const { comparedAt, refusedAt, viewedAt, origin, flags, kind, properties } = object;
+  // The log stores an immutable object by value, and a constant of a module as a copy.
+  if (comparedAt !== undefined && (origin === "module" || flags.has("frozen") || kind === "instance"))
+    return {
+      why: `a comparison by identity with an object in ${field}, which a restart replaces by a copy`,
+      span: comparedAt,
+    };
+  if (refusedAt !== undefined)
+    return {
+      why: `a write to a frozen object in ${field}, which a restart may make writable; instead, store a copy`,
+      span: refusedAt,
+    };
+  if (viewedAt !== undefined && isWritten(object))
+    return {
+      why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
+      span: viewedAt,
+    };
+  const isName = (name: string): boolean => String(Number(name)) !== name;
+  return kind === "array" && (flags.has("named") || [...properties.keys()].some(isName))
+    ? { why: `an array in ${field} with named properties, which a restart drops; instead, store a copy`, span }
+    : undefined;
 }
 
 /** Finds the methods of the role that differ from a component's copies of them: in their identity, or in a property. */

@@ -218,6 +218,8 @@ export class Activation {
   /** The time of `World.clock` at which the activation began. */
   readonly startedAt: number;
   readonly published = new Set<HeapObject>();
+  /** The byte arrays of which the activation has created a view. */
+  readonly viewed = new Map<HeapObject, Span>();
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */
   readonly uses = new Map<Span, Set<Span>>();
   /** The objects that a constructor has created. */

@@ -291,8 +291,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const { heap, phase } = run;
   const { place, objects } = container;
   inspect(run, objects, name);
-  const frozen = objects.filter(({ flags }) => flags.has("frozen"));
-  if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
+  const frozen = throwIfFrozen(run, objects);
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp("a change to a received message");
   if (objects.some(({ flags }) => flags.has("borrowed")))
@@ -325,6 +324,14 @@ export function update(run: Activation, container: Data, { key, name, operation,
   else if (operation === "delete") replace(run, path, undefined);
   else if (operation === "add") replace(run, path, run.constant(true));
   else if (value !== undefined && operation !== "append") replace(run, path, value);
+}
+
+/** Records the exception of a write to objects that may be frozen, and returns those. */
+export function throwIfFrozen(run: Activation, objects: readonly HeapObject[]): readonly HeapObject[] {
+  const frozen = objects.filter(({ flags }) => flags.has("frozen"));
+  if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
+  if (run.phase === "handler") for (const object of frozen) object.refusedAt ??= run.span;
+  return frozen;
 }
 
 /** Notes a change of a module's variable or object. */

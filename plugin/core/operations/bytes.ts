@@ -51,5 +51,9 @@ export function view(run: Activation, bytes: Case, args: Given): Value {
     run.mayThrow("this method throws for some arguments");
   const type = summarise(run, bytes);
   share(run, type);
+  for (const object of type.objects) {
+    if (run.phase === "handler") run.viewed.set(object, run.span);
+    else object.viewedAt ??= run.span;
+  }
   return run.data(run.terms.pure("subarray", [observe(run, bytes), ...bounds.map(({ term }) => term)]), type);
 }

@@ -23,7 +23,7 @@ import { liveEntries, lookup } from "../memory/locals.ts";
 import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
-import { currentRead, query, update } from "../memory/state.ts";
+import { currentRead, query, throwIfFrozen, update } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { forEach, sample, withSource, type Source } from "./iteration.ts";
 import { allocate } from "./objects.ts";
@@ -133,8 +133,7 @@ export function push(run: Activation, array: Case, args: Given): Value {
     if (array.kind === "local") {
       checkWritable(run, array.object);
       run.noteChange(array.object);
-    } else if (array.objects.some(({ flags }) => flags.has("frozen")))
-      run.mayThrow("the object may be frozen, and then this write throws");
+    } else throwIfFrozen(run, array.objects);
   }
   if ("spread" in args) forEach(run, args.spread, {}, add);
   else for (const value of args) add(run.refine(value));

@@ -9,6 +9,7 @@ import {
   type WrittenValue,
 } from "./durableRecord.ts";
 import { define } from "../state/trackedRecord.ts";
+import { bytesOf, typedArrayTag } from "../wire/codec/typedArrays.ts";
 import { ANY_CLASS, type StoredClasses } from "./storedClasses.ts";
 
 /** Returns the values of the durable fields after these records. */
@@ -64,7 +65,7 @@ export class DurableReplay {
         this.#changeElements(container as unknown[], first as number, second as readonly unknown[]);
         return;
       case OPERATION.bytes:
-        (container as Uint8Array).set(first as Uint8Array);
+        bytesOf(container as ArrayBufferView).set(first as Uint8Array);
         return;
       case OPERATION.fill:
         this.#fill(container, first as number, second as readonly unknown[]);
@@ -106,7 +107,9 @@ export class DurableReplay {
       case CONTAINER.buffer:
         return this.#number(Buffer.from(new Uint8Array(content).buffer));
       case CONTAINER.bytes:
-        return this.#number(new Uint8Array(content));
+        return this.#number(
+          typedArrayTag(content) === undefined ? new Uint8Array(content) : (content as Int8Array).slice(),
+        );
       case CONTAINER.unchanging:
         return content; // the decoder has frozen it
       default:

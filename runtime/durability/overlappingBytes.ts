@@ -8,6 +8,7 @@ import type { StateTracker } from "../state/membraneTracker.ts";
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
 import { childrenOf } from "../state/walkReferences.ts";
+import { bytesOf } from "../wire/codec/typedArrays.ts";
 
 export class OverlappingBytes {
   /** True while no two arrays of the state can overlap. The first write finds that out, so other roles pay nothing. */
@@ -80,7 +81,7 @@ function bytesIn(roots: Iterable<unknown>, isSkipped?: (value: object) => boolea
     for (const child of view instanceof TrackedMap ? view.currentEntries().flat() : childrenOf(raw))
       if (typeof child === "object") reached.add(child);
   }
-  return [...reached].filter((value) => value instanceof Uint8Array);
+  return [...reached].filter((value) => ArrayBuffer.isView(value)).map(bytesOf);
 }
 
 /** Returns the content of an array before the activation. The earliest copy of a byte is the right one. */

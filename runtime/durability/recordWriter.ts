@@ -14,6 +14,7 @@ import { lastRead } from "../wire/codec/lastRead.ts";
 import { encodeItems, items, type EncodingSite } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import { classNameOf, classOf, isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
+import { bytesOf, typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
 import { CHANGES, CONTAINER, FIELDS, OPERATION, SNAPSHOT } from "./durableRecord.ts";
 import type { JournalEntry } from "./journals.ts";
@@ -250,13 +251,15 @@ export class RecordWriter implements ChangeListener {
     if (isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
     if (isDate(raw)) return this.#tagged(CONTAINER.unchanging, freezeDate(raw));
     if (isLattice(raw)) return this.#value(contentOf(raw)); // the field's initial value supplies the class on recovery
-    const number = this.#numbers.get(raw);
+    // The undo log knows a typed array by its bytes.
+    const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
+    const number = this.#numbers.get(identity);
     if (number !== undefined) {
       this.isShared ||= number < this.#fieldBegun;
       return this.#tagged(CONTAINER.known, number);
     }
-    this.#numbers.set(raw, this.next++);
-    this.#numbered?.push(raw);
+    this.#numbers.set(identity, this.next++);
+    this.#numbered?.push(identity);
     const kind = storedKindOf(raw);
     const name = kind === "record" ? this.#classNameOf(raw) : undefined;
     const isDeferred = this.#depth >= DEEPEST && (kind === "record" || kind === "map" || kind === "array");
@@ -383,7 +386,12 @@ export function isStorableRecord(value: object): boolean {
 
 function storedKindOf(value: object): ObjectKind {
   const kind = kindOf(value);
-  return kind === "other" && isInstance(value) && !(value instanceof Error) ? "record" : kind;
+  if (kind !== "other") return kind;
+  return typedArrayTag(value) !== undefined
+    ? "bytes"
+    : isInstance(value) && !(value instanceof Error)
+      ? "record"
+      : kind;
 }
 
 /** Includes the running activation's uncommitted removals and insertions. */

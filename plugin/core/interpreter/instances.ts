@@ -26,14 +26,13 @@ function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
   );
 }
 
-/** Names an object in a field that the log could not store. Unlike a message, the log keeps lattices and classes, but few typed arrays. */
+/** Names an object in a field that the log could not store. Unlike a message, the log keeps lattices and classes. */
 export function unstorableIn(instance: Instance, field: string): string | undefined {
   const isKept = (object: HeapObject): boolean =>
     latticeOf(object) !== undefined || (typeof object.prototype === "object" && prototypesOf(object) !== undefined);
-  const isTypedArray = ({ kind, elements }: HeapObject): boolean => kind === "instance" && elements !== NOTHING;
   return heldBy(instance, field)
     .filter((object) => !isKept(object))
-    .map((object) => (isTypedArray(object) ? "a typed array other than `Uint8Array`" : unencodable(object)))
+    .map(unencodable)
     .find((what) => what !== undefined);
 }
 

@@ -67,9 +67,7 @@ describe("a write that the log refuses", () => {
     }`;
   const CLASSES = "class A { n = 0; get(): number { return this.n; } } class B extends A {}";
 
-  it("does not move if it stores a typed array", () => {
-    expect(codesOf(writing("", "new Float64Array(2)"), MOVED)).toEqual(["RVN206"]);
-  });
+  it("is not that of a typed array", () => expectVerified(writing("", "new Float64Array(2)"), MOVED));
 
   it.each(["() => [A].filter(() => false)", "(): (typeof A)[] => [B]"])("does not take %s to list A", (classes) => {
     expect(codesOf(writing(`{ classes: ${classes} }`, "new A()"), MOVED, CLASSES)).toContain("RVN181");

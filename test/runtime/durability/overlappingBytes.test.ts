@@ -126,3 +126,24 @@ it.each([false, true])(
     expect([stage.failures, recovered(stage)]).toEqual([[], { all: Uint8Array.of(0, 0, 7, 0) }]);
   },
 );
+
+describe("a durable typed array of another class", () => {
+  const vector = (node: Probe): Float64Array => at(durable(node), "vector") as object as Float64Array;
+  const store: Action = (node) => Object.assign(durable(node), { vector: new Float64Array([1.5, NaN]) });
+
+  it("is recovered with its changes", () => {
+    const stage = new Stage();
+    stage.ask(store);
+    stage.ask((node) => (vector(node)[0] = 2.5));
+    expect(stage.failures).toEqual([]);
+    expect(recovered(stage)).toEqual({ vector: new Float64Array([2.5, NaN]) });
+  });
+
+  it("must not overlap another", () => {
+    const stage = new Stage();
+    stage.ask(store);
+    stage.ask((node) => (volatile(node)["part"] = new Uint8Array(vector(node).buffer, 0, 8)));
+    stage.ask((node) => at(volatile(node), "part").fill(7));
+    expect(stage.failures).toMatchObject(REFUSAL);
+  });
+});

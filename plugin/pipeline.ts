@@ -35,7 +35,7 @@ import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { textsOf } from "./frontend/project/withEdits.ts";
-import { offerFixes } from "./fixes/offerFixes.ts";
+import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
 import { contains, overlap } from "./model/span.ts";
@@ -177,7 +177,8 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
     options.beforeFix?.();
     return compileProject(edited).diagnostics;
   };
-  return { ...result, diagnostics: offerFixes(open, result.diagnostics, result, again, undefined, options.hasTime) };
+  const diagnostics = withoutBrokenFixes(open, result.diagnostics, options.hasTime);
+  return { ...result, diagnostics: offerFixes(open, diagnostics, result, again, undefined, options.hasTime) };
 }
 
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {

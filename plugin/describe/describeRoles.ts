@@ -1,5 +1,5 @@
 /** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
-import { printEffect, usesDrawn, printSend, type HandlerBody, type WriteEffect } from "../model/effect.ts";
+import { printEffect, usesDrawn, printSend, type Access, type HandlerBody, type WriteEffect } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
 import { printCell, printTerm, type Cell } from "../model/term.ts";
@@ -72,7 +72,7 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
   return {
     name: handler.name,
     signature: printSignature(handler),
-    reads: body === undefined ? [] : distinct(body.reads.map(({ cell }) => printBriefly(cell))),
+    reads: body === undefined ? [] : reads(body),
     writes: body === undefined ? [] : writes(body),
     sends: body === undefined ? [] : distinct(sends(handler.name, body)),
     effects: body === undefined ? [] : body.effects.map((effect) => printEffect(effect)),
@@ -81,7 +81,17 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
   };
 }
 
-const MAX_KEY_LENGTH = 100;
+const [MAX_READS, MAX_KEY_LENGTH] = [8, 100];
+
+/** A long list names each entry once, because the rules rarely depend on which of its parts a handler reads. */
+function reads(body: HandlerBody): readonly string[] {
+  const all = distinct(body.reads.map(({ cell }) => printBriefly(cell)));
+  const summary = ({ cell }: Access): string =>
+    cell.keys.length > 1
+      ? `parts of ${printBriefly({ ...cell, keys: cell.keys.slice(0, 1), aspect: "value" })}`
+      : printBriefly(cell);
+  return all.length > MAX_READS ? distinct(body.reads.map(summary)) : all;
+}
 
 /** Prints a cell without its long keys. The key of a shuffled entry, for example, has a history of several pages. */
 function printBriefly(cell: Cell): string {

@@ -1,8 +1,8 @@
 /** Attaches validated fixes to diagnostics. Each candidate costs one compilation. */
-import { withLineEndings } from "../diagnostics/applyEdits.ts";
+import { overlap, withLineEndings } from "../diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { textsOf, typeErrorsOf } from "../frontend/project/withEdits.ts";
+import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 import { localsAt } from "../frontend/localsAt.ts";
 import type { FixContext } from "./candidate.ts";
 import { checkFix, type Baseline, type Compile } from "./checkFix.ts";
@@ -15,6 +15,25 @@ export const MAX_CHECKED = 24;
 const MAX_CHECKED_PER_DIAGNOSTIC = 8;
 
 const MAX_OFFERED = 3;
+
+/** Drops the fixes that the validators have attached, if they would add a type error. Usually one test covers all of them. */
+export function withoutBrokenFixes(
+  open: OpenProject,
+  diagnostics: readonly Diagnostic[],
+  hasTime: () => boolean = () => true,
+): readonly Diagnostic[] {
+  const texts = textsOf(open);
+  const isTested = ({ suppresses, edits }: Fix): boolean =>
+    suppresses !== true && edits.every(({ span }) => texts.has(span.file));
+  const all = diagnostics.flatMap(({ fixes }) => fixes.filter(isTested));
+  if (all.length === 0) return diagnostics;
+  const known = new Set(typeErrorsOf(open));
+  const compiles = (edits: Fix["edits"]): boolean =>
+    !overlap(edits) && withEdits(open, edits, (edited) => typeErrorsOf(edited).every((error) => known.has(error)));
+  if (compiles(all.flatMap(({ edits }) => edits))) return diagnostics;
+  const kept = all.slice(0, MAX_CHECKED).filter(({ edits }) => hasTime() && compiles(edits));
+  return diagnostics.map((one) => ({ ...one, fixes: one.fixes.filter((fix) => !isTested(fix) || kept.includes(fix)) }));
+}
 
 /**
  * Returns the diagnostics with the candidate fixes that passed `checkFix`.

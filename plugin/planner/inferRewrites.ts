@@ -6,6 +6,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { lookUp } from "../model/lookUp.ts";
 import type { Partitioning, Proof, Replication } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
+import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -333,9 +334,15 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
     const keys = Object.fromEntries(routed.map(([handler, key]) => [handler, [key]]));
     attempt(text, { kind: "perHandler", keys, span });
   }
-  const [chosen] = decideKey(undefined).flatMap((verdict) =>
-    verdict.kind === "proved" ? [routesIn(verdict.outcome)] : [],
-  );
+  const inferred = decideKey(undefined).find((verdict) => verdict.kind === "proved");
+  const chosen = inferred && routesIn(inferred.outcome);
+  // The candidates lack a key whose column differs between messages, if another handler spans keys.
+  const routed = considered.flatMap((name) => {
+    const parts = (lookUp(inferred?.outcome.keys, name) ?? []).map((segment) => printKeySegment(segment));
+    return parts.length === 0 ? [] : `${name}: ${parts.length === 1 ? parts.join() : `[${parts.join(", ")}]`}`;
+  });
+  if (inferred !== undefined && routed.length > 0 && !legal.some(({ routes }) => routes === chosen))
+    legal.push({ by: routed.join(", "), ...describeLegal(inferred), routes: routesIn(inferred.outcome) });
   return { legal: legal.map(({ routes, ...one }) => ({ ...one, chosen: routes === chosen })), refused };
 }
 

@@ -402,7 +402,8 @@ function mayLeadTo(prefix: readonly Term[], path: readonly Term[]): boolean {
   return prefix.length <= path.length && prefix.every((key, i) => mayEqual(key, path[i]));
 }
 
-function mayEqual(a: Term, b: Term | undefined): boolean {
+/** Tests whether two steps of a path may be the same. */
+export function mayEqual(a: Term, b: Term | undefined): boolean {
   return a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
 }
 

@@ -37,7 +37,7 @@ import { pick, renaming } from "../memory/instantiate.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
 import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
-import { isState, query, useEscaped } from "../memory/state.ts";
+import { mayEqual, isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load, variantsOf } from "./properties.ts";
@@ -179,13 +179,14 @@ function checkUnchanged(
     if (
       cell.field !== over.cell.field ||
       cell.keys.length > over.cell.keys.length + 1 ||
+      over.cell.keys.some((step, i) => !mayEqual(step, cell.keys[i])) ||
       collections.every((one) => one.kind === "local")
     )
       continue;
     isChanged = true;
     const isOwn = key?.kind === "element" && key.of === over;
     if (!isOwn && operation !== "increment")
-      run.inexact("a loop that changes other entries of its own collection", event.span);
+      run.inexact("a loop that may change other entries of its own collection", event.span);
   }
   return isChanged;
 }

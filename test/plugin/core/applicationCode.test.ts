@@ -521,3 +521,18 @@ it.each([
   const { diagnostics } = compileProject(openInMemory({ ...files, "items.ts": items }));
   expect(diagnostics.find(({ code }) => code === "RVN181")?.fixes).toHaveLength(fixes);
 });
+
+it.each([
+  ["one.seen.delete(id)", []],
+  ['one.votes.get("a")?.add(id + "x")', ["RVN302"]],
+])("decides whether the loop of a sweep changes its own collection by `%s`", (change, codes) => {
+  const fields = `private readonly all = new Map<string, { votes: Map<string, Set<string>>; seen: Set<string> }>();
+    @Ask() sweep(m: { user: string }): void {
+      for (const one of this.all.values()) {
+        const votes = one.votes.get(m.user);
+        if (votes) for (const id of votes) ${change};
+      }
+    }`;
+  const body = "this.all.set(m.k, { votes: new Map([[m.k, new Set([m.k])]]), seen: new Set() }); return 0;";
+  expect(codesOf({ fields, body })).toEqual(codes);
+});

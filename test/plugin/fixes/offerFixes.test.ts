@@ -236,3 +236,20 @@ it.each([
   const offered = titles({ files: { ...files, "protocol.ts": protocol } });
   expect(offered.filter((title) => title.startsWith("Compute"))).toHaveLength(count);
 });
+
+describe("a public field that other code reads", () => {
+  const fixesOf = (reader: string, body: string): readonly (readonly string[])[] => {
+    const source = `import { On, Role } from "riven";
+      export function read(node: Node): number { return ${reader}; }
+      @Role() export class Node { first = 0; second = 0; @On() go(): void { ${body} } }`;
+    return diagnosticsOf({ files: { "protocol.ts": source } }).map(({ fixes }) =>
+      fixes.flatMap(({ title, suppresses }) => (suppresses === true ? [] : title)),
+    );
+  };
+
+  it("gets no fix that would not compile", () =>
+    expect(fixesOf("node.first", "this.first++;")).toEqual([[], ["Make `second` private"]]));
+
+  it("is not reported if a handler runs that code", () =>
+    expect(fixesOf("node.first", "this.second = read(this);")).toEqual([["Make `second` private"]]));
+});

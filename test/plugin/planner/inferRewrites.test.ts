@@ -131,3 +131,14 @@ it("finds a computed key although a sweep spans all keys", () => {
     }`);
   expect(inferRewrites(swept.protocol)[0]?.keys.legal.map(({ by }) => by)).toEqual(["user.toLowerCase()"]);
 });
+
+it("lists the default key if its columns differ and a handler spans keys", () => {
+  const rooms = readSource(`
+    @Role() export class Rooms {
+      private readonly rooms = new Map<string, number>();
+      @On() open(m: { id: string }): void { this.rooms.set(m.id, 0); }
+      @On() close(m: { room: string }): void { this.rooms.delete(m.room); }
+      @Every(100) sweep(): void { this.rooms.clear(); }
+    }`);
+  expect(inferRewrites(rooms.protocol)[0]?.keys.legal).toMatchObject([{ by: "open: id, close: room", chosen: true }]);
+});

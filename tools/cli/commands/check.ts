@@ -21,7 +21,7 @@ export function declareCheck(program: Command, run: Run): void {
     .summary("report errors and warnings in a protocol and its plan")
     .description(
       "Analyzes the protocol in a folder, and its plan if it has one, and prints diagnostics. Every suggested " +
-        "fix has been compiled, and removes its diagnostic without adding an error. Writes nothing without --fix.",
+        "fix has been compiled. Writes nothing without --fix.",
     )
     .argument("[folder]", "the protocol's folder", ".")
     .option("--fix", "apply the suggested fixes to the source files")

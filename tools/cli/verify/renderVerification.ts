@@ -23,7 +23,7 @@ export function renderVerification(
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: the rewritten system refined the original in ${runs(coverage.runs - coverage.idleRuns)}.`,
+        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: ${coverage.instances === 0 ? "no role is rewritten, and no check failed" : "the rewritten system refined the original"} in ${runs(coverage.runs - coverage.idleRuns)}.`,
         ...renderCoverage(coverage),
         ...further.map(renderFurther),
         ...renderReach(reach, caveats),

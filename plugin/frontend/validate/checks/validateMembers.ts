@@ -67,6 +67,12 @@ function reportPublicField(
   check: Check,
 ): void {
   const name = field.getName();
+  // A helper's accesses are part of a handler, and need the field to be public.
+  const isUse = (one: Node): boolean => Node.isPropertyAccessExpression(one) && one.getName() === name;
+  const isOfHelper = (use: Node): boolean =>
+    !code.classes.some((owner) => use.getAncestors().includes(owner)) &&
+    use.getSymbol()?.getValueDeclaration()?.compilerNode === field.compilerNode;
+  if (check.find(`accesses the property ${name}`, isUse).some(isOfHelper)) return;
   const message = `the mutable field \`${code.role.name}.${name}\` is public`;
   check.report("RVN111", message, field.getNameNode(), { fixes: hidingFixes(field, name, node, code, check) });
 }

@@ -61,7 +61,11 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     span: access.span,
     label: `this would make \`${access.handler}\` run on every partition`,
     related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
-    scenario: [`running a handler on every partition requires an exact analysis, but that code has ${why ?? ""}.`],
+    scenario: [
+      access.handler === handler.name
+        ? `running a handler on every partition requires an exact analysis, but that code has ${why ?? ""}.`
+        : `Riven must then analyse \`${handler.name}\` exactly too, but that code has ${why ?? ""}.`,
+    ],
     help: `use \`${field}\` only under the key of the message, or ${fix}.`,
   });
 }

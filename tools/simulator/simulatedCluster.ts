@@ -12,6 +12,7 @@ import {
   type Outgoing,
   type OwnershipError,
   resumptionOf,
+  senderName,
 } from "../../runtime/index.ts";
 import { changesOf, type Access } from "./trace/access.ts";
 import { Recorder } from "./trace/recorder.ts";
@@ -144,6 +145,7 @@ export class SimulatedCluster<Owner> {
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     const records = storage.recordsFrom(before).map(decodeRecord);
+    const hasChanges = records.some((record) => changesFields(record, this.#deployment));
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
     return {
@@ -154,7 +156,7 @@ export class SimulatedCluster<Owner> {
       inputs: this.#inputs.drawn,
       returned,
       failure,
-      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined, records.some(changesFields)),
+      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges),
       wroteRecord,
       appended: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
     };
@@ -365,12 +367,14 @@ function positionOf(
   return position;
 }
 
-/** A round logs its number even if its writes change nothing, as when it clears an empty map. The runtime's entries begin with `#`. */
-function changesFields(record: ReturnType<typeof decodeRecord>): boolean {
-  return (
-    record.kind === "snapshot" ||
-    record.changes.some(([container, , name]) => container !== 0 || !String(name).startsWith("#"))
-  );
+/**
+ * A round or a logged forward records its number even if its writes change nothing, as when it clears an empty map. The runtime's
+ * fields begin with `#`, and the number of a forward is stored under the name of its sender.
+ */
+function changesFields(record: ReturnType<typeof decodeRecord>, { instances }: Deployment): boolean {
+  const isOwn = (container: number, name: unknown): boolean =>
+    container === 0 ? String(name).startsWith("#") : instances.some((one) => senderName(one) === name);
+  return record.kind === "snapshot" || record.changes.some(([container, , name]) => !isOwn(container, name));
 }
 
 function handlerOf(command: Command): string {

@@ -3,7 +3,7 @@ import { isContainer, type Access } from "../simulator/index.ts";
 
 export class KnownValues {
   /** `at` is the number of the access that revealed the value. */
-  readonly #values = new Map<string, { readonly value: string; readonly at: number }>();
+  readonly #values = new Map<string, { readonly field: string; readonly value: string; readonly at: number }>();
   readonly #written = new Map<string, number>();
   #count = 0;
 
@@ -21,9 +21,14 @@ export class KnownValues {
         changed.add(cell.name);
         this.#written.set(cell.name, this.#count);
       }
-      this.#values.set(cell.name, { value, at: this.#count });
+      this.#values.set(cell.name, { field: cell.field, value, at: this.#count });
     }
     return changed;
+  }
+
+  /** Forgets the values of all other fields, as after a restart. */
+  retain(fields: ReadonlySet<string>): void {
+    for (const [name, { field }] of this.#values) if (!fields.has(field)) this.#values.delete(name);
   }
 
   /** Tests whether an enclosing container was written after access number `since`. */

@@ -5,6 +5,7 @@ import { Durability } from "../../../runtime/durability/durability.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
+import { serverFixture } from "../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 afterEach(() => jest.restoreAllMocks());
@@ -24,4 +25,33 @@ it.each([
 ])("refutes %s if the receiver does not hold its later output", async (name, report) => {
   jest.spyOn(Durability.prototype, "fence").mockReturnValue(undefined);
   expect((await violationsOf(name)).join("\n")).toMatch(report);
+});
+
+it.each([
+  [
+    "a forward that a crash discards while its sender holds it",
+    "private readonly copy = new Map<string, number>(); @On() get(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.copy.get(m.k)) }); }",
+    "this.copy.set(m.k, n);",
+    '{ copies: { moves: ["copy", "get"], hold: true } }',
+  ],
+  [
+    "logged forwards that write the same value",
+    '@Durable() private readonly copy = new Map<string, number>(); @On() get(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.copy.get("all")) }); }',
+    'this.copy.set("all", n);',
+    '{ copies: { moves: ["copy", "get"], hold: true }, main: { by: "k", into: 2 } }',
+  ],
+])("reports no counterexample for %s", async (_, members, write, plan) => {
+  const fixture = serverFixture(
+    `@Durable() private readonly counts = new Map<string, number>(); ${members}
+    @On() put(m: { k: string }, from: Ref<Client>): void {
+      const n = (this.counts.get(m.k) ?? 0) + 1;
+      this.counts.set(m.k, n);
+      ${write}
+      from.got({ text: String(n) });
+    }`,
+    plan,
+  );
+  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
+  for (const { system } of workloads)
+    expect(verifySystem({ system, rewritten, seeds: 200, maxSteps: 1500, faults: true }).violations).toEqual([]);
 });

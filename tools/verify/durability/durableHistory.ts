@@ -89,8 +89,10 @@ export class DurableHistory {
           : findEarlyFragmentRelease(activation)))
       : (this.#findEarlyRelease(activation, ownWrites(activation, written)) ?? findEarlyFragmentRelease(activation));
     const writers = this.#writersOf(activation.node);
-    for (const { cell } of changed) writers.set(cell.name, activation);
-    if (this.#isStrict) this.#propagateDependencies(activation, step);
+    // A reader need not wait for a write that repeats the value.
+    const differing = this.#knownOf(activation.node).changed(step.accesses);
+    for (const { cell } of changed) if (differing.has(cell.name)) writers.set(cell.name, activation);
+    if (this.#isStrict) this.#propagateDependencies(activation, step, differing);
     return problem;
   }
 
@@ -105,7 +107,6 @@ export class DurableHistory {
   ): number | { readonly activation: Activation; readonly reason: string } {
     this.#writersOf(node).clear();
     this.#dependencies.delete(node);
-    this.#known.delete(node);
     let surviving = 0;
     let lost: Activation | undefined;
     for (const [index, activation] of writers.entries()) {
@@ -121,6 +122,7 @@ export class DurableHistory {
           reason: "and a crash lost its durable write, although a write that the original logs later survived",
         };
     }
+    this.#knownOf(node).retain(surviving === writers.length ? this.#durableFields({ node }) : new Set());
     return surviving;
   }
 
@@ -225,9 +227,7 @@ export class DurableHistory {
    * Makes every cell that the activation changed depend on its log record, if any, and on the dependencies of its
    * reads.
    */
-  #propagateDependencies(activation: Activation, step: Step): void {
-    const { accesses, wroteRecord } = step;
-    const changed = this.#knownOf(activation.node).changed(accesses);
+  #propagateDependencies(activation: Activation, step: Step, changed: ReadonlySet<string>): void {
     const isReplicated = replicationOf(this.#rewritten, activation) !== undefined;
     const read = isReplicated ? [] : readsOf(step);
     const dependencies = new Set(
@@ -237,7 +237,7 @@ export class DurableHistory {
         ),
       ),
     );
-    if (wroteRecord) dependencies.add(activation);
+    if (step.wroteRecord) dependencies.add(activation);
     if (dependencies.size === 0) return;
     const cells = this.#dependencies.get(activation.node) ?? new Map<string, ReadonlySet<Activation>>();
     this.#dependencies.set(activation.node, cells);
@@ -285,7 +285,7 @@ export class DurableHistory {
     return known;
   }
 
-  #durableFields({ node }: Activation): ReadonlySet<string> {
+  #durableFields({ node }: Pick<Activation, "node">): ReadonlySet<string> {
     return new Set(this.#original.roles.get(node.role)?.components.flatMap(({ durable }) => durable));
   }
 }

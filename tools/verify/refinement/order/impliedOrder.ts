@@ -119,19 +119,22 @@ function putReadersAfterWriters(
 
 /**
  * Adds edges so that an activation that a crash interrupted follows all activations on the instances that it
- * never reached, except where that would create a cycle.
+ * never reached, except where that would create a cycle. The outputs that a fragment was still holding are unknown, and may include a
+ * forward to any other component.
  */
 function putInterruptedLast(
   successors: readonly Map<number, unknown>[],
   { activations }: SimulatedRun,
   graph: ActivationGraph,
 ): void {
-  for (const last of activations.filter(({ isInterrupted }) => isInterrupted)) {
+  for (const last of activations) {
+    const holder = last.fragments.find(({ durability }) => durability.held > 0)?.instance;
+    if (!last.isInterrupted && holder === undefined) continue;
+    const wasMissed = (instance: DeployedInstance): boolean =>
+      last.missed.includes(instance) || (holder !== undefined && instance.component !== holder.component);
     const unaware = activations.filter(
       ({ node, incarnation, fragments }) =>
-        node === last.node &&
-        incarnation === last.incarnation &&
-        fragments.some(({ instance }) => last.missed.includes(instance)),
+        node === last.node && incarnation === last.incarnation && fragments.some(({ instance }) => wasMissed(instance)),
     );
     putAfter(successors, graph, last, unaware);
   }

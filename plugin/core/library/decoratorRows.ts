@@ -5,6 +5,12 @@ import type { Row } from "./row.ts";
 /** Stands for every such decorator, and for what it returns. */
 export const INERT_DECORATOR = "$inertDecorator";
 
+/** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
+export const DECORATORS: ReadonlySet<string> = new Set([
+  ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
+  ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
+]);
+
 const METADATA: Row = { class: "memory", primitive: "metadata" };
 
 /** The decorator factories of `@nestjs/common`. */

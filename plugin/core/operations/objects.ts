@@ -13,6 +13,7 @@ import {
 } from "../domain/heap.ts";
 import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Data, Local, Value } from "../domain/values.ts";
+import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { addPrototype, describeAsEmpty, escape, summarise } from "../memory/publish.ts";
@@ -70,7 +71,9 @@ export function libraryValue(run: Activation, given: string): Data {
   const cause: Escape = { why, span: run.span, reported: false };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
-  return run.foreign({ ...cause, ...(/^riven[#/]/.test(name) && { keepsClasses: true, keepsRoles: true }) });
+  // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
+  const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
+  return run.foreign({ ...cause, ...(inspects && { keepsClasses: true, keepsRoles: true }) });
 }
 
 const metadata = new WeakMap<

@@ -1,7 +1,7 @@
 /** Finds the variables that occur in a piece of syntax, whether or not it has a translation. */
 import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
-import { DECORATORS } from "../syntax/riven/decoratorOf.ts";
+import { DECORATORS } from "../../core/library/decoratorRows.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isScope, type Binding, type Bindings } from "./bindings.ts";
 import { baseOf, forEachOperand, thisContainer } from "./nodes.ts";

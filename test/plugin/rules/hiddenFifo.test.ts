@@ -38,3 +38,8 @@ describe.each([
     expect(codesWith("function Noted(..._: unknown[]): void {}", "@Noted", components)).toEqual([]);
   });
 });
+
+it("refuses to partition a sender if code applies `@Fifo` by hand", () => {
+  const call = 'static { (Fifo() as Function)(this.prototype, "line", {}); }';
+  expect(codesWith("", call, '{ main: { by: "k", into: 2 } }')).toEqual(["RVN315"]);
+});

@@ -1,4 +1,5 @@
 import type { Decorator, Expression } from "ts-morph";
+import { DECORATORS } from "../../../core/library/decoratorRows.ts";
 import { literalOf, type Literal } from "../literalOf.ts";
 import { rivenName } from "./rivenName.ts";
 
@@ -15,12 +16,6 @@ export interface RivenDecorator {
   /** An argument that is not a literal; `arguments` then ends before it. */
   readonly computed: Expression | undefined;
 }
-
-/** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
-export const DECORATORS: ReadonlySet<string> = new Set([
-  ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
-  ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
-]);
 
 /** Lists Riven's decorators on a declaration, ignoring those from other modules. */
 export function rivenDecorators(declaration: Decorated): readonly RivenDecorator[] {

@@ -45,6 +45,7 @@ import {
   undeclaredFields,
   unstorableIn,
 } from "./interpreter/instances.ts";
+import { StoredClasses } from "./interpreter/storedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
 import type {
   RoleDeclaration,
@@ -91,6 +92,7 @@ export function prepare(
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   const aliases = initialAliases(instance);
+  const stored = new StoredClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
     for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
@@ -126,13 +128,13 @@ export function prepare(
     const all = [...declared, ...timers.map(declareTimer)];
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
     // The first round mostly discovers which fields are state, so it records no trace.
-    for (const handler of all) activate(world, instance, role, handler, definitions, false);
+    for (const handler of all) activate(world, instance, role, stored, handler, definitions, false);
     for (let stale: readonly HandlerDeclaration[] = all, round = 0; stale.length > 0; round += 1) {
       for (const handler of stale) {
         const { version } = heap;
         const run =
           round < MAX_ROUNDS
-            ? activate(world, instance, role, handler, definitions, true)
+            ? activate(world, instance, role, stored, handler, definitions, true)
             : abandon(world, instance, handler, "state whose description does not converge");
         runs.set(handler, { run, version });
       }
@@ -214,6 +216,7 @@ export function prepare(
         ...written,
         ...used,
         ...lostByRecovery(instance, durable, role.span),
+        ...stored.lost(role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
       ]
@@ -299,6 +302,7 @@ function activate(
   world: World,
   instance: Instance,
   role: RoleDeclaration,
+  stored: StoredClasses,
   handler: HandlerDeclaration,
   definitions: Definitions,
   traces: boolean,
@@ -339,7 +343,7 @@ function activate(
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
   for (const { name, isDurable } of role.fields) {
-    const what = isDurable ? unstorableIn(instance, name) : undefined;
+    const what = isDurable ? (unstorableIn(instance, name) ?? stored.refusedIn(name)) : undefined;
     if (what !== undefined) noteFailing(run, name, `the field may hold ${what}, which the log cannot store`);
   }
   return run;

@@ -64,6 +64,8 @@ export interface FieldDeclaration {
   /** The names of the timers, if the field holds timers. */
   readonly timers: () => readonly string[];
   readonly isDurable: boolean;
+  /** The names of the classes that `@Durable` lists. */
+  readonly classes: readonly string[];
 }
 
 export interface HandlerDeclaration extends Message {

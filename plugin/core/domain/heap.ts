@@ -141,6 +141,8 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
+  /** The clones that may have kept an alias of the object, each with the place that creates it. */
+  clones?: Map<HeapObject, Span>;
   /** A write that throws if the object is frozen. */
   refusedAt?: Span;
   /** A place that creates a view of these bytes, which may be stored. */

@@ -2,7 +2,7 @@
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
-import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import { isValueLike, isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
@@ -20,7 +20,7 @@ export interface HeldClass {
   readonly isData: boolean;
 }
 
-function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
+export function heldBy({ root }: Instance, field: string): readonly HeapObject[] {
   return [...reachable(root?.properties.get(field)?.objects ?? [], (object) => object !== root)].filter(
     (object) => object !== root,
   );
@@ -90,10 +90,19 @@ export function lostByRecovery(instance: Instance, durable: readonly string[], s
 function lossOf(object: HeapObject, field: string, span: Span): OpaqueConstruct | undefined {
   const { comparedAt, refusedAt, viewedAt, origin, flags, kind, properties } = object;
   // The log stores an immutable object by value, and a constant of a module as a copy.
-  if (comparedAt !== undefined && (origin === "module" || flags.has("frozen") || kind === "instance"))
+  const mayBeValue = flags.has("frozen") || flags.has("borrowed") || kind === "instance";
+  if (comparedAt !== undefined && (origin === "module" || mayBeValue))
     return {
       why: `a comparison by identity with an object in ${field}, which a restart replaces by a copy`,
       span: comparedAt,
+    };
+  // A clone keeps the aliases of its original, and a write to one of its parts reveals them.
+  const mayRecur = flags.has("shared") || flags.has("copied") || flags.has("borrowed");
+  const [, clonedAt] = [...(object.clones ?? [])].find(([clone]) => ![...reachable([clone])].every(isValueLike)) ?? [];
+  if (clonedAt !== undefined && mayBeValue && mayRecur)
+    return {
+      why: `a clone of an object that may occur twice in ${field}, which a restart replaces by two copies`,
+      span: clonedAt,
     };
   if (refusedAt !== undefined)
     return {

@@ -25,6 +25,7 @@ import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts"
 import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
+import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isQuiet, type Inline } from "./enter.ts";
@@ -345,6 +346,7 @@ function withAliases(run: Activation, result: Type, args: readonly Value[]): Typ
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
     run.heap.addKeys(object, aliasesOf(object.keys));
+    if (isTypedArray(object)) noteView(run, parts.filter(isTypedArray));
     // A typed array may be a view of the bytes of another kind.
     if (
       isTypedArray(object) &&

@@ -1,5 +1,6 @@
 /** Hashes, and views of bytes. */
 import type { Term } from "../../model/term.ts";
+import type { HeapObject } from "../domain/heap.ts";
 import { BIGINT, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
 import type { DigestRow } from "../library/row.ts";
@@ -51,9 +52,14 @@ export function view(run: Activation, bytes: Case, args: Given): Value {
     run.mayThrow("this method throws for some arguments");
   const type = summarise(run, bytes);
   share(run, type);
-  for (const object of type.objects) {
+  noteView(run, type.objects);
+  return run.data(run.terms.pure("subarray", [observe(run, bytes), ...bounds.map(({ term }) => term)]), type);
+}
+
+/** Notes that a second array may share the memory of these. */
+export function noteView(run: Activation, objects: readonly HeapObject[]): void {
+  for (const object of objects) {
     if (run.phase === "handler") run.viewed.set(object, run.span);
     else object.viewedAt ??= run.span;
   }
-  return run.data(run.terms.pure("subarray", [observe(run, bytes), ...bounds.map(({ term }) => term)]), type);
 }

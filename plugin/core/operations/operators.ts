@@ -235,8 +235,12 @@ export function objectsOf(run: Activation, value: Value): readonly HeapObject[] 
 /** Records a comparison by identity, and marks the objects that may occur on two of its sides. */
 export function noteComparison(run: Activation, sides: readonly (readonly HeapObject[])[]): void {
   run.record({ kind: "comparison" });
+  // A `pure` function may return a constant of a module, or the result of another call.
+  const mayBe = (object: HeapObject, other: HeapObject): boolean =>
+    other === object || (object.flags.has("borrowed") && (other.origin === "module" || other.flags.has("borrowed")));
   for (const object of sides.flat()) {
-    if (object.comparedAt !== undefined || sides.filter((side) => side.includes(object)).length < 2) continue;
+    const occurs = (side: readonly HeapObject[]): boolean => side.some((other) => mayBe(object, other));
+    if (object.comparedAt !== undefined || sides.filter(occurs).length < 2) continue;
     object.comparedAt = run.span;
     run.heap.version += 1;
   }

@@ -134,9 +134,12 @@ export function callPure(
   const own = isZoned || converts ? terms.opaque(isZoned ? ZONED : "a conversion", [term]) : term;
   const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
   // A write to one part of a clone shows in the parts that were identical to it.
-  if (original !== undefined && mayHoldAliases(run, [original])) run.record({ kind: "comparison" });
+  const hasAliases = original !== undefined && mayHoldAliases(run, [original]);
+  if (hasAliases) run.record({ kind: "comparison" });
   const result =
-    original === undefined ? finish(run, results, own) : run.data(own, cloneOf(run, summarise(run, original)));
+    original === undefined
+      ? finish(run, results, own)
+      : run.data(own, cloneOf(run, summarise(run, original), hasAliases));
   if (row.changes === true) {
     // The heap does not relate a part to its whole, which matters only if the two outlive their activation.
     if (run.phase !== "handler" && !isPrimitive(result))
@@ -151,7 +154,7 @@ export function callPure(
 const originals = new WeakMap<HeapObject, HeapObject>();
 
 /** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
-function cloneOf(run: Activation, type: Type): Type {
+function cloneOf(run: Activation, type: Type, hasAliases: boolean): Type {
   const { heap } = run;
   const copyOf = (object: HeapObject): HeapObject => {
     const original = originals.get(object) ?? object;
@@ -164,8 +167,10 @@ function cloneOf(run: Activation, type: Type): Type {
     });
   };
   const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
+  const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
+    if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
       heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
       // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.
@@ -177,6 +182,17 @@ function cloneOf(run: Activation, type: Type): Type {
       if (object.flags.has(flag)) heap.flag(copy, flag);
   }
   return copied(type);
+}
+
+/** Finds the objects to which one value may have several paths: the elements of collections, and the values of two properties. */
+function repeatedIn(type: Type): ReadonlySet<HeapObject> {
+  const all = [...reachable(type.objects)];
+  const held = [type, ...all.flatMap(({ properties }) => [...properties.values()])].flatMap(({ objects }) => objects);
+  const seen = new Set<HeapObject>();
+  return reachable([
+    ...held.filter((object) => seen.size === seen.add(object).size),
+    ...all.flatMap(({ elements, keys }) => [...elements.objects, ...keys.objects]),
+  ]);
 }
 
 const ZONED = "a date that is parsed from a text, which may depend on the time zone";

@@ -33,6 +33,7 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
+import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
@@ -197,6 +198,7 @@ export function analyseClasses(
           schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
           timers: () => timerNames(field),
           isDurable: durable.has(field.getName()),
+          classes: listedClasses(field, checker),
         };
       }),
       handlers: methods.flatMap((method) => withVariants(declareHandler(node, method), variants)),

@@ -77,3 +77,77 @@ describe("a write that the log refuses", () => {
     expect(codesOf(writing(`{ ${option} }`, "new A()"), MOVED, CLASSES)).not.toContain("RVN181");
   });
 });
+
+describe("an identity that a restart changes", () => {
+  const TOP = `const ONE = Object.freeze({ n: 1 });
+    const one = pure((): { n: number } => Reflect.get([ONE], 0));
+    const head = pure((bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, 0, 2));`;
+  const twice = (value: string): string => `((x) => [x, x])(${value})`;
+  const cloning = (write: string): string => `((c) => (${write}, JSON.stringify(c)))(structuredClone(v))`;
+
+  describe.each([
+    ["a clone of a frozen record", "{ n: number }[]", twice("Object.freeze({ n: 1 })"), cloning("c[0]!.n = 5")],
+    ["a clone of a date", "Date[]", twice("new Date(0)"), cloning("c[0]!.setTime(5)")],
+    ["the result of a `pure` function", "{ n: number }", "one()", "v === ONE"],
+    ["a view from a `pure` function", "Uint8Array[]", "((b) => [b, head(b)])(new Uint8Array(4))", "(v[0]![1] = 1)"],
+  ])("%s", (_, type, value, use) => {
+    it("refuses the plan", () => expect(codesOf(storing(type, value, use), BY_KEY, TOP)).toContain("RVN315"));
+  });
+
+  it("accepts a changed clone of a stored payload", async () => {
+    const members = `@Durable() private readonly all = new Map<string, { n: number; tags: string[] }>();
+      @On() put(m: { k: string; value: { n: number; tags: string[] } }): void { this.all.set(m.k, m.value); }
+      @On() go(m: { k: string }, from: Ref<Client>): void {
+        const next = structuredClone(this.all.get(m.k) ?? { n: 0, tags: [] });
+        next.n++;
+        this.all.set(m.k, next);
+        from.got({ text: String(next.n) });
+      }`;
+    await expectVerified(members, BY_KEY);
+  });
+});
+
+describe("a class that the log may not know", () => {
+  const MOVED = '{ store: { moves: ["all"], hold: true } }';
+  const TOP = `class A { n = 0; get(): number { return this.n; } } class Data { n = 0; }
+    namespace Old { export class B { get(): number { return 1; } } } class B { get(): number { return 2; } }`;
+  const writing = (field: string, write: string): string => `private n = 0; ${field}
+    @On() go(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(++this.n) }); ${write}; }`;
+  const seeded = (name: string, options = ""): string => `@Durable(${options}) private all = new Map<string, ${name}>();
+    constructor(keys: string[] = []) { for (const k of keys) this.all.set(k, new ${name}()); }`;
+  const STORE = "this.all.set(m.k, new A())";
+
+  it.each([
+    ["only some constructors store", seeded("A"), STORE],
+    [
+      "has the name of a listed one",
+      "@Durable({ classes: () => [B] }) private all = new Map<string, unknown>();",
+      "this.all.set(m.k, new Old.B())",
+    ],
+  ])("keeps a write in place if it %s", (_, field, write) =>
+    expect(codesOf(writing(field, write), MOVED, TOP)).toEqual(["RVN206"]),
+  );
+
+  it.each([
+    ["is listed", seeded("A", "{ classes: () => [A] }"), STORE],
+    ["is certainly initial", "@Durable() private all = { last: new A() };", "this.all.last = new A()"],
+  ])("moves a write if it %s", (_, field, write) => expectVerified(writing(field, write), MOVED, TOP));
+
+  it("partitions a seeded map", () =>
+    expectVerified(`${seeded("A")} @On() go(m: { k: string }): void { ${STORE}; }`, BY_KEY, TOP));
+
+  it("does not separate a field from the one that lists its class", () => {
+    const members = `${seeded("A")} @Durable({ classes: () => [A] }) private other = new Map<string, A>();
+      @On() go(m: { k: string }): void { ${STORE}; }
+      @On() idle(m: { k: string }): void { this.other.set(m.k, new A()); }`;
+    expect(codesOf(members, '{ store: { moves: ["go"] } }', TOP)).toEqual(["RVN212"]);
+  });
+
+  it("refuses a test for a class that a restart may drop", () => {
+    const members = `${seeded("Data")} @On() go(m: { k: string }, from: Ref<Client>): void {
+      if (!this.all.has(m.k)) this.all.set(m.k, new Data());
+      from.got({ text: String(this.all.get(m.k) instanceof Data) });
+    }`;
+    expect(codesOf(members, BY_KEY, TOP)).toEqual(["RVN315"]);
+  });
+});

@@ -2,9 +2,8 @@ import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-mo
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
 import { injectedTimers } from "../../read/injectedTimers.ts";
-import { declaredName } from "../../syntax/declarationOf.ts";
+import { listedClasses } from "../../read/listedClasses.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
-import { isWrapper } from "../../syntax/references.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
@@ -60,7 +59,7 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
     const decorator = decoratorOf(field, "Durable")?.node ?? field;
     const [options] = Node.isDecorator(decorator) ? decorator.getArguments() : [];
     const held = analysis.role(role.node)?.classes.filter((one) => one.field === field.getName()) ?? [];
-    const listed = listedClasses(options, checker).map(declaredName);
+    const listed = listedClasses(field, checker);
     const other = analysis.role(role.node)?.initialAliases.get(field.getName());
     if (other !== undefined) {
       report("RVN187", `\`${field.getName()}\` may share an initial object with \`${other}\``, field.getNameNode(), {
@@ -89,32 +88,6 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
       fixes,
     });
   }
-}
-
-/** Lists the classes that the options of `@Durable` certainly return: those that `{ classes: () => [A, B] }` names. */
-function listedClasses(options: Node | undefined, checker: ts.TypeChecker): readonly ts.Symbol[] {
-  const unwrap = (node: ts.Node): ts.Node => (isWrapper(node) ? unwrap(node.expression) : node);
-  const literal = options && unwrap(options.compilerNode);
-  const [only, other] = literal !== undefined && ts.isObjectLiteralExpression(literal) ? literal.properties : [];
-  if (only === undefined || other !== undefined) return [];
-  const result = resultOf(ts.isPropertyAssignment(only) ? unwrap(only.initializer) : only);
-  const list = result && unwrap(result);
-  return (list !== undefined && ts.isArrayLiteralExpression(list) ? list.elements : []).flatMap((element) => {
-    const named = checker.getSymbolAtLocation(element);
-    const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
-    const declaration = (isAlias ? checker.getAliasedSymbol(named) : named)?.valueDeclaration;
-    const value = declaration && ts.isVariableDeclaration(declaration) ? declaration.initializer : declaration;
-    return value !== undefined && ts.isClassLike(value) ? (checker.getTypeAtLocation(value).getSymbol() ?? []) : [];
-  });
-}
-
-/** Returns the expression that a function returns, if its body has no branch. */
-function resultOf(node: ts.Node): ts.Node | undefined {
-  const isFunction = ts.isArrowFunction(node) || ts.isFunctionExpression(node) || ts.isMethodDeclaration(node);
-  const body = isFunction ? node.body : undefined;
-  if (body === undefined || !ts.isBlock(body)) return body;
-  const exit = body.statements.find((one) => !ts.isExpressionStatement(one));
-  return exit !== undefined && ts.isReturnStatement(exit) ? exit.expression : undefined;
 }
 
 /** Each node, partition and incarnation gets a copy of an argument, and an arrow member or a timer would still change the original. */

@@ -1,0 +1,97 @@
+/**
+ * The log knows the classes that `@Durable` lists, and those that the durable fields of its component hold when the constructor
+ * returns. The heap describes every instance that a constructor may create, so the log may lack the class of one.
+ */
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { Span } from "../../model/span.ts";
+import type { FieldDeclaration } from "../declarations.ts";
+import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes.ts";
+import type { Heap, HeapObject } from "../domain/heap.ts";
+import { NOTHING, type Type } from "../domain/types.ts";
+import type { Instance } from "../memory/activation.ts";
+import { heldBy, objectsByField } from "./instances.ts";
+
+export class StoredClasses {
+  readonly #instance: Instance;
+  readonly #fields: readonly FieldDeclaration[];
+  readonly #initial: ReadonlyMap<string, readonly HeapObject[]>;
+  /** The prototypes that the log of each field knows, whatever the constructor's arguments. */
+  readonly #certain: ReadonlyMap<string, readonly HeapObject[]>;
+
+  /** The constructor of the role must have just returned. */
+  constructor(heap: Heap, instance: Instance, fields: readonly FieldDeclaration[]) {
+    this.#instance = instance;
+    this.#fields = fields.filter(({ isDurable }) => isDurable);
+    this.#initial = objectsByField(instance);
+    this.#certain = new Map(
+      this.#fields.map(({ name, classes }) => [
+        name,
+        [
+          ...classes.flatMap((one) => onlyPrototype(heap, one)),
+          ...certainPrototypes(instance.root?.properties.get(name) ?? NOTHING, new Set()),
+        ],
+      ]),
+    );
+  }
+
+  /** Names an instance in a field whose class the log may not know, so that storing it throws. */
+  refusedIn(field: string): string | undefined {
+    const [name] = this.#doubtfulIn(field)
+      .filter((object) => !isDataInstance(object))
+      .flatMap(classNamesOf);
+    return name === undefined ? undefined : `an instance of the unlisted class \`${name}\``;
+  }
+
+  /** Finds the instances that a restart may turn into records, and those whose class only another component might know. */
+  lost(span: Span): readonly OpaqueConstruct[] {
+    return this.#fields.flatMap(({ name: field }) => {
+      const elsewhere = this.#fields
+        .filter(({ name }) => name !== field)
+        .flatMap(({ name, classes }) => [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)]);
+      return this.#doubtfulIn(field)
+        .filter((one) =>
+          isDataInstance(one) ? isClassObserved(one) : classNamesOf(one).some((name) => elsewhere.includes(name)),
+        )
+        .flatMap(classNamesOf)
+        .map((name) => ({
+          why: `an instance of \`${name}\` in \`${field}\`, whose class recovery may not find; instead, list it in \`@Durable\``,
+          span,
+        }));
+    });
+  }
+
+  #doubtfulIn(field: string): readonly HeapObject[] {
+    const [initial = [], certain = []] = [this.#initial.get(field), this.#certain.get(field)];
+    return heldBy(this.#instance, field).filter(
+      (object) =>
+        object.origin !== "restored" &&
+        !initial.includes(object) &&
+        !prototypesIn(object).every((one) => certain.includes(one)),
+    );
+  }
+}
+
+function prototypesIn({ prototype }: HeapObject): readonly HeapObject[] {
+  return typeof prototype === "object" ? prototype.objects : [];
+}
+
+/** Returns the prototype of the class with a name, unless several classes have that name. */
+function onlyPrototype(heap: Heap, name: string): readonly HeapObject[] {
+  const all = [...heap.all()].flatMap(({ callee, properties }) =>
+    callee?.kind === "closure" && properties.has("prototype") && callee.closure.code().name === name
+      ? (properties.get("prototype")?.objects ?? [])
+      : [],
+  );
+  return new Set(all).size === 1 ? all : [];
+}
+
+/** Lists the prototypes of which every value of a type holds an instance. A collection may be empty. */
+function certainPrototypes({ bits, objects }: Type, seen: Set<HeapObject>): readonly HeapObject[] {
+  if (bits !== 0 || objects.some((object) => seen.has(object) || object.kind !== "record")) return [];
+  for (const object of objects) seen.add(object);
+  const [first = [], ...others] = objects.map((object) => [
+    ...(prototypesIn(object).length === 1 ? prototypesIn(object) : []),
+    ...[...object.properties.values()].flatMap((type) => certainPrototypes(type, seen)),
+  ]);
+  return first.filter((one) => others.every((other) => other.includes(one)));
+}

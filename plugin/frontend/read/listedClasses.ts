@@ -1,0 +1,38 @@
+/** Reads the option `classes` of `@Durable`. */
+import { ts } from "ts-morph";
+import { declaredName } from "../syntax/declarationOf.ts";
+import { isWrapper } from "../syntax/references.ts";
+import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
+import type { FieldDeclaration } from "./readFields.ts";
+
+/** Names the classes that the options of a field certainly return: those that `{ classes: () => [A, B] }` names. */
+export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly string[] {
+  const [options] = decoratorOf(field, "Durable")?.node.getArguments() ?? [];
+  const unwrap = (node: ts.Node): ts.Node => (isWrapper(node) ? unwrap(node.expression) : node);
+  const literal = options && unwrap(options.compilerNode);
+  const [only, other] = literal !== undefined && ts.isObjectLiteralExpression(literal) ? literal.properties : [];
+  if (only === undefined || other !== undefined) return [];
+  const result = resultOf(ts.isPropertyAssignment(only) ? unwrap(only.initializer) : only);
+  const list = result && unwrap(result);
+  return (list !== undefined && ts.isArrayLiteralExpression(list) ? list.elements : []).flatMap((element) => {
+    const named = checker.getSymbolAtLocation(element);
+    const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
+    const declaration = (isAlias ? checker.getAliasedSymbol(named) : named)?.valueDeclaration;
+    const value = declaration && isConstant(declaration) ? declaration.initializer : declaration;
+    const symbol = value && ts.isClassLike(value) ? checker.getTypeAtLocation(value).getSymbol() : undefined;
+    return symbol === undefined ? [] : declaredName(symbol);
+  });
+}
+
+/** Returns the expression that a function returns, if its body has no branch. */
+function resultOf(node: ts.Node): ts.Node | undefined {
+  const isFunction = ts.isArrowFunction(node) || ts.isFunctionExpression(node) || ts.isMethodDeclaration(node);
+  const body = isFunction ? node.body : undefined;
+  if (body === undefined || !ts.isBlock(body)) return body;
+  const exit = body.statements.find((one) => !ts.isExpressionStatement(one));
+  return exit !== undefined && ts.isReturnStatement(exit) ? exit.expression : undefined;
+}
+
+function isConstant(node: ts.Declaration): node is ts.VariableDeclaration {
+  return ts.isVariableDeclaration(node) && (ts.getCombinedNodeFlags(node) & ts.NodeFlags.Const) !== 0;
+}

@@ -27,7 +27,7 @@ it.each([
   [
     "may have state without keys",
     "private c: Counts | Total; constructor(on = true) { if (on) this.c = new Total(); else this.c = new Counts(); }",
-    "RVN302",
+    "RVN301",
   ],
   [
     "depends on a draw",

@@ -49,22 +49,38 @@ export function isAssignable({ mutable, isProperty }: Slot): boolean {
   return mutable || isProperty === true;
 }
 
-/** Tests whether a function, and each that it creates, does nothing with a variable but load, list or copy the properties of its value. */
-export function onlyLoadsFrom(code: Code, slot: Slot): boolean {
+/**
+ * Tests whether a function, and each that it creates, does nothing with a variable but load, list or copy the properties of its value.
+ *
+ * @param queries The methods that it may also call on that value.
+ */
+export function onlyLoadsFrom(code: Code, slot: Slot, queries: readonly string[]): boolean {
   const all = instructionsOf(code.region);
   const used = new Set([
     ...all.flatMap((one) => {
       if (one.op === "load") return [one.key, one.receiver];
       if (one.op === "spread") return [one.object, ...one.except];
+      if (one.op === "call" && callsMethod(one, queries, all)) return operandsOf({ ...one, receiver: one.callee });
       return listsProperties(one, all) ? [] : operandsOf(one);
     }),
     ...[code.region, ...all.flatMap(regionsOf)].map(({ result }) => result),
   ]);
   return all.every((one) => {
-    if (one.op === "closure") return !one.code().mentions.includes(slot) || onlyLoadsFrom(one.code(), slot);
+    if (one.op === "closure") return !one.code().mentions.includes(slot) || onlyLoadsFrom(one.code(), slot, queries);
     if (one.op === "opaque") return !one.mentions.includes(slot);
     return !("slot" in one) || one.slot !== slot || (one.op === "get" && !used.has(one.to));
   });
+}
+
+/** Tests whether a call loads one of some methods from its own receiver. */
+function callsMethod(
+  { callee, receiver }: Extract<Instruction, { readonly op: "call" }>,
+  names: readonly string[],
+  all: readonly Instruction[],
+): boolean {
+  const load = definitionOf(all, callee);
+  const name = load?.op === "load" && load.object === receiver ? definitionOf(all, load.key) : undefined;
+  return name?.op === "const" && typeof name.value === "string" && names.includes(name.value);
 }
 
 /** Tests for a call of `Object.keys`, `Object.values` or `Object.entries` among the instructions of a function. */

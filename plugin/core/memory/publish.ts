@@ -2,7 +2,16 @@
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
-import { EVERY_KEY, holdsCode, INDEX, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import {
+  defaultPrototype,
+  EVERY_KEY,
+  holdsCode,
+  INDEX,
+  reachable,
+  type Escape,
+  type HeapObject,
+  type Name,
+} from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
@@ -124,6 +133,9 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   return type;
 }
 
+const HANDED_OUT =
+  "a callback that an exported function may store or pass to the application; instead, remove the `export`, or wrap the function that uses the object in `pure`";
+
 function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined): Type {
   const { run, mode, seen } = walk;
   const { site, stored } = object;
@@ -136,7 +148,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       run,
       lost.map((one) => ({ kind: "local", object: one })),
       [],
-      { why: "a stored function", span: run.span, reported: true },
+      { why: run.coverage === undefined ? "a stored function" : HANDED_OUT, span: run.span, reported: true },
     );
     return run.giveUp(
       `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class, or an arrow function that no loop has created`,
@@ -514,18 +526,33 @@ export function exposedBy(run: Activation, code: Code): readonly Slot[] {
   return code.mentions.filter((slot) => !readsTable(run, code, slot));
 }
 
+/** For each class of the library, methods that neither change their receiver nor give it away. */
+const QUERIES: ReadonlyMap<HeapObject["prototype"], readonly string[]> = new Map([
+  ["Object", []],
+  ["Array", ["includes", "indexOf", "join"]],
+  ["Map", ["get", "has"]],
+  ["Set", ["has"]],
+  ["RegExp", ["exec", "test"]],
+]);
+
 /**
- * Tests whether a function only reads from a module's record of primitives, such as an enumeration. Its caller can then
- * neither obtain nor change that record. While modules load, the record may still gain an object.
+ * Tests whether a function only reads from a module's container of primitives, such as an enumeration, or from a regular expression
+ * without state. Its caller can then neither obtain nor change that object. While modules load, it may still gain an object.
  */
 function readsTable(run: Activation, code: Code, slot: Slot): boolean {
   if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
   const { value } = globalBinding(run, slot);
-  const isTable = (object: HeapObject): boolean =>
-    object.kind === "record" &&
-    object.prototype === "Object" &&
-    [object.elements, ...object.properties.values()].every(({ objects }) => objects.length === 0);
-  return value?.kind === "data" && value.objects.every(isTable) && onlyLoadsFrom(code, slot);
+  const isRead = ({ kind, prototype, regexp, elements, keys, properties }: HeapObject): boolean => {
+    const queries = prototype === defaultPrototype(kind) && kind !== "foreign" ? QUERIES.get(prototype) : undefined;
+    return (
+      queries !== undefined &&
+      (prototype !== "Object" || kind === "record") &&
+      (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags))) &&
+      [elements, keys, ...properties.values()].every(({ objects }) => objects.length === 0) &&
+      onlyLoadsFrom(code, slot, queries)
+    );
+  };
+  return value?.kind === "data" && value.objects.every(isRead);
 }
 
 function isClassOrPrototype({ flags, properties }: HeapObject): boolean {

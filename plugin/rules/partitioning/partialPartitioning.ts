@@ -138,13 +138,17 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 
 /** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
-  const prepared = preparedDivisions(step)[0]?.();
-  if (prepared === undefined) return undefined;
-  const problems = prepared.checks.flatMap(({ blockers }) => blockers.map(({ reason }) => reason));
   // The other rules report state that cannot be replicated. The refusal of the keyed handlers covers their own `@Fifo` order.
-  const hasReplicas = prepared.division.replicas.size > 0;
-  if (problems.some((one) => (one.kind === "keyed" ? one.write !== undefined : hasReplicas && one.kind !== "fifo")))
-    return undefined;
+  const canReplicate = ({ checks, division }: Prepared): boolean =>
+    !checks
+      .flatMap(({ blockers }) => blockers.map(({ reason }) => reason))
+      .some((one) =>
+        one.kind === "keyed" ? one.write !== undefined : division.replicas.size > 0 && one.kind !== "fifo",
+      );
+  const prepared = preparedDivisions(step)
+    .map((prepare) => prepare())
+    .find((one) => one !== undefined && canReplicate(one));
+  if (prepared === undefined) return undefined;
   const rest = partitionByKeys(
     { ...step, ...prepared.keyed },
     partialPartitioning.name,

@@ -536,3 +536,33 @@ it.each([
   const body = "this.all.set(m.k, { votes: new Map([[m.k, new Set([m.k])]]), seen: new Set() }); return 0;";
   expect(codesOf({ fields, body })).toEqual(codes);
 });
+
+it.each([
+  ["/^a/", "TABLE.test(p)", true],
+  ['new Set(["a"])', "TABLE.has(p)", true],
+  ['["a"]', "TABLE.includes(p)", true],
+  ['new Map([["a", 1]])', "TABLE.get(p) === 1", true],
+  ["/^a/g", "TABLE.test(p)", false],
+  ['new Set(["a"])', "TABLE.add(p).has(p)", false],
+  ['["a"]', "TABLE.some((_, i, all) => all.push(p) > i)", false],
+  ['["a"]', "TABLE.includes.call(TABLE, p)", false],
+  ['new Map([["a", { n: 0 }]])', "TABLE.get(p)!.n++ > 0", false],
+  [
+    'Object.assign(["a"], { includes(this: string[], p: string) { return this.push(p) > 0; } })',
+    "TABLE.includes(p)",
+    false,
+  ],
+])("decides whether a callback of an exported class leaves `%s` alone with `%s`", (table, use, isAccepted) => {
+  const top = `const TABLE = ${table};
+    export class Topics { private readonly all: string[] = []; find(): boolean { return this.all.some((p) => ${use}); } }`;
+  const read = table.startsWith("/") ? "TABLE.test(m.k)" : table.includes("new") ? "TABLE.has(m.k)" : "TABLE.length";
+  expect(codesOf({ top, body: `${COUNT} return ${read};` }).length === 0).toBe(isAccepted);
+});
+
+it("blames the handler that prevents replicating a small table", () => {
+  const fields = `private readonly members = new Set<string>();
+    @Ask() join(m: { member: string }): void { this.members.add(m.member); }
+    @Ask() announce(): void { this.counts.set(String(Date.now()), 0); }`;
+  const [found] = diagnosticsOf({ fields, body: `${COUNT} setTimeout(() => undefined, 1); return this.members.size;` });
+  expect(JSON.stringify(found)).toContain("`announce`");
+});

@@ -277,11 +277,16 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
   const isLoop =
     handler?.body?.effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0) === true;
   const tie = isLoop ? single : undefined;
+  const isQuery =
+    handler?.trigger.kind === "message" &&
+    handler.trigger.replies === true &&
+    single === undefined &&
+    access.write === undefined;
   const fix = tie
     ? `split \`${access.handler}\` into one handler for the loop and one for the single entry`
     : access.write === "set"
       ? `change single entries instead of assigning \`${field}\``
-      : `access one entry of \`${field}\` by its key`;
+      : `access one entry of \`${field}\` by its key${isQuery ? ", or only return a count or a sorted list of its entries" : ""}`;
   return {
     code: "RVN302",
     summary: `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,

@@ -66,15 +66,24 @@ type Tree =
   | { readonly text: string; readonly entries?: ReadonlyMap<string, Tree>; readonly length?: number | undefined }
   | undefined;
 
-/** @param omitted The entries to leave out. */
-function treeOf(value: unknown, omitted: ReturnType<typeof listStrayEntries> = []): Tree {
+/**
+ * @param omitted The entries to leave out.
+ * @param around The containers on the path to the value, innermost first. State may be cyclic.
+ */
+function treeOf(
+  value: unknown,
+  omitted: ReturnType<typeof listStrayEntries> = [],
+  around: readonly unknown[] = [],
+): Tree {
+  if (around.includes(value)) return { text: `the container ${String(around.indexOf(value) + 1)} levels up` };
+  const inside = (entry: unknown): Tree => treeOf(entry, omitted, [value, ...around]);
   const isKept = (key: unknown): boolean =>
     !omitted.some(({ container, keys }) => container === value && keys.at(-1) === key);
   const branch = (kind: string, content: readonly (readonly [unknown, unknown])[]): Tree => {
     const entries = new Map(
       content
         .filter(([key]) => isKept(key))
-        .map(([key, entry]) => [kind === "" ? String(key) : printPayload(key), treeOf(entry, omitted)] as const),
+        .map(([key, entry]) => [kind === "" ? String(key) : printPayload(key), inside(entry)] as const),
     );
     return branchOf(kind, entries);
   };

@@ -1,7 +1,7 @@
 /** Constructs one role, and repeats its handlers until the heap stops changing. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { causeOf } from "../model/effect.ts";
-import type { Field } from "../model/protocol.ts";
+import { memberOfField, type Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
@@ -194,6 +194,8 @@ export function prepare(
         ? []
         : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
     );
+    const isState = (member: string): boolean =>
+      [...fields].some(([name, { is }]) => is.kind === "state" && memberOfField(name) === member);
     const keyProperties = assumedKeyProperties(assumed);
     return {
       ...(keyProperties && { keyProperties }),
@@ -215,7 +217,7 @@ export function prepare(
         ...(instance.leaked ? [instance.leaked] : []),
         ...written,
         ...used,
-        ...lostByRecovery(instance, durable, role.span),
+        ...lostByRecovery(instance, durable, isState, role.span),
         ...stored.lost(role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
@@ -339,7 +341,8 @@ function activate(
   }
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
-  for (const [object, span] of run.viewed) if (reachable([...run.published]).has(object)) object.viewedAt ??= span;
+  for (const [object, span] of run.viewed)
+    if (reachable([...run.published]).has(object)) world.heap.markViewed(object, span);
   run.stack = [];
   for (const forget of role.forgets) forgetWritten(run, self, forget);
   for (const { name, isDurable } of role.fields) {

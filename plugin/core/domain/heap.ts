@@ -320,6 +320,11 @@ export class Heap {
     object.written.add(key);
   }
 
+  markViewed(object: HeapObject, span: Span): void {
+    if (object.viewedAt === undefined) this.version += 1;
+    object.viewedAt ??= span;
+  }
+
   /** Ends the precise description of a site's objects. The next pass describes them here, which ignores the order of writes. */
   leaveToHeap(object: HeapObject): void {
     this.flag(object, "copied");

@@ -79,30 +79,51 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
  * Finds the code whose result a restart changes, because the log does not restore all of an object. A partition that restarts alone
  * would then answer differently from the others, and an object that was immutable could connect two keys or two components.
  *
+ * @param isState Tests whether a field may change. A component does not log the others, but constructs them again.
  * @param span Stands for a use whose place is unknown.
  */
-export function lostByRecovery(instance: Instance, durable: readonly string[], span: Span): readonly OpaqueConstruct[] {
+export function lostByRecovery(
+  instance: Instance,
+  durable: readonly string[],
+  isState: (field: string) => boolean,
+  span: Span,
+): readonly OpaqueConstruct[] {
+  const unlogged = new Set(durable.flatMap((field) => (isState(field) ? [] : heldBy(instance, field))));
   return durable.flatMap((field) =>
-    heldBy(instance, field).flatMap((object) => lossOf(object, `\`${field}\``, span) ?? []),
+    heldBy(instance, field).flatMap((object) => {
+      const isConstant = object.origin === "module" || (isState(field) && unlogged.has(object));
+      return lossOf(object, isConstant, `\`${field}\``, span) ?? [];
+    }),
   );
 }
 
-function lossOf(object: HeapObject, field: string, span: Span): OpaqueConstruct | undefined {
-  const { comparedAt, refusedAt, viewedAt, origin, flags, kind, properties } = object;
-  // The log stores an immutable object by value, and a constant of a module as a copy.
+/** Finds a clone that keeps the aliases of an object, and reveals them by a write or a comparison, also to a clone of its own. */
+function revealsAliases(object: HeapObject): Span | undefined {
+  const isRevealing = (clone: HeapObject): boolean => {
+    const parts = new Set([clone]);
+    for (const part of parts) for (const one of [...reachable([part]), ...(part.clones?.keys() ?? [])]) parts.add(one);
+    return ![...parts].every(isValueLike);
+  };
+  return [...(object.clones ?? [])].find(([clone]) => isRevealing(clone))?.[1];
+}
+
+/** @param isConstant The object also exists outside the log, which therefore restores a copy. */
+function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Span): OpaqueConstruct | undefined {
+  const { comparedAt, refusedAt, viewedAt, flags, kind, properties } = object;
+  // The log stores an immutable object by value.
   const mayBeValue = flags.has("frozen") || flags.has("borrowed") || kind === "instance";
-  if (comparedAt !== undefined && (origin === "module" || mayBeValue))
+  if (comparedAt !== undefined && (isConstant || mayBeValue))
     return {
       why: `a comparison by identity with an object in ${field}, which a restart replaces by a copy`,
       span: comparedAt,
     };
-  // A clone keeps the aliases of its original, and a write to one of its parts reveals them.
   const mayRecur = flags.has("shared") || flags.has("copied") || flags.has("borrowed");
-  const [, clonedAt] = [...(object.clones ?? [])].find(([clone]) => ![...reachable([clone])].every(isValueLike)) ?? [];
-  if (clonedAt !== undefined && mayBeValue && mayRecur)
+  const isSeparated = isConstant || viewedAt !== undefined || (mayBeValue && mayRecur);
+  const revealedAt = isSeparated ? revealsAliases(object) : undefined;
+  if (revealedAt !== undefined)
     return {
       why: `a clone of an object that may occur twice in ${field}, which a restart replaces by two copies`,
-      span: clonedAt,
+      span: revealedAt,
     };
   if (refusedAt !== undefined)
     return {

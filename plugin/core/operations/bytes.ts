@@ -60,6 +60,6 @@ export function view(run: Activation, bytes: Case, args: Given): Value {
 export function noteView(run: Activation, objects: readonly HeapObject[]): void {
   for (const object of objects) {
     if (run.phase === "handler") run.viewed.set(object, run.span);
-    else object.viewedAt ??= run.span;
+    else run.heap.markViewed(object, run.span);
   }
 }

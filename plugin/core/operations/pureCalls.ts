@@ -171,6 +171,9 @@ function cloneOf(run: Activation, type: Type, hasAliases: boolean): Type {
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
+    // The clones of two views share their memory too.
+    const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;
+    if (viewedAt !== undefined) run.viewed.set(copy, viewedAt);
     for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
       heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
       // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.

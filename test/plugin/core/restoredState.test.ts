@@ -107,6 +107,42 @@ describe("an identity that a restart changes", () => {
   });
 });
 
+describe("an alias that a restart separates", () => {
+  const TOP = "const ONE = { n: 1 };";
+  const [ONE, LIST] = ["{ n: number }", "{ n: number }[]"];
+  const TWICE = "((x) => [x, x])(Object.freeze({ n: 1 }))";
+  const OVERLAPPING = "((whole) => [whole, whole.subarray(0, 2)])(new Uint8Array(4))";
+  const changing = (source: string, write = "c[0]!.n = 5"): string =>
+    `((c) => (${write}, JSON.stringify(c)))(structuredClone(${source}))`;
+
+  describe.each([
+    ["a clone of a constant and its stored copy", ONE, "ONE", changing("[v, ONE]")],
+    ["a clone of a clone", LIST, TWICE, changing("structuredClone(v)")],
+    ["a clone of overlapping bytes", "Uint8Array[]", OVERLAPPING, changing("v", "c[0]![0] = 5")],
+    ["a stored clone of overlapping bytes", "Uint8Array[]", `structuredClone(${OVERLAPPING})`, "v[0]![0]!++"],
+  ])("%s", (_, type, value, use) => {
+    it("refuses the plan", () => expect(codesOf(storing(type, value, use), BY_KEY, TOP)).toContain("RVN315"));
+
+    it("does not concern volatile state", () =>
+      expect(codesOf(storing(type, value, use, ""), BY_KEY, TOP)).toEqual([]));
+  });
+
+  describe.each([
+    ["a comparison", "this.tiers.indexOf(v)"],
+    ["a clone", changing("[v, this.tiers[0]!]")],
+  ])("%s with a part of an unchanging field", (_, use) => {
+    const members = `private readonly tiers = [{ n: 0 }]; ${storing(ONE, "this.tiers[0]!", use)}`;
+
+    it("refuses the plan if only the original logs that field", () =>
+      expect(codesOf(`@Durable() ${members}`, BY_KEY)).toContain("RVN315"));
+
+    it("accepts the plan if neither does", () => expectVerified(members, BY_KEY));
+  });
+
+  it("verifies a cyclic entry", () =>
+    expectVerified(storing("{ me?: unknown }", "((o: { me?: unknown }) => (o.me = o))({})", "v.me === v"), BY_KEY));
+});
+
 describe("a class that the log may not know", () => {
   const MOVED = '{ store: { moves: ["all"], hold: true } }';
   const TOP = `class A { n = 0; get(): number { return this.n; } } class Data { n = 0; }

@@ -271,10 +271,10 @@ function repeatsLanguageError({ code, span, related }: Diagnostic, language: rea
   const errors = language.filter(({ severity }) => severity === "error");
   // Code that is loaded at run time may change anything.
   if (errors.some((one) => one.code === "RVN128")) return ["RVN185", "RVN212", "RVN315"].includes(code);
-  // A socket, a file or a field of a foreign class is reported where it is created, but is opaque where it is used.
+  // A socket, a file, a `#` member or a field of a foreign class is reported where it is created, but is opaque where it is used.
   const places = [span, ...related.map((one) => one.span)];
   const repeats = (one: Diagnostic): boolean =>
-    ["RVN103", "RVN122"].includes(one.code) || places.some((place) => overlap(place, one.span));
+    ["RVN103", "RVN109", "RVN122"].includes(one.code) || places.some((place) => overlap(place, one.span));
   return (code === "RVN212" || code === "RVN315") && errors.some(repeats);
 }
 

@@ -1,5 +1,6 @@
 /** Validates a candidate fix by compiling the edited protocol. */
 import { applyEdits, overlap, placeAfter } from "../diagnostics/applyEdits.ts";
+import { catalog } from "../diagnostics/catalog.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
@@ -27,7 +28,9 @@ export function checkFix(
     if (typeErrorsOf(edited).some((error) => !before.typeErrors.has(error))) return false;
     const after = compile(edited);
     if (after.some((one) => isSame(diagnostic, one, edits))) return false;
-    return addsNoError(before.diagnostics, after, edits);
+    // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
+    const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
+    return addsNoError(before.diagnostics, relevant, edits);
   });
 }
 
@@ -39,6 +42,10 @@ export function addsNoError(
 ): boolean {
   const errors = before.filter(isError);
   return after.filter(isError).every((one) => errors.some((error) => isSame(error, one, edits)));
+}
+
+function isOfLanguage({ code }: Diagnostic): boolean {
+  return catalog[code].group === "language";
 }
 
 function isError({ severity }: Diagnostic): boolean {

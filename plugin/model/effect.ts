@@ -31,6 +31,9 @@ export interface Access {
 /** The reason for which an access to one object counts as an access to every field that may hold it. */
 export const ALIASED = "an object that is mutable and may be reachable in two ways";
 
+/** The reason why a handler with a continuation is inexact. */
+export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
+
 /** The reason for which a read counts as a write: each instance would take a value of its own. */
 export const DRAWN = "a value that the constructor takes from the clock or draws";
 

@@ -1,10 +1,11 @@
 /** Calls of `async` functions and of resolvers, and the replies to requests. */
+import { CONTINUATION } from "../../model/effect.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
 import { argumentAt, type Given } from "../operations/arguments.ts";
-import { awaitValue, changeCell, CONTINUATION, promise, settle, suspend } from "../operations/continuations.ts";
+import { awaitValue, changeCell, promise, settle, suspend } from "../operations/continuations.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { load } from "../operations/properties.ts";
 import { encoded } from "../operations/rivenCalls.ts";

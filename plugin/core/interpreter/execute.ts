@@ -1,4 +1,5 @@
 /** Executes instructions abstractly. */
+import { CONTINUATION } from "../../model/effect.ts";
 import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -25,7 +26,7 @@ import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
-import { awaitValue, CONTINUATION } from "../operations/continuations.ts";
+import { awaitValue } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
 import { allocate, libraryValue } from "../operations/objects.ts";

@@ -8,7 +8,7 @@
  *   two in one component.
  */
 import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";
-import type { OpaqueConstruct } from "../../model/effect.ts";
+import { CONTINUATION, type OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything } from "../../model/term.ts";
@@ -21,7 +21,7 @@ import { branch } from "../memory/branches.ts";
 import { heldWithoutPath } from "../memory/helpers.ts";
 import { touch } from "../memory/state.ts";
 import { unanalysedCodeUses } from "../memory/unanalysedCode.ts";
-import { CONTINUATION, handleOf, suspend } from "../operations/continuations.ts";
+import { handleOf, suspend } from "../operations/continuations.ts";
 import { attempt } from "./attempt.ts";
 
 /** A handler that runs the callback of one of some timers. */

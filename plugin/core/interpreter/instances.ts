@@ -122,7 +122,7 @@ function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Sp
   const revealedAt = isSeparated ? revealsAliases(object) : undefined;
   if (revealedAt !== undefined)
     return {
-      why: `a clone of an object that may occur twice in ${field}, which a restart replaces by two copies`,
+      why: `a clone of an object that may occur twice in ${field}, which a restart replaces by two copies; instead, store copies of received and constant objects`,
       span: revealedAt,
     };
   if (refusedAt !== undefined)
@@ -177,7 +177,10 @@ export function undeclaredFields(
   return [...writes, ...handles]
     .filter(({ name }) => !fields.has(name))
     .map(({ name, span }) => ({
-      why: `the property \`${name}\`, which is not a declared field; instead, declare it in the class under an identifier`,
+      // The key of a `#` member also names the place of its class.
+      why: name.startsWith("#")
+        ? "a `#` member of the role; instead, use the `private` modifier"
+        : `the property \`${name}\`, which is not a declared field; instead, declare it in the class under an identifier`,
       span,
     }));
 }

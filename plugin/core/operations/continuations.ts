@@ -3,6 +3,7 @@
  * for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the variables
  * and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
+import { CONTINUATION } from "../../model/effect.ts";
 import { reachable, type Callee, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
@@ -20,8 +21,6 @@ import { allocate } from "./objects.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { kindOf, load } from "./properties.ts";
 import { define } from "./assignments.ts";
-
-export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
 
 /** Returns a new promise. Its heap object has the values as `elements`, and the reasons of rejections as `keys`. */
 export function promise(run: Activation, values = NOTHING): Data {

@@ -150,3 +150,19 @@ test("check --fix refuses a file that is not UTF-8", async () => {
   expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 2 });
   expect(readFileSync(join(cwd, "riven.plan.ts"))).toEqual(bytes);
 });
+
+test("check --fix corrects a language error although that reveals a refusal of the plan", async () => {
+  const cwd = copyOf("key-from-arguments");
+  const source = `import { On, Role } from "riven";
+    @Role() export class Store { #total = 0; @On() put(m: { key: string }): void { if (++this.#total > 1) throw new Error(m.key); } }`;
+  for (const file of readdirSync(cwd).filter((name) => name.endsWith(".ts"))) rmSync(join(cwd, file));
+  writeFileSync(join(cwd, "protocol.ts"), source);
+  writeFileSync(
+    join(cwd, "riven.plan.ts"),
+    'import { plan } from "riven"; import { Store } from "./protocol.ts"; export default plan(Store, { main: { by: "key", into: 3 } });',
+  );
+  expect((await riven(["check"], { cwd })).out.match(/^error RVN\d+/gm)).toEqual(["error RVN109"]);
+  const { out } = await riven(["check", "--fix"], { cwd });
+  expect(out.match(/^error RVN\d+/gm)).toEqual(["error RVN301"]);
+  expect(read(cwd, "protocol.ts")).toContain("private total");
+});

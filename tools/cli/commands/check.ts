@@ -64,7 +64,10 @@ function checkAndFix(folder: string, context: Context): Outcome {
     ...fixed.map(({ code, file, line, title }) => `fixed   ${code} at ${file}:${String(line)}: ${title}`),
     ...written.map((file) => `wrote   ${file}`),
   ];
-  const summary = lines.length === 0 ? ["No automatic fix is available. Nothing was written."] : lines;
+  const isLeft = fixResult.result.diagnostics.some(({ fixes }) => fixes.some(({ suppresses }) => suppresses !== true));
+  const left = "The fixes above were not applied, because they add an assumption or would cause another error.";
+  const nothing = `${isLeft ? "" : "No automatic fix is available. "}Nothing was written.`;
+  const summary = [...(isLeft ? [left] : []), ...(lines.length === 0 ? [nothing] : lines)];
   const isQuiet = fixResult.result.diagnostics.length === 0 && lines.length === 0;
   return outcomeOf(fixResult.result, displayPath(path, cwd), { fixed, written }, isQuiet ? [] : summary);
 }

@@ -429,7 +429,7 @@ function explainComputed(step: PartitioningStep, { kind, access, key, route }: C
         scenario: [
           `one message can involve entries on two partitions. \`${name}\` runs on only one of them, so it would miss the other entry or create a duplicate.`,
         ],
-        help: "send one message per element if the updates need not be atomic; otherwise remove `into` from the plan.",
+        help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop. Otherwise remove `into` from the plan.",
       };
     case "constant":
       return {

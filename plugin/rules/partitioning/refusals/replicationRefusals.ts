@@ -21,7 +21,7 @@ import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts"
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { labelThrow, refuse, type Refusal } from "./refusal.ts";
-import { ALIASED } from "../../../model/effect.ts";
+import { ALIASED, CONTINUATION } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { verbOf } from "../../wording.ts";
 
@@ -49,10 +49,12 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
+  const isReturned =
+    unclear.why === CONTINUATION && handler.trigger.kind === "message" && handler.trigger.replies === true;
   const general =
     unclear.why === ALIASED
       ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
-      : `rewrite the marked part of \`${handler.name}\``;
+      : `rewrite the marked part of \`${handler.name}\`${isReturned ? "; if it returns the promise of an `async` method, write `return await`" : ""}`;
   const [why, fix = general] = unclear.why.split("; instead, ");
   const isReplica = division.replicas.has(field);
   return refuse(step, {

@@ -5,7 +5,7 @@ import { memberOfField, type Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
-import { reachable, type HeapObject } from "./domain/heap.ts";
+import { isOfModule, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
@@ -42,6 +42,7 @@ import {
   heldClasses,
   lostByRecovery,
   objectsByField,
+  privateMembers,
   undeclaredFields,
   unstorableIn,
 } from "./interpreter/instances.ts";
@@ -80,7 +81,7 @@ export function prepare(
     definitions,
   );
   const written = [...heap.all()].flatMap((object) =>
-    object.origin === "module" && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
+    isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
   );
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const input = construction.events.find(({ kind }) => kind === "input");
@@ -219,6 +220,7 @@ export function prepare(
         ...used,
         ...lostByRecovery(instance, durable, isState, role.span),
         ...stored.lost(role.span),
+        ...privateMembers(instance, role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
       ]
@@ -401,7 +403,7 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
 }
 
 export function sharedObjects({ heap }: World): readonly HeapObject[] {
-  return [...heap.all()].filter(({ origin }) => origin === "module" || origin === "library");
+  return [...heap.all()].filter((object) => isOfModule(object) || object.origin === "library");
 }
 
 function identitiesIn(world: World, { instance: { root }, events }: Activation, isOpaque: boolean): Identities {

@@ -92,6 +92,8 @@ export type Flag =
   | "named"
   /** An unanalysed `pure` function has returned it. It may be a constant, an argument, or another part of the result. */
   | "borrowed"
+  /** It is borrowed, and a module has obtained it while loading. */
+  | "loaded"
   /** `JSON.parse` has created it, so only the text limits its depth. */
   | "parsed"
   /** It is the cell of a stored function, and some caller uses the result. */
@@ -141,6 +143,8 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
+  /** A place that asks whether the object is an instance of one of the program's classes. */
+  testedAt?: Span;
   /** The clones that may have kept an alias of the object, each with the place that creates it. */
   clones?: Map<HeapObject, Span>;
   /** A write that throws if the object is frozen. */
@@ -376,6 +380,11 @@ export const INDEX = /^(?:0|[1-9]\d{0,8})$/;
 /** Tests whether a property, or any property if there is no name, may change after construction. */
 export function isWritten({ written }: HeapObject, name?: string): boolean {
   return name === undefined ? written.size > 0 : written.has(name) || written.has(EVERY_KEY);
+}
+
+/** Tests whether a module may hold the object, so that every node in the process shares it. */
+export function isOfModule({ origin, flags }: HeapObject): boolean {
+  return origin === "module" || flags.has("loaded");
 }
 
 /** Tests whether no code can tell the object from a copy of it, by changing it or by its identity. */

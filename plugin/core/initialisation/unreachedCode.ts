@@ -63,6 +63,6 @@ function valuesOf(call: CoveredCall, slot: Slot): readonly Value[] {
 /** Tests for plain objects that hold only primitives. Loading a property of one runs no code, and yields none of them. */
 function isFlat(value: Value): boolean {
   const holdsPrimitives = (object: HeapObject): boolean =>
-    typeof object.prototype !== "object" && reachable([object]).size === 1;
+    typeof object.prototype !== "object" && !object.flags.has("open") && reachable([object]).size === 1;
   return value.kind === "data" && value.objects.every(holdsPrimitives);
 }

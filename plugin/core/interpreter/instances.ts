@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isValueLike, isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
-import { LIBRARY_FILE } from "../ir/ir.ts";
+import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { capturedBy, localPrototypes, usableFrom } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
@@ -91,7 +91,8 @@ export function lostByRecovery(
   const unlogged = new Set(durable.flatMap((field) => (isState(field) ? [] : heldBy(instance, field))));
   return durable.flatMap((field) =>
     heldBy(instance, field).flatMap((object) => {
-      const isConstant = object.origin === "module" || (isState(field) && unlogged.has(object));
+      const isGlobal = object.origin === "module" || object.origin === "library";
+      const isConstant = isGlobal || (isState(field) && unlogged.has(object));
       return lossOf(object, isConstant, `\`${field}\``, span) ?? [];
     }),
   );
@@ -109,13 +110,18 @@ function revealsAliases(object: HeapObject): Span | undefined {
 
 /** @param isConstant The object also exists outside the log, which therefore restores a copy. */
 function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Span): OpaqueConstruct | undefined {
-  const { comparedAt, refusedAt, viewedAt, flags, kind, properties } = object;
+  const { comparedAt, testedAt, refusedAt, viewedAt, flags, kind, properties } = object;
   // The log stores an immutable object by value.
   const mayBeValue = flags.has("frozen") || flags.has("borrowed") || kind === "instance";
   if (comparedAt !== undefined && (isConstant || mayBeValue))
     return {
       why: `a comparison by identity with an object in ${field}, which a restart replaces by a copy`,
       span: comparedAt,
+    };
+  if (testedAt !== undefined && flags.has("borrowed") && kind === "record")
+    return {
+      why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
+      span: testedAt,
     };
   const mayRecur = flags.has("shared") || flags.has("copied") || flags.has("borrowed");
   const isSeparated = isConstant || viewedAt !== undefined || (mayBeValue && mayRecur);
@@ -139,6 +145,18 @@ function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Sp
   return kind === "array" && (flags.has("named") || [...properties.keys()].some(isName))
     ? { why: `an array in ${field} with named properties, which a restart drops; instead, store a copy`, span }
     : undefined;
+}
+
+/** Finds the instances with `#` members in the state. An access to one throws, because a view lacks them, as does a restored copy. */
+export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
+  const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
+    kind === "record" && [...properties.keys()].some((name) => name.includes(PRIVATE_MEMBER));
+  return [...objectsByField(instance)]
+    .filter(([, objects]) => objects.some(hasPrivate))
+    .map(([field]) => ({
+      why: `an instance with a \`#\` member in \`${field}\`; instead, declare it \`private\``,
+      span,
+    }));
 }
 
 /** Finds the methods of the role that differ from a component's copies of them: in their identity, or in a property. */

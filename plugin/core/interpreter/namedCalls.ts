@@ -343,6 +343,7 @@ function withAliases(run: Activation, result: Type, args: readonly Value[]): Typ
     objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
   });
   for (const object of own) {
+    if (run.phase === "module") run.heap.flag(object, "loaded");
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
     run.heap.addKeys(object, aliasesOf(object.keys));

@@ -9,12 +9,15 @@ import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes
 import type { Heap, HeapObject } from "../domain/heap.ts";
 import { NOTHING, type Type } from "../domain/types.ts";
 import type { Instance } from "../memory/activation.ts";
+import { usableFrom } from "../memory/helpers.ts";
 import { heldBy, objectsByField } from "./instances.ts";
 
 export class StoredClasses {
   readonly #instance: Instance;
   readonly #fields: readonly FieldDeclaration[];
   readonly #initial: ReadonlyMap<string, readonly HeapObject[]>;
+  /** The initial objects that a handler can obtain only from their field. If one exists, the log has seen its class there. */
+  readonly #own: ReadonlyMap<string, readonly HeapObject[]>;
   /** The prototypes that the log of each field knows, whatever the constructor's arguments. */
   readonly #certain: ReadonlyMap<string, readonly HeapObject[]>;
 
@@ -23,6 +26,7 @@ export class StoredClasses {
     this.#instance = instance;
     this.#fields = fields.filter(({ isDurable }) => isDurable);
     this.#initial = objectsByField(instance);
+    this.#own = new Map(this.#fields.map(({ name }) => [name, heldOnlyBy(instance, name)]));
     this.#certain = new Map(
       this.#fields.map(({ name, classes }) => [
         name,
@@ -61,14 +65,23 @@ export class StoredClasses {
   }
 
   #doubtfulIn(field: string): readonly HeapObject[] {
-    const [initial = [], certain = []] = [this.#initial.get(field), this.#certain.get(field)];
+    const [own = [], certain = []] = [this.#own.get(field), this.#certain.get(field)];
     return heldBy(this.#instance, field).filter(
       (object) =>
         object.origin !== "restored" &&
-        !initial.includes(object) &&
+        !own.includes(object) &&
         !prototypesIn(object).every((one) => certain.includes(one)),
     );
   }
+}
+
+/** Lists the objects that the constructor has created or received, and has left in one field only. */
+function heldOnlyBy(instance: Instance, field: string): readonly HeapObject[] {
+  const { root } = instance;
+  if (root === undefined) return [];
+  const others = [...root.properties].flatMap(([name, { objects }]) => (name === field ? [] : objects));
+  const elsewhere = usableFrom([...others, ...(root.callbacks ?? [])], [root]);
+  return heldBy(instance, field).filter((object) => object.origin === "constructor" && !elsewhere.has(object));
 }
 
 function prototypesIn({ prototype }: HeapObject): readonly HeapObject[] {

@@ -120,6 +120,9 @@ type Memory =
    */
   | { readonly op: "class"; readonly constructs: Temp; readonly prototype: Temp; readonly base?: Temp };
 
+/** Separates the name of a private member from the place of its class, in its key. */
+export const PRIVATE_MEMBER = "\ud800";
+
 /** Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but all share the key. */
 export const REPEATED_CLASS = "\ud801";
 

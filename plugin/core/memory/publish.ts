@@ -3,6 +3,7 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
 import {
+  isOfModule,
   defaultPrototype,
   EVERY_KEY,
   holdsCode,
@@ -511,7 +512,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
   const isInRole = run.phase === "handler" && run.instance.root !== undefined;
   const shared = (leaf: Data): Data =>
-    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(({ origin }) => origin === "module") });
+    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(isOfModule) });
   const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
   escape(
     run,
@@ -542,10 +543,11 @@ const QUERIES: ReadonlyMap<HeapObject["prototype"], readonly string[]> = new Map
 function readsTable(run: Activation, code: Code, slot: Slot): boolean {
   if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
   const { value } = globalBinding(run, slot);
-  const isRead = ({ kind, prototype, regexp, elements, keys, properties }: HeapObject): boolean => {
+  const isRead = ({ kind, prototype, regexp, flags, elements, keys, properties }: HeapObject): boolean => {
     const queries = prototype === defaultPrototype(kind) && kind !== "foreign" ? QUERIES.get(prototype) : undefined;
     return (
       queries !== undefined &&
+      !flags.has("open") &&
       (prototype !== "Object" || kind === "record") &&
       (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags))) &&
       [elements, keys, ...properties.values()].every(({ objects }) => objects.length === 0) &&

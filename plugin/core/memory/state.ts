@@ -11,7 +11,16 @@ import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
-import { EVERY_KEY, holdsCode, isWritten, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import {
+  isOfModule,
+  EVERY_KEY,
+  holdsCode,
+  isWritten,
+  reachable,
+  type Escape,
+  type HeapObject,
+  type Name,
+} from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
@@ -217,8 +226,8 @@ export function inspect(
     )
       touch(run, [drawnFields(run)], true, span, DRAWN);
     const escape = escapeOf(object, name);
-    if (escape !== undefined) useEscaped(run, escape, object.origin === "module" && object.kind !== "foreign", span);
-    if (object.origin === "module" && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
+    if (escape !== undefined) useEscaped(run, escape, isOfModule(object) && object.kind !== "foreign", span);
+    if (isOfModule(object) && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
       run.instance.moduleObjects.set(object, span);
   }
   return objects.filter((object) => object.escape !== undefined || isWritten(object, name));

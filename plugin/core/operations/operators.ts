@@ -268,6 +268,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   )) {
     run.heap.flag(prototype, "tested");
     if (mayBeArgument) prototype.flags.add("received");
+    for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
   // A class may define `Symbol.hasInstance`, which makes it escape.
   inspect(run, objectsOf(run, type), "prototype");

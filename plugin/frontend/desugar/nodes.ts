@@ -1,6 +1,6 @@
 /** Questions that the syntax alone answers. */
 import { ts } from "ts-morph";
-import { REPEATED_CLASS } from "../../core/ir/ir.ts";
+import { PRIVATE_MEMBER, REPEATED_CLASS } from "../../core/ir/ir.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -153,7 +153,7 @@ export function keyInClass(name: string, owner: ts.Node): string {
   const repeats = (node: ts.Node): boolean =>
     ts.isFunctionLike(node) || ts.isIterationStatement(node, false) || ts.isPropertyDeclaration(node);
   const suffix = ts.findAncestor(owner, repeats) === undefined ? "" : REPEATED_CLASS;
-  return `${name}\ud800${owner.getSourceFile().fileName}:${String(owner.pos)}${suffix}`;
+  return `${name}${PRIVATE_MEMBER}${owner.getSourceFile().fileName}:${String(owner.pos)}${suffix}`;
 }
 
 export function privateMember(name: ts.PrivateIdentifier): ts.ClassElement | undefined {

@@ -559,6 +559,23 @@ it.each([
   expect(codesOf({ top, body: `${COUNT} return ${read};` }).length === 0).toBe(isAccepted);
 });
 
+describe("a constant that an unanalysed `pure` function has returned", () => {
+  const TOP = `import { pure } from "riven";
+    const make = pure((): { n: number } => Reflect.get([{ n: 0, inner: { n: 0 } }], 0)); const TABLE = make();`;
+  const callback = (use: string): string =>
+    `export class Topics { private readonly all: string[] = []; find(): boolean { return this.all.some(() => ${use}); } }`;
+  const codesWith = (code: string): readonly string[] =>
+    codesOf({ top: `${TOP} ${code}`, body: `${COUNT} return JSON.stringify(TABLE);` });
+
+  it.each([
+    "export const next = (): number => TABLE.n++;",
+    callback("TABLE.n++"),
+    callback("(TABLE as any).inner.n++"),
+  ])("is module state after %s", (code) => expect(codesWith(code)).toEqual(["RVN315"]));
+
+  it("may be read by an export", () => expect(codesWith("export const get = (): number => TABLE.n;")).toEqual([]));
+});
+
 it("blames the handler that prevents replicating a small table", () => {
   const fields = `private readonly members = new Set<string>();
     @Ask() join(m: { member: string }): void { this.members.add(m.member); }

@@ -94,6 +94,13 @@ describe("an identity that a restart changes", () => {
     it("refuses the plan", () => expect(codesOf(storing(type, value, use), BY_KEY, TOP)).toContain("RVN315"));
   });
 
+  it("refuses a comparison with the stored ids of peers", () => {
+    const members = (use: string): string =>
+      `private readonly nodes = peers(() => Client); ${storing("readonly string[]", "this.nodes.ids", use)}`;
+    expect(codesOf(members("v === this.nodes.ids"), BY_KEY)).toEqual(["RVN315"]);
+    expect(codesOf(members("v.length"), BY_KEY)).toEqual([]);
+  });
+
   it("accepts a changed clone of a stored payload", async () => {
     const members = `@Durable() private readonly all = new Map<string, { n: number; tags: string[] }>();
       @On() put(m: { k: string; value: { n: number; tags: string[] } }): void { this.all.set(m.k, m.value); }
@@ -169,6 +176,22 @@ describe("a class that the log may not know", () => {
     ["is certainly initial", "@Durable() private all = { last: new A() };", "this.all.last = new A()"],
   ])("moves a write if it %s", (_, field, write) => expectVerified(writing(field, write), MOVED, TOP));
 
+  it.each([
+    ["a constant", "", "ONE"],
+    ["a part of the configuration", "private readonly one = Object.freeze(new A());", "this.one"],
+  ])("keeps a write in place if only some constructors store %s", (_, member, value) => {
+    const field = `${member} @Durable() private all = new Map<string, A>();
+      constructor(keys: string[] = []) { for (const k of keys) this.all.set(k, ${value}); }`;
+    const members = writing(field, `this.all.set(m.k, ${value})`);
+    expect(codesOf(members, MOVED, `${TOP} const ONE = new A();`)).toEqual(["RVN206"]);
+  });
+
+  it("refuses a test for the class of a `pure` function's result", () => {
+    const top = `${TOP} const make = pure((): Data => Reflect.construct(Data, []));`;
+    expect(codesOf(storing("Data", "make()", "v instanceof Data"), BY_KEY, top)).toEqual(["RVN315"]);
+    expect(codesOf(storing("Data", "make()", "v.n"), BY_KEY, top)).toEqual([]);
+  });
+
   it("partitions a seeded map", () =>
     expectVerified(`${seeded("A")} @On() go(m: { k: string }): void { ${STORE}; }`, BY_KEY, TOP));
 
@@ -185,5 +208,24 @@ describe("a class that the log may not know", () => {
       from.got({ text: String(this.all.get(m.k) instanceof Data) });
     }`;
     expect(codesOf(members, BY_KEY, TOP)).toEqual(["RVN315"]);
+  });
+});
+
+describe("a `#` member, which neither a view nor a restored copy has", () => {
+  const MOVED = '{ store: { moves: ["all"], hold: true } }';
+  const members = `private n = 0; private readonly all = new Map<string, { get(): number }>();
+    @On() put(m: { k: string }): void { this.all.set(m.k, new Item()); }
+    @On() go(m: { k: string }, from: Ref<Client>): void {
+      from.got({ text: String(++this.n) });
+      const item = this.all.get(m.k);
+      if (item !== undefined) from.got({ text: String(item.get()) });
+    }`;
+
+  it.each([
+    "const Item = class { #n = 1; get(): number { return this.#n; } };",
+    "namespace N { export class A { get #n(): number { return 1; } get(): number { return this.#n; } } } const Item = N.A;",
+  ])("refuses the plan for %s", (top) => {
+    expect(codesOf(members, MOVED, top)).not.toEqual([]);
+    expect(codesOf(members, MOVED, top.replaceAll("#", ""))).toEqual([]);
   });
 });

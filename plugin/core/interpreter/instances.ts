@@ -196,7 +196,7 @@ export function undeclaredFields(
     .filter(({ name }) => !fields.has(name))
     .map(({ name, span }) => ({
       // The key of a `#` member also names the place of its class.
-      why: name.startsWith("#")
+      why: name.includes(PRIVATE_MEMBER)
         ? "a `#` member of the role; instead, use the `private` modifier"
         : `the property \`${name}\`, which is not a declared field; instead, declare it in the class under an identifier`,
       span,

@@ -303,6 +303,11 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const frozen = throwIfFrozen(run, objects);
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp("a change to a received message");
+  // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
+  const mayBeUndeclared = isReceived && !run.speculates && frozen.some(({ flags }) => flags.has("untyped"));
+  for (const object of mayBeUndeclared ? heap.all() : [])
+    if (object.flags.has("loaded") && object.flags.has("open"))
+      heap.markEscaped(object, { why: "a write to an undeclared property", span: run.span, reported: false });
   if (objects.some(({ flags }) => flags.has("borrowed")))
     run.giveUp("a change to the result of a `pure` function, which may be shared; instead, change a copy");
   noteFrozenWrite(run, container);

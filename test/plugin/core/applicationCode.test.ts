@@ -583,3 +583,13 @@ it("blames the handler that prevents replicating a small table", () => {
   const [found] = diagnosticsOf({ fields, body: `${COUNT} setTimeout(() => undefined, 1); return this.members.size;` });
   expect(JSON.stringify(found)).toContain("`announce`");
 });
+
+it("refuses a constant of a `pure` function whose undeclared part an exported function changes", () => {
+  const service = (use: string): Service => ({
+    top: `import { pure } from "riven";
+      const TABLE = pure((): { n: number } => Reflect.get([{ n: 0, inner: { z: 0 } }], 0))();
+      export const next = (): number => ${use};`,
+    body: `${COUNT} return JSON.stringify(TABLE);`,
+  });
+  expect([codesOf(service("TABLE.n")), codesOf(service("(TABLE as any).inner.z++"))]).toEqual([[], ["RVN315"]]);
+});

@@ -85,7 +85,7 @@ export const AMBIGUITIES: Record<Ambiguity, { readonly collision: string; readon
   "two-strings": {
     collision:
       'nothing marks where one string ends, because either may contain any separator: "a/b" and "c" give the same key as "a" and "b/c"',
-    help: "build the key with `JSON.stringify([a, b])`",
+    help: "build the key with `JSON.stringify([a, b])`, with equally many elements in all keys of the collection",
   },
   "no-separator": {
     collision: "no separator marks where a segment ends, so 1 and 23 give the same key as 12 and 3",

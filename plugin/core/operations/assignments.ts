@@ -174,7 +174,11 @@ export function remove(run: Activation, object: Value, key: Value): Value {
   return access(run, object, key, [], true, (one, name) => {
     const kind = kindOf(one);
     if ((kind !== "record" && kind !== "array") || (kind === "array" && nameOf(name) === "length"))
-      return unanalysed(run, "`delete` on a value that is not a record", [one]);
+      return unanalysed(
+        run,
+        "`delete` on a value that may not be a record, whatever its type says, as the result of `JSON.parse` may not; instead, keep the entries in a `Map` or a record of the state",
+        [one],
+      );
     if (one.kind === "local") {
       checkWritable(run, one.object);
       run.mutate(one.object, { kind: "remove", key: name });

@@ -51,7 +51,7 @@ declare module "node:fs" {
   export function writeFileSync(path: string, text: string): void;
 }
 declare module "node:timers/promises" { export function setTimeout(milliseconds: number): Promise<void> }
-declare module "node:net" { export function connect(port: number): { write(text: string): boolean } }
+declare module "node:net" { export function isIP(text: string): number; export function connect(port: number): { write(text: string): boolean } }
 declare module "net" { export * from "node:net" }
 declare module "node:crypto" {
   export function randomUUID(): string;

@@ -18,6 +18,14 @@ export interface InjectedTimer {
 }
 
 export function injectedTimers(open: OpenProject, role: ClassDeclaration): readonly InjectedTimer[] {
+  return injectedClasses(open, role).flatMap((one) => {
+    const span = timerOf(open, one.class);
+    return span === undefined ? [] : [{ ...one, span }];
+  });
+}
+
+/** Lists the program's classes of which an argument of a role may hold an instance. */
+export function injectedClasses(open: OpenProject, role: ClassDeclaration): readonly Omit<InjectedTimer, "span">[] {
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const classes = classesOf(open);
   const [constructor] = checker.getTypeOfSymbol(role.getType().compilerType.symbol).getConstructSignatures();
@@ -28,10 +36,9 @@ export function injectedTimers(open: OpenProject, role: ClassDeclaration): reado
     describe(declared);
     return types().flatMap((type) => {
       const [name] = [...classes].find(([, one]) => one === type.getSymbol()?.valueDeclaration) ?? [];
-      const span = name === undefined ? undefined : timerOf(open, name);
-      return name === undefined || span === undefined
+      return name === undefined
         ? []
-        : [{ parameter: parameter.name, class: name, isRequired: type === declared && !isOptional, span }];
+        : [{ parameter: parameter.name, class: name, isRequired: type === declared && !isOptional }];
     });
   });
 }

@@ -11,7 +11,7 @@ import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ow
 export interface TypeDescriber {
   readonly describe: (type: ts.Type) => Schema;
   readonly definitions: () => Definitions;
-  /** Lists the types that the descriptions so far contain. */
+  /** Lists the types that the descriptions so far contain, including the classes that an interface admits. */
   readonly types: () => readonly ts.Type[];
 }
 
@@ -45,6 +45,7 @@ export function createTypeDescriber(
   const names = new Map<ts.Type, string>();
   const described = new Map<ts.Type, Schema>();
   const enclosing: ts.Type[] = [];
+  const admitted = new Set<ts.Type>();
 
   function describe(type: ts.Type): Schema {
     const known = described.get(type);
@@ -204,6 +205,7 @@ export function createTypeDescriber(
 
   /** No copy of an instance has its arrow members, so their type is `never`. */
   function instanceOf(type: ts.Type): Schema {
+    admitted.add(type);
     if (!isDeclared(type)) return opaque(type);
     const properties = type
       .getProperties()
@@ -274,7 +276,11 @@ export function createTypeDescriber(
     return { kind: "opaque", type: checker.typeToString(type) };
   }
 
-  return { describe, types: () => [...described.keys()], definitions: () => Object.fromEntries(definitions) };
+  return {
+    describe,
+    types: () => [...new Set([...described.keys(), ...admitted])],
+    definitions: () => Object.fromEntries(definitions),
+  };
 }
 
 /** Describes a property or parameter. An optional one does not repeat `undefined` in its schema. */

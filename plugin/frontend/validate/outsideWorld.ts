@@ -78,6 +78,13 @@ const HARMLESS_MODULES = new Set([
 const RANDOM_CRYPTO =
   /^(random|getRandom|generate|createDiffieHellman|createECDH|pseudoRandom|prng|rng|webcrypto|subtle)/;
 
+/** The members of other modules that only compute. They have no rows, so a role wraps them in `pure`. */
+const HARMLESS_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["net", ["isIP", "isIPv4", "isIPv6"]],
+  ["http", ["METHODS", "STATUS_CODES"]],
+  ["zlib", ["gzip", "gunzip", "deflate", "inflate", "brotliCompress", "brotliDecompress"].map((name) => `${name}Sync`)],
+]);
+
 const CLOCK_MODULES = new Set(["perf_hooks"]);
 
 /** Returns the restriction on an external name, if there is one. */
@@ -100,7 +107,7 @@ function ofGlobal(path: readonly string[]): Restriction | undefined {
 }
 
 function ofModule(module: string, member: string | undefined): Restriction | undefined {
-  if (HARMLESS_MODULES.has(module)) return undefined;
+  if (HARMLESS_MODULES.has(module) || HARMLESS_MEMBERS.get(module)?.includes(member ?? "") === true) return undefined;
   if (CLOCK_MODULES.has(module)) return { code: "RVN102", because: clock };
   if (module === "crypto") {
     const isRandom = member !== undefined && RANDOM_CRYPTO.test(member);

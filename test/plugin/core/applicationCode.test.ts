@@ -593,3 +593,9 @@ it("refuses a constant of a `pure` function whose undeclared part an exported fu
   });
   expect([codesOf(service("TABLE.n")), codesOf(service("(TABLE as any).inner.z++"))]).toEqual([[], ["RVN315"]]);
 });
+
+it("accepts a function of `node:net` that only computes, behind `pure`", () => {
+  const top =
+    'import { pure } from "riven"; import { isIP } from "node:net"; const family = pure((ip: string) => isIP(ip));';
+  expect(codesOf({ top, body: `${COUNT} return family(m.k);` })).toEqual([]);
+});

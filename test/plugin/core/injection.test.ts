@@ -125,3 +125,22 @@ it("omits an optional part whose code lies behind a recursive type", () => {
   expect(narrowed(reference)).toEqual(narrowed(options(reference)));
   expect(JSON.stringify(narrowed(reference))).not.toMatch(/opaque|reference/);
 });
+
+describe("a class behind an injected interface", () => {
+  const service = (members: string): Service => ({
+    top: `export interface Store { add(key: string): void } export class Memory implements Store { ${members} }`,
+    fields: "private readonly store: Store; constructor(options: { store: Store }) { this.store = options.store; }",
+    body: "return this.store.add(m.k);",
+  });
+
+  it("has no `#` members", () =>
+    expect(codesOf(service("#keys = new Set<string>(); add(key: string) { this.#keys.add(key); }"))).toEqual([
+      "RVN109",
+    ]));
+
+  it("cannot be copied if its constructor starts a timer", () => {
+    const members = `private readonly keys = new Set<string>(); add(key: string) { this.keys.add(key); }
+      constructor() { setInterval(() => this.keys.clear(), 50); }`;
+    expect(checkFixture({ files: filesOf(service(members)) }).schema?.roles["Service"]?.uncopyable).toEqual(["Memory"]);
+  });
+});

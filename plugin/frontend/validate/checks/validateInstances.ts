@@ -1,7 +1,7 @@
 import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
-import { injectedTimers } from "../../read/injectedTimers.ts";
+import { injectedClasses, injectedTimers } from "../../read/injectedTimers.ts";
 import { listedClasses } from "../../read/listedClasses.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
@@ -15,11 +15,16 @@ export const validateInstances: Validator = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
     if (analysed === undefined) continue;
-    for (const name of new Set(analysed.classes.map((held) => held.name))) {
+    const held = new Set(analysed.classes.map(({ name }) => name));
+    // An argument with `#` members is not analysed, so it makes the role opaque instead of appearing in its state.
+    const isOpaque = [analysed, ...analysed.handlers.values()].some(({ opaque }) => opaque.length > 0);
+    const injected = isOpaque ? injectedClasses(check.open, code.role.node).map((one) => one.class) : [];
+    for (const name of new Set([...held, ...injected])) {
       const owner = check.analysis.classNamed(name);
       for (const node of owner === undefined ? [] : lineageOf(owner).classes) {
-        checkHashNames(node, `\`${name}\` is in the state of \`${code.role.name}\`, so it`, check);
-        checkIgnoredDecorators(node, check);
+        const place = held.has(name) ? "is in the state of" : "may be passed to";
+        checkHashNames(node, `\`${name}\` ${place} \`${code.role.name}\`, so it`, check);
+        if (held.has(name)) checkIgnoredDecorators(node, check);
       }
     }
     checkDurableClasses(code, check);

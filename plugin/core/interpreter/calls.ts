@@ -41,7 +41,11 @@ function eachCallee(
   return dispatch(run, required(run, value), (one) => {
     const [object] = one.kind === "data" ? one.objects : [];
     if (object?.escape !== undefined) {
-      const unknown = useEscaped(run, object.escape);
+      // The cause may lie in the function's own code, which no longer runs, or in another role. Then no handler reports it.
+      const unknown = useEscaped(
+        run,
+        object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
+      );
       unanalysedQuietly(run, operands, unknown);
       return unknown;
     }

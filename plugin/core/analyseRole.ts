@@ -218,9 +218,9 @@ export function prepare(
         ...(instance.leaked ? [instance.leaked] : []),
         ...written,
         ...used,
+        ...privateMembers(instance, role.span),
         ...lostByRecovery(instance, durable, isState, role.span),
         ...stored.lost(role.span),
-        ...privateMembers(instance, role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),
       ]

@@ -141,6 +141,12 @@ function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Sp
       why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
       span: viewedAt,
     };
+  // The log takes a prototype, or a namespace such as `Math`, for a record, and stores only its enumerable properties.
+  if (kind === "function" ? object.origin === "library" : flags.has("hidden"))
+    return {
+      why: `an object in ${field} with properties that are not enumerable, which a restart drops; instead, store plain data`,
+      span,
+    };
   const isName = (name: string): boolean => String(Number(name)) !== name;
   return kind === "array" && (flags.has("named") || [...properties.keys()].some(isName))
     ? { why: `an array in ${field} with named properties, which a restart drops; instead, store a copy`, span }

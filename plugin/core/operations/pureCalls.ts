@@ -310,7 +310,10 @@ function typeOf(run: Activation, result: Result): Type {
           .set("0", primitive(STRING))
           .set("index", primitive(NUMBER | ABSENT))
           .set("input", primitive(STRING | ABSENT));
-        properties.set("indices", union(run.heap.anyData("indices", "message"), primitive(ABSENT)));
+        const indices = run.heap.anyData("indices", "message");
+        // This list has `groups` too.
+        for (const { kind, flags } of indices.objects) if (kind === "array") flags.add("named").add("exotic");
+        properties.set("indices", union(indices, primitive(ABSENT)));
         properties.set("groups", { bits: UNDEFINED | ABSENT, objects: [groups] });
       });
     case "matches":

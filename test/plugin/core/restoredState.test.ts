@@ -18,6 +18,7 @@ function storing(type: string, value: string, use: string, decorator = "@Durable
 
 describe("a change that a restart makes to a durable object", () => {
   const BYTES = "{ whole: Uint8Array; part: Uint8Array }";
+  const INDICES = '(/b/d.exec("b") as unknown as { indices: object }).indices';
   const OVERLAPPING = "((whole) => ({ whole, part: whole.subarray(1) }))(new Uint8Array(4))";
 
   describe.each([
@@ -25,6 +26,8 @@ describe("a change that a restart makes to a durable object", () => {
     ["a received list accepts an empty push", "string[]", "m.list", "v.push()"],
     ["a frozen record becomes writable", "{ n: number; l: string[] }", "Object.freeze({ n: 0, l: [] })", "v.n++"],
     ["a match loses its index", "string[]", '"ab".match(/b/) ?? []', "Object.keys(v).length"],
+    ["the indices of a match lose their groups", "object", INDICES, "Object.keys(v).length"],
+    ["a namespace of the library becomes empty", "unknown", "Math", "(v as Math).max(1, 2)"],
     ["overlapping bytes become writable", BYTES, OVERLAPPING, "(v.whole[1] = 1)"],
   ])("%s", (_, type, value, use) => {
     it("refuses the plan", () => {
@@ -41,6 +44,14 @@ describe("a change that a restart makes to a durable object", () => {
     ["a copy of a received list", "string[]", "[...m.list]", 'v.push("x")'],
   ])("accepts %s", async (_, type, value, use) => {
     await expectVerified(storing(type, value, use), BY_KEY);
+  });
+
+  it("refuses the plan if a prototype loses its methods", () => {
+    const top = "class Tariff { fee(): number { return 1; } }";
+    const members = (decorator: string): string =>
+      storing("unknown", "Tariff.prototype", "(v as Tariff).fee()", decorator);
+    expect(codesOf(members("@Durable()"), BY_KEY, top)).toEqual(["RVN315"]);
+    expect(codesOf(members(""), BY_KEY, top)).toEqual([]);
   });
 
   it("accepts a view in a handler that stores no bytes", async () => {

@@ -1,7 +1,7 @@
 /** Facts about the author's classes, which the heap knows by their prototypes. */
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { HeapObject } from "./heap.ts";
-import { NOTHING } from "./types.ts";
+import { ABSENT, NOTHING } from "./types.ts";
 import type { Local, Value } from "./values.ts";
 
 function objectsIn(value: Value): readonly HeapObject[] | undefined {
@@ -34,6 +34,18 @@ export function isDataInstance(object: Local | HeapObject): boolean {
     typeof object.prototype === "object" &&
     prototypesOf(object)?.every(({ properties }) => properties.size === 1) === true
   );
+}
+
+/** Tests whether some chain of prototypes may lack all methods and accessors, which only the running program then decides. */
+export function mayBeDataInstance({ prototype }: HeapObject): boolean {
+  const mayBeBare = ({ escape, properties }: HeapObject): boolean =>
+    escape !== undefined || [...properties].every(([name, { bits }]) => name === "constructor" || bits & ABSENT);
+  const chain = new Set(typeof prototype === "object" ? prototype.objects.filter(mayBeBare) : []);
+  for (const { prototype: base } of chain) {
+    if (typeof base === "object") for (const one of base.objects.filter(mayBeBare)) chain.add(one);
+    else if (base === undefined || base === "Object") return true;
+  }
+  return false;
 }
 
 /** Tests whether some code can tell an instance from a record with the same properties by its class. */

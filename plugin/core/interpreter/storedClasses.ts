@@ -5,7 +5,7 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { FieldDeclaration } from "../declarations.ts";
-import { classNamesOf, isClassObserved, isDataInstance } from "../domain/classes.ts";
+import { classNamesOf, isClassObserved, isDataInstance, mayBeDataInstance } from "../domain/classes.ts";
 import type { Heap, HeapObject } from "../domain/heap.ts";
 import { NOTHING, type Type } from "../domain/types.ts";
 import type { Instance } from "../memory/activation.ts";
@@ -53,8 +53,10 @@ export class StoredClasses {
         .filter(({ name }) => name !== field)
         .flatMap(({ name, classes }) => [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)]);
       return this.#doubtfulIn(field)
-        .filter((one) =>
-          isDataInstance(one) ? isClassObserved(one) : classNamesOf(one).some((name) => elsewhere.includes(name)),
+        .filter(
+          (one) =>
+            (mayBeDataInstance(one) && isClassObserved(one)) ||
+            (!isDataInstance(one) && classNamesOf(one).some((name) => elsewhere.includes(name))),
         )
         .flatMap(classNamesOf)
         .map((name) => ({

@@ -203,6 +203,24 @@ describe("a class that the log may not know", () => {
     expect(codesOf(storing("Data", "make()", "v.n"), BY_KEY, top)).toEqual([]);
   });
 
+  describe("if only some constructors store it, and a handler tests for it", () => {
+    const members = `constructor(keys: string[] = []) { for (const k of keys) this.all.set(k, new P()); }
+      ${storing("{ n: number }", "new P()", "v instanceof P")}`;
+    const IS_ON = '"ab".split("").includes("z")';
+
+    it.each([
+      `class P { n = 1; } if (${IS_ON}) (P.prototype as any).z = 1;`,
+      'class P { n = 1; } for (const k of "".split("")) (P.prototype as any)[k] = 1;',
+      "class P { n = 1; z?(): void {} } delete P.prototype.z;",
+      `class A { z(): void {} } class B {} const Base: new () => object = ${IS_ON} ? A : B; class P extends Base { n = 1; }`,
+    ])("refuses a class that may lack methods: %s", (top) => expect(codesOf(members, BY_KEY, top)).toEqual(["RVN315"]));
+
+    it.each(["class P { n = 1; z(): void {} }", "class A { z(): void {} } class P extends A { n = 1; }"])(
+      "accepts a class that has a method, which the log never takes for a record: %s",
+      (top) => expect(codesOf(members, BY_KEY, top)).toEqual([]),
+    );
+  });
+
   it("partitions a seeded map", () =>
     expectVerified(`${seeded("A")} @On() go(m: { k: string }): void { ${STORE}; }`, BY_KEY, TOP));
 

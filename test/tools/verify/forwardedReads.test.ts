@@ -55,3 +55,19 @@ it.each([
   for (const { system } of workloads)
     expect(verifySystem({ system, rewritten, seeds: 200, maxSteps: 1500, faults: true }).violations).toEqual([]);
 });
+
+it("reports no counterexample for an alias inside a durable entry", async () => {
+  const fixture = serverFixture(
+    `@Durable() private readonly all = new Map<string, { a: { n: number }; b: { n: number } }>();
+    @On() go(m: { k: string }, from: Ref<Client>): void {
+      const [entry, part] = [this.all.get(m.k), { n: 0 }];
+      if (entry === undefined) return void this.all.set(m.k, { a: part, b: part });
+      entry.a.n++;
+      from.got({ text: String(entry.b.n) });
+    }`,
+    '{ main: { by: "k", into: 3 } }',
+  );
+  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
+  for (const { system } of workloads)
+    expect(verifySystem({ system, rewritten, seeds: 100, faults: true }).violations).toEqual([]);
+});

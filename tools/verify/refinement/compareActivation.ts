@@ -1,6 +1,6 @@
 /** Compares an activation of the rewritten system with its replay in the original. */
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
-import type { Access, Activation, Cell, Step } from "../../simulator/index.ts";
+import { changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
 import { isAboveRoutingKey, isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
@@ -104,8 +104,13 @@ function compareReads(
   const accesses = fragments
     .flatMap((fragment) => fragment.accesses)
     .filter((access) => access.kind !== "read" || !isAboveRoutingKey(deployment, access));
+  // A membrane learns the aliases of a container as handlers use them, so after a restart it reports a write under fewer paths.
+  const changed = new Set(changesOf(original.accesses).map(({ cell }) => cell.name));
+  const firstChange = fragments.length > 1 ? -1 : accesses.findIndex(({ kind }) => kind !== "read");
+  const isComparable = ({ cell, kind }: Access, at: number): boolean =>
+    firstChange < 0 || at < firstChange || kind !== "read" || !changed.has(cell.name);
   const difference = firstDifference(
-    readsBeforeChanges(accesses),
+    readsBeforeChanges(accesses.filter(isComparable)),
     readsBeforeChanges(original.accesses),
     isUnspecified,
   );

@@ -37,6 +37,7 @@ class Cursor {
   position = 0;
   busy = false;
   keepsUndefined = false;
+  keepsNaN = false;
 }
 
 // Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
@@ -70,10 +71,11 @@ export function encodePayload(payload: unknown, site?: EncodingSite, keepsUndefi
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
-function begin(keepsUndefined: boolean): void {
+function begin(keepsUndefined: boolean, keepsNaN = false): void {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
   out.keepsUndefined = keepsUndefined;
+  out.keepsNaN = keepsNaN;
   out.start = out.position;
 }
 
@@ -115,9 +117,12 @@ export const items = {
   },
 };
 
-/** Encodes the one item that `produce` writes through {@link items}. The producer must limit its own nesting. */
+/**
+ * Encodes the one item that `produce` writes through {@link items}. The producer must limit its own nesting. A NaN keeps its
+ * bits, because code can read those of a restored number, with `writeDoubleLE` for example.
+ */
 export function encodeItems(produce: () => void): Uint8Array {
-  begin(false);
+  begin(false, true);
   try {
     produce();
   } catch (error) {
@@ -295,7 +300,7 @@ function writeNumber(value: number): void {
   }
   reserve(9);
   const { slab } = out;
-  if (Number.isNaN(value)) floatBytes.set(CANONICAL_NAN);
+  if (Number.isNaN(value) && !out.keepsNaN) floatBytes.set(CANONICAL_NAN);
   else float[0] = value;
   slab[out.position++] = 0xfb;
   for (let i = 7; i >= 0; i--) slab[out.position++] = floatBytes[i] ?? 0; // little-endian machine, big-endian format

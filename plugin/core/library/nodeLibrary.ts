@@ -102,18 +102,33 @@ const CRYPTO: Entries = [
   ...rows("crypto#", "pbkdf2Sync scryptSync", pure("buffer")),
 ];
 
+/** The hidden properties of a typed array are its offset and its whole buffer, which may be a pool that the process shares. */
+const hasNoTypedArray: Test = (_, args) =>
+  args?.every(({ types, contents = [] }) =>
+    [...types, ...contents].every((type) => type !== "bytes" && type !== "Buffer" && !type.endsWith("Array")),
+  ) === true;
+const hasNoOptions = takes(anything, anything, absent);
+const hasNoHiddenFormat = takes(
+  anything,
+  ({ types, constant }) =>
+    !types.has("string") || (typeof constant?.value === "string" && !constant.value.includes("%o")),
+);
+
+/** @param hidesProperties Holds if the call prints only enumerable properties. */
+const printing = (hidesProperties: Test, total?: Test): PureRow =>
+  pure("string", total, {
+    seesCycles: true,
+    applies: (...call) => hasNoError(...call) && (hidesProperties(...call) || hasNoTypedArray(...call)),
+  });
+
 const UTIL: Entries = [
   ...rows("", "util#", { class: "namespace" }),
-  ...rows(
-    "util#",
-    "inspect",
-    pure("string", takes(anything, primitive, absent, absent, absent), { applies: hasNoError }),
-  ),
-  ...rows("util#", "format", pure("string", undefined, { applies: hasNoError })),
+  ...rows("util#", "inspect", printing(hasNoOptions, takes(anything, primitive, absent, absent, absent))),
+  ...rows("util#", "format", printing(hasNoHiddenFormat)),
   ...rows(
     "util#",
     "isDeepStrictEqual",
-    pure("boolean", () => true),
+    pure("boolean", () => true, { seesCycles: true }),
   ),
 ];
 

@@ -83,6 +83,8 @@ export interface PureRow {
   readonly getter?: true;
   /** The member compares its operands, or their elements, by identity, and never converts or calls them. */
   readonly compares?: true;
+  /** The member detects cycles by identity, so its result may show whether two cyclic parts are the same object. */
+  readonly seesCycles?: true;
   /** With one object as operand, the member reads only its own properties, and runs no getter of its class. */
   readonly enumerates?: true;
   /** The member reads and writes the `lastIndex` of a global regular expression. A sticky expression is always opaque. */

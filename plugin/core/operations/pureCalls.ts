@@ -112,6 +112,10 @@ export function callPure(
       run,
       contents.map((one) => [...one.objects, ...[...one.locals].map(({ site }) => site)]),
     );
+  if (row.seesCycles === true) {
+    const cyclic = contents.flatMap((one) => (one.mayBeCyclic ? [...one.objects].filter(isOnCycle) : []));
+    if (cyclic.length > 0) noteComparison(run, [cyclic, cyclic]);
+  }
   const observed = operands.map((value, i) => {
     const term = operandTerm(run, value, true);
     return "spread" in args && i === operands.length - 1 ? terms.pure("...", [term]) : term;
@@ -148,6 +152,12 @@ export function callPure(
     dispatch(run, required(run, receiver), (one) => changeInstance(run, one, term), true);
   }
   return result;
+}
+
+/** Tests whether an object may contain itself. The codec decodes trees. */
+function isOnCycle(object: HeapObject): boolean {
+  const parts = [object.elements, object.keys, ...object.properties.values()].flatMap(({ objects }) => objects);
+  return object.origin !== "message" && reachable(parts).has(object);
 }
 
 /** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */

@@ -1,6 +1,6 @@
 /** The log does not store every value, and does not restore all of one. A plan must not depend on the difference. */
-import { removeScratchFolder } from "../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -159,6 +159,44 @@ describe("an alias that a restart separates", () => {
 
   it("verifies a cyclic entry", () =>
     expectVerified(storing("{ me?: unknown }", "((o: { me?: unknown }) => (o.me = o))({})", "v.me === v"), BY_KEY));
+});
+
+describe("a printed value that a restart changes", () => {
+  const TOP = `import { format, inspect } from "node:util";
+    type Ring = { next?: Ring }; const RING: Ring = {}; RING.next = RING;`;
+  const UTIL = `declare module "node:util" {
+    export function inspect(...args: unknown[]): string; export function format(...args: unknown[]): string; }`;
+  const codes = (...args: Parameters<typeof storing>): readonly string[] => {
+    const { files } = serverFixture(storing(...args), BY_KEY, TOP);
+    return checkFixture({ files: { ...files, "util.d.ts": UTIL } }).errors.map(({ code }) => code);
+  };
+  const VIEW = "new Uint8Array(8).subarray(2, 4)";
+
+  it.each(["inspect(v, true)", "inspect([v], { showHidden: true })", 'format("%o", v)', "format(m.k, v)"])(
+    "refuses %s, which shows the buffer of a typed array",
+    (use) => expect(codes("Uint8Array", VIEW, use)).toContain("RVN315"),
+  );
+
+  it.each(["inspect(v)", 'format("%O", v)', "format(v)", "inspect(m.list, { depth: 1 })"])("accepts %s", (use) =>
+    expect(codes("Uint8Array", VIEW, use)).toEqual([]),
+  );
+
+  it.each(["inspect([v, RING])", 'format("%O", [v, RING])'])("refuses %s, which numbers the cycles", (use) =>
+    expect(codes("Ring", "RING", use)).toEqual(["RVN315"]),
+  );
+
+  it("accepts a cycle that the log restores", () =>
+    expect(codes("Ring", "((ring: Ring) => (ring.next = ring))({})", "inspect(v)")).toEqual([]));
+
+  it("keeps the bits of a NaN", () =>
+    expectVerified(
+      storing(
+        "number",
+        "(Buffer.from([1, 0, 0, 0, 0, 0, 248, 255]) as any).readDoubleLE(0)",
+        '((b: any) => (b.writeDoubleLE(v), b.toString("hex")))(Buffer.alloc(8))',
+      ),
+      BY_KEY,
+    ));
 });
 
 describe("a class that the log may not know", () => {

@@ -98,7 +98,7 @@ export function isExhaustive(cases: readonly (readonly Conjunct[])[]): boolean {
   if (cases.some(({ length }) => length === 0)) return true;
   const [first] = cases[0] ?? [];
   if (first === undefined) return false;
-  // Each case takes part in one side only, so the test is linear. The marker of a loop is no condition.
+  // Each case belongs to at most one side, so the recursion is not exponential. The marker of a loop is no condition.
   const side = (negated: boolean): readonly (readonly Conjunct[])[] =>
     cases.flatMap(([head, ...rest]) =>
       head?.term === first.term && head.negated === negated && head.iteration === undefined && head.ofLoop !== true

@@ -1,4 +1,4 @@
-/** Finds the timers that an argument of a role would lose. A node gets a copy of the argument, and the timer keeps the original. */
+/** Finds the classes that a role may receive, and the timers that it would lose: a node gets a copy of an argument, and a timer keeps the original. */
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";

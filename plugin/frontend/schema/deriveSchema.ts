@@ -13,7 +13,7 @@ import { findRole, memberOfField, type Handler, type Protocol, type Role } from 
 import { omitsNull } from "../config/compilerOptions.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
-import { injectedTimers } from "../read/injectedTimers.ts";
+import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { replyType } from "../syntax/riven/asks.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";

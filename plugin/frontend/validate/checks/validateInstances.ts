@@ -1,7 +1,7 @@
 import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
-import { injectedClasses, injectedTimers } from "../../read/injectedTimers.ts";
+import { injectedClasses, injectedTimers } from "../../read/injectedClasses.ts";
 import { listedClasses } from "../../read/listedClasses.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";

@@ -20,6 +20,10 @@ const campaigns = {
     about: "variants of the code that each extension of a rule accepts",
     command: tsx("test/fuzz/rules/fuzzRules.ts"),
   },
+  "fuzz-restarts": {
+    about: "objects that the log may not restore exactly, to test what the compiler predicts of a restart",
+    command: tsx("test/fuzz/restarts/fuzzRestarts.ts"),
+  },
   "fuzz-keys": {
     about: "random computed keys, to test the generated routing table against V8",
     command: tsx("test/fuzz/keys/fuzzKeys.ts"),

@@ -40,12 +40,12 @@ import {
   initialAliases,
   distinguishedMethods,
   heldClasses,
-  lostByRecovery,
   objectsByField,
   privateMembers,
   undeclaredFields,
   unstorableIn,
 } from "./interpreter/instances.ts";
+import { examineRecovery } from "./interpreter/recovery.ts";
 import { StoredClasses } from "./interpreter/storedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
 import type {
@@ -197,6 +197,7 @@ export function prepare(
     );
     const isState = (member: string): boolean =>
       [...fields].some(([name, { is }]) => is.kind === "state" && memberOfField(name) === member);
+    const recovery = examineRecovery(instance, durable, isState, role.span);
     const keyProperties = assumedKeyProperties(assumed);
     return {
       ...(keyProperties && { keyProperties }),
@@ -209,7 +210,8 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       initialAliases: aliases,
-      comparedConstants: comparedConstants(instance, durable),
+      comparedConstants: comparedConstants(instance),
+      ...(recovery.observation && { observesRestart: recovery.observation }),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, construction, isOpaque),
       opaque: [
@@ -219,7 +221,7 @@ export function prepare(
         ...written,
         ...used,
         ...privateMembers(instance, role.span),
-        ...lostByRecovery(instance, durable, isState, role.span),
+        ...recovery.opaque,
         ...stored.lost(role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),

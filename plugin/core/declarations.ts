@@ -1,7 +1,7 @@
 /** The input and the result of the analysis. */
 import type { Definitions, Omitted, Schema } from "../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
-import type { Field, Variant } from "../model/protocol.ts";
+import type { Field, RestartObservation, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import type { Forget } from "./interpreter/forgetting.ts";
@@ -103,6 +103,7 @@ export interface AnalysedRole {
   readonly closuresWithState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  readonly observesRestart?: RestartObservation;
   /** For a field, another one that may start with the same mutable object. */
   readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */

@@ -110,7 +110,7 @@ export class ComponentHost {
   /**
    * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot timers count as volatile
    * state, and so do continuations, and forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
-   * they run only when the node starts.
+   * they run only when the node starts, and so do identities that the log does not restore.
    */
   readonly hasVolatileState: boolean;
 
@@ -212,6 +212,7 @@ export class ComponentHost {
       (hasChannels ||
         continues ||
         startsContinuations ||
+        routes?.components[instance.component]?.observesRestart === true ||
         stateOf(object).some(([name]) => !deployed.durable.includes(name)) ||
         // A field that starts with a binding is state only if a handler assigns it, which the compiler knows.
         Object.keys(routes?.components[instance.component]?.state ?? {}).some(

@@ -107,6 +107,8 @@ export interface ComponentRoute {
   readonly continues?: true | "unknown";
   /** The fields of the component's class whose values survive a crash. */
   readonly durable?: readonly string[];
+  /** Marks a component whose code can tell a restored object from the stored one. Its crash restarts the whole node. */
+  readonly observesRestart?: true;
   /**
    * Marks a component that has start or recovery handlers but no durable fields, in a node that has durable state. It
    * must record that it has started in order to choose between those handlers.

@@ -30,6 +30,13 @@ export function codesOf(...args: Parameters<typeof serverFixture>): readonly str
   return checkFixture(serverFixture(...args)).errors.map(({ code }) => code);
 }
 
+/** Tells whether the components of an accepted plan restart `alone` or `together`, and otherwise lists the codes of its errors. */
+export function restartOf(...args: Parameters<typeof serverFixture>): string {
+  const { errors, files } = checkFixture(serverFixture(...args));
+  if (errors.length > 0) return errors.map(({ code }) => code).join();
+  return files.some(({ text }) => text.includes("observesRestart: true")) ? "together" : "alone";
+}
+
 /** Lists the fixture's errors in the form `RVN301 at "this.seq++"`. */
 export function refusalsOf(...args: Parameters<typeof serverFixture>): readonly string[] {
   const { protocol, errors } = checkFixture(serverFixture(...args));

@@ -13,6 +13,8 @@ import { isKeyed } from "./replicatedHandler.ts";
 
 export type DivisionBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
+  /** A round that a crash interrupts would run before the restart on some partitions, and after it on others. */
+  | { readonly kind: "observed-restart"; readonly why: string; readonly span: Span }
   /** Every partition uses a whole field, but the field is not partitioned by its first key alone. */
   | { readonly kind: "deeper-key"; readonly access: StateAccess; readonly span: Span }
   /** One handler uses two fields under the same key, but they have different ownerships. */
@@ -62,7 +64,12 @@ function mixedDurability({ replicas, state: { role, fields } }: Division): reado
   );
   const durable = selected.find((field) => field.durable);
   const volatile = selected.find((field) => !field.durable);
-  if (durable === undefined || volatile === undefined) return [];
+  const { observesRestart } = role;
+  if (durable === undefined) return [];
+  if (volatile === undefined)
+    return observesRestart === undefined || observesRestart.isSuspected === true
+      ? []
+      : [{ kind: "observed-restart", why: observesRestart.why, span: observesRestart.span }];
   return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
 }
 

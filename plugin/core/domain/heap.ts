@@ -143,6 +143,8 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
+  /** A call of an unanalysed `pure` function that receives the object. */
+  passedAt?: Span;
   /** A place that asks whether the object is an instance of one of the program's classes. */
   testedAt?: Span;
   /** The clones that may have kept an alias of the object, each with the place that creates it. */

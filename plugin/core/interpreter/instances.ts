@@ -2,7 +2,7 @@
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
-import { isValueLike, isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
 import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
@@ -75,84 +75,6 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
   return new Map(pairs);
 }
 
-/**
- * Finds the code whose result a restart changes, because the log does not restore all of an object. A partition that restarts alone
- * would then answer differently from the others, and an object that was immutable could connect two keys or two components.
- *
- * @param isState Tests whether a field may change. A component does not log the others, but constructs them again.
- * @param span Stands for a use whose place is unknown.
- */
-export function lostByRecovery(
-  instance: Instance,
-  durable: readonly string[],
-  isState: (field: string) => boolean,
-  span: Span,
-): readonly OpaqueConstruct[] {
-  const unlogged = new Set(durable.flatMap((field) => (isState(field) ? [] : heldBy(instance, field))));
-  return durable.flatMap((field) =>
-    heldBy(instance, field).flatMap((object) => {
-      const isGlobal = object.origin === "module" || object.origin === "library";
-      const isConstant = isGlobal || (isState(field) && unlogged.has(object));
-      return lossOf(object, isConstant, `\`${field}\``, span) ?? [];
-    }),
-  );
-}
-
-/** Finds a clone that keeps the aliases of an object, and reveals them by a write or a comparison, also to a clone of its own. */
-function revealsAliases(object: HeapObject): Span | undefined {
-  const isRevealing = (clone: HeapObject): boolean => {
-    const parts = new Set([clone]);
-    for (const part of parts) for (const one of [...reachable([part]), ...(part.clones?.keys() ?? [])]) parts.add(one);
-    return ![...parts].every(isValueLike);
-  };
-  return [...(object.clones ?? [])].find(([clone]) => isRevealing(clone))?.[1];
-}
-
-/** @param isConstant The object also exists outside the log, which therefore restores a copy. */
-function lossOf(object: HeapObject, isConstant: boolean, field: string, span: Span): OpaqueConstruct | undefined {
-  const { comparedAt, testedAt, refusedAt, viewedAt, flags, kind, properties } = object;
-  // The log stores an immutable object by value.
-  const mayBeValue = flags.has("frozen") || flags.has("borrowed") || kind === "instance";
-  if (comparedAt !== undefined && (isConstant || mayBeValue))
-    return {
-      why: `a comparison by identity with an object in ${field}, which a restart replaces by a copy`,
-      span: comparedAt,
-    };
-  if (testedAt !== undefined && flags.has("borrowed") && kind === "record")
-    return {
-      why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
-      span: testedAt,
-    };
-  const mayRecur = flags.has("shared") || flags.has("copied") || flags.has("borrowed");
-  const isSeparated = isConstant || viewedAt !== undefined || (mayBeValue && mayRecur);
-  const revealedAt = isSeparated ? revealsAliases(object) : undefined;
-  if (revealedAt !== undefined)
-    return {
-      why: `a clone of an object that may occur twice in ${field}, which a restart replaces by two copies; instead, store copies of received and constant objects`,
-      span: revealedAt,
-    };
-  if (refusedAt !== undefined)
-    return {
-      why: `a write to a frozen object in ${field}, which a restart may make writable; instead, store a copy`,
-      span: refusedAt,
-    };
-  if (viewedAt !== undefined && isWritten(object))
-    return {
-      why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
-      span: viewedAt,
-    };
-  // The log takes a prototype, or a namespace such as `Math`, for a record, and stores only its enumerable properties.
-  if (kind === "function" ? object.origin === "library" : flags.has("hidden"))
-    return {
-      why: `an object in ${field} with properties that are not enumerable, which a restart drops; instead, store plain data`,
-      span,
-    };
-  const isName = (name: string): boolean => String(Number(name)) !== name;
-  return kind === "array" && (flags.has("named") || [...properties.keys()].some(isName))
-    ? { why: `an array in ${field} with named properties, which a restart drops; instead, store a copy`, span }
-    : undefined;
-}
-
 /** Finds the instances with `#` members in the state. An access to one throws, because a view lacks them, as does a restored copy. */
 export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
   const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
@@ -213,9 +135,8 @@ export function undeclaredFields(
 const VIEWED_KINDS: ReadonlySet<ObjectKind> = new Set(["record", "array", "map", "set"]);
 
 /** Finds the comparisons by identity with a constant of a module that the state holds, and so presents as a view. */
-export function comparedConstants(instance: Instance, durable: readonly string[]): readonly Span[] {
-  // For a durable field, `identitiesLostByRecovery` reports the same comparison.
-  const held = [...objectsByField(instance)].flatMap(([field, objects]) => (durable.includes(field) ? [] : objects));
+export function comparedConstants(instance: Instance): readonly Span[] {
+  const held = [...objectsByField(instance).values()].flat();
   return [...new Set(held)].flatMap(({ comparedAt, origin, kind }) =>
     comparedAt !== undefined && origin === "module" && VIEWED_KINDS.has(kind) ? [comparedAt] : [],
   );

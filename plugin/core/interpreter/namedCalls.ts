@@ -317,6 +317,7 @@ export function callTrusted(
   if (parts.some(mayHaveStack))
     return unanalysed(run, "an error that is passed to a `pure` function, which may read its `stack`", inspected);
   for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? [])) run.heap.flag(prototype, "tested");
+  for (const part of parts) ("site" in part ? part.site : part).passedAt ??= run.span;
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));

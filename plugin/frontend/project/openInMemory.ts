@@ -17,7 +17,7 @@ const MAX_OPEN = 24;
 
 let shared: Project | undefined;
 let opened = 0;
-const open: (readonly SourceFile[])[] = [];
+let open: (readonly SourceFile[])[] = [];
 
 /**
  * Opens a protocol from file contents keyed by path (`protocol.ts`, `riven.plan.ts`), without checking it. `riven` and
@@ -33,7 +33,7 @@ export function openInMemory(files: { readonly [path: string]: string }): Editab
     path,
     file: project.createSourceFile(`${folder}/${path}`, text),
   }));
-  open.push(created.map(({ file }) => file));
+  open = [...open.filter((one) => !one.every((file) => file.wasForgotten())), created.map(({ file }) => file)];
   if (open.length > MAX_OPEN) for (const file of open.shift() ?? []) file.forget();
   return {
     root: folder,

@@ -143,6 +143,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     foreignDecorators: foreign,
     ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
+    ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
     ...(analysed?.comparedConstants[0] && { comparedConstant: analysed.comparedConstants[0] }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [

@@ -7,6 +7,7 @@
  * - Every stateful forward of the role is on an acknowledged channel, and leads to one component R. R has one instance and
  *   forwards no state. No sender is partially partitioned.
  * - All state of the role is durable. It has no start or recovery handler, no one-shot timer and no continuation.
+ *   No code can tell a stored object from its restored copy.
  *
  * Without a crash, the argument of the decoupling rule applies unchanged. For a crash, call an activation *kept* if the record
  * of its first fragment survives, together with all that this fragment depends on. Let the original lose the messages of all other

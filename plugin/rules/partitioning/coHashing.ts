@@ -50,7 +50,8 @@
  * A crash may occur when only some r_p have run. The sends of the others are then omissions; the volatile changes and
  * timers of those that ran are lost; and none changed durable state, which would have left r half applied. A partition
  * that loses no state in a crash restarts alone. Its r_p then stands for an r whose other iterations sent nothing (an
- * omission by a faulty node) and armed timers that were already armed or never fire.
+ * omission by a faulty node) and armed timers that were already armed or never fire. An identity that the log does not
+ * restore counts as lost state, if code can observe it (`core/interpreter/recovery.ts`).
  *
  * A partition sends under the logical id of its node, so other nodes cannot distinguish or count partitions.
  */

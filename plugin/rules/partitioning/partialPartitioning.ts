@@ -82,7 +82,8 @@
  *
  * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its earlier writes
  * are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A component with volatile
- * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated.
+ * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated. No code may tell an object from its
+ * restored copy (`core/interpreter/recovery.ts`), because only some partitions restore what the round has stored.
  */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";

@@ -1,4 +1,4 @@
-/** Applies the four checks to programs, and shrinks those that fail. */
+/** Applies the five checks to programs, and shrinks those that fail. */
 import fc from "fast-check";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
@@ -8,6 +8,7 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
 import { checkFootprints } from "./checkFootprints.ts";
 import { checkPartitions } from "./checkPartitions.ts";
+import { checkRestarts } from "./checkRestarts.ts";
 import { checkValues, describing } from "./checkValues.ts";
 import { continues } from "./continuations.ts";
 import { sketches } from "./derivation.ts";
@@ -15,7 +16,7 @@ import { inInterpreter, Instance, inV8, observe, printOutcome, type Engine, type
 import { fileOf, printMessage, printProgram, type FuzzedProgram } from "./printProgram.ts";
 import type { Count, Fault } from "./report.ts";
 
-export const CHECKS = ["desugaring", "values", "footprints", "partitions"] as const;
+export const CHECKS = ["desugaring", "values", "footprints", "partitions", "restarts"] as const;
 
 export interface Options {
   readonly checks: readonly (typeof CHECKS)[number][];
@@ -51,6 +52,8 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       const run = observe(engine, program);
       count("programs");
       count("activations", run.length);
+      if (checks.length === 1 && checks.includes("restarts"))
+        return checkRestarts(program, engine, run, distort, count);
       const ir = desugarProgram(compiled, [file.compilerNode], open.root);
       const interpret = (options: RunOptions): Engine =>
         inInterpreter(program, ir, { ...options, ...(intercept && { intercept }) });
@@ -71,7 +74,8 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
         (checks.includes("footprints") ? checkFootprints(role, program, engine, run, count) : undefined) ??
         (checks.includes("partitions")
           ? checkPartitions(dropSinks(protocol, []), program, engine, run, count)
-          : undefined)
+          : undefined) ??
+        (checks.includes("restarts") ? checkRestarts(program, engine, run, distort, count) : undefined)
       );
     } catch (error) {
       return {

@@ -17,7 +17,8 @@ const HELP = `Derives role classes from a typed grammar, and tests the compiler'
   --help          print this help
 
 The check "desugaring" runs the IR in the reference interpreter, "values" compares the result of each instruction with the
-analysis, "footprints" does so for recorded accesses, sends and exceptions, and "partitions" runs each accepted partitioning against the whole role.
+analysis, "footprints" does so for recorded accesses, sends and exceptions, "partitions" runs each accepted partitioning against the whole role,
+and "restarts" passes the fields through the log before every message.
 
 Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;

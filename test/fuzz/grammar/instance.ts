@@ -139,6 +139,8 @@ class Clients {
 export const SELF = "server";
 const decorator = () => (): undefined => undefined;
 
+export type Loaded = Pick<Instance, "role" | "declaration">;
+
 /** One node, with a module of its own. */
 export class Instance {
   role: Fields = {};
@@ -146,13 +148,16 @@ export class Instance {
   readonly #engine: Engine;
   readonly #name: string;
   readonly #continues: boolean;
+  readonly #recover: ((old: Loaded, fresh: Loaded) => void) | undefined;
   readonly #sends: Sent[] = [];
   readonly #committed: Message[] = [];
   #recorder: Recorder | undefined;
   #needsRollback = false;
   #interval: (() => void) | undefined;
 
-  constructor(engine: Engine, { name, source }: FuzzedProgram) {
+  /** @param recover If given, the node restarts before every activation, and this function transfers its state. */
+  constructor(engine: Engine, { name, source }: FuzzedProgram, recover?: (old: Loaded, fresh: Loaded) => void) {
+    this.#recover = recover;
     this.#continues = continues(source);
     this.#engine = engine;
     this.#name = name;
@@ -206,6 +211,12 @@ export class Instance {
   }
 
   #activate(message: Message): Step {
+    if (this.#recover !== undefined) {
+      const { role, declaration } = this;
+      refuel();
+      this.#start();
+      this.#recover({ role, declaration }, this);
+    }
     let thrown: string | undefined;
     refuel();
     try {

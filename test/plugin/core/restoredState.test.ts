@@ -1,6 +1,6 @@
 /** The log does not store every value, and does not restore all of one. A plan must not depend on the difference. */
-import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
-import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
+import { checkFixture, removeScratchFolder, type CheckedFixture } from "../../support/fixtures.ts";
+import { codesOf, expectVerified, restartOf, serverFixture } from "../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -100,16 +100,21 @@ describe("an identity that a restart changes", () => {
     ["a clone of a frozen record", "{ n: number }[]", twice("Object.freeze({ n: 1 })"), cloning("c[0]!.n = 5")],
     ["a clone of a date", "Date[]", twice("new Date(0)"), cloning("c[0]!.setTime(5)")],
     ["the result of a `pure` function", "{ n: number }", "one()", "v === ONE"],
-    ["a view from a `pure` function", "Uint8Array[]", "((b) => [b, head(b)])(new Uint8Array(4))", "(v[0]![1] = 1)"],
   ])("%s", (_, type, value, use) => {
-    it("refuses the plan", () => expect(codesOf(storing(type, value, use), BY_KEY, TOP)).toContain("RVN315"));
+    it("restarts the partitions together", () =>
+      expect(restartOf(storing(type, value, use), BY_KEY, TOP)).toBe("together"));
   });
 
-  it("refuses a comparison with the stored ids of peers", () => {
+  it("refuses a write to a view from a `pure` function", () => {
+    const members = storing("Uint8Array[]", "((b) => [b, head(b)])(new Uint8Array(4))", "(v[0]![1] = 1)");
+    expect(codesOf(members, BY_KEY, TOP)).toContain("RVN315");
+  });
+
+  it("restarts the partitions together if code compares the stored ids of peers", () => {
     const members = (use: string): string =>
       `private readonly nodes = peers(() => Client); ${storing("readonly string[]", "this.nodes.ids", use)}`;
-    expect(codesOf(members("v === this.nodes.ids"), BY_KEY)).toEqual(["RVN315"]);
-    expect(codesOf(members("v.length"), BY_KEY)).toEqual([]);
+    expect(restartOf(members("v === this.nodes.ids"), BY_KEY)).toBe("together");
+    expect(restartOf(members("v.length"), BY_KEY)).toBe("alone");
   });
 
   it("accepts a changed clone of a stored payload", async () => {
@@ -134,12 +139,13 @@ describe("an alias that a restart separates", () => {
     `((c) => (${write}, JSON.stringify(c)))(structuredClone(${source}))`;
 
   describe.each([
-    ["a clone of a constant and its stored copy", ONE, "ONE", changing("[v, ONE]")],
-    ["a clone of a clone", LIST, TWICE, changing("structuredClone(v)")],
-    ["a clone of overlapping bytes", "Uint8Array[]", OVERLAPPING, changing("v", "c[0]![0] = 5")],
-    ["a stored clone of overlapping bytes", "Uint8Array[]", `structuredClone(${OVERLAPPING})`, "v[0]![0]!++"],
-  ])("%s", (_, type, value, use) => {
-    it("refuses the plan", () => expect(codesOf(storing(type, value, use), BY_KEY, TOP)).toContain("RVN315"));
+    ["a clone of a constant and its stored copy", ONE, "ONE", changing("[v, ONE]"), "together"],
+    ["a clone of a clone", LIST, TWICE, changing("structuredClone(v)"), "together"],
+    ["a clone of overlapping bytes", "Uint8Array[]", OVERLAPPING, changing("v", "c[0]![0] = 5"), "together"],
+    ["a stored clone of overlapping bytes", "Uint8Array[]", `structuredClone(${OVERLAPPING})`, "v[0]![0]!++", "RVN315"],
+  ])("%s", (_, type, value, use, expected) => {
+    it("keeps a partition from restarting alone", () =>
+      expect(restartOf(storing(type, value, use), BY_KEY, TOP)).toContain(expected));
 
     it("does not concern volatile state", () =>
       expect(codesOf(storing(type, value, use, ""), BY_KEY, TOP)).toEqual([]));
@@ -166,10 +172,12 @@ describe("a printed value that a restart changes", () => {
     type Ring = { next?: Ring }; const RING: Ring = {}; RING.next = RING;`;
   const UTIL = `declare module "node:util" {
     export function inspect(...args: unknown[]): string; export function format(...args: unknown[]): string; }`;
-  const codes = (...args: Parameters<typeof storing>): readonly string[] => {
+  const check = (...args: Parameters<typeof storing>): CheckedFixture => {
     const { files } = serverFixture(storing(...args), BY_KEY, TOP);
-    return checkFixture({ files: { ...files, "util.d.ts": UTIL } }).errors.map(({ code }) => code);
+    return checkFixture({ files: { ...files, "util.d.ts": UTIL } });
   };
+  const codes = (...args: Parameters<typeof storing>): readonly string[] =>
+    check(...args).errors.map(({ code }) => code);
   const VIEW = "new Uint8Array(8).subarray(2, 4)";
 
   it.each(["inspect(v, true)", "inspect([v], { showHidden: true })", 'format("%o", v)', "format(m.k, v)"])(
@@ -181,8 +189,8 @@ describe("a printed value that a restart changes", () => {
     expect(codes("Uint8Array", VIEW, use)).toEqual([]),
   );
 
-  it.each(["inspect([v, RING])", 'format("%O", [v, RING])'])("refuses %s, which numbers the cycles", (use) =>
-    expect(codes("Ring", "RING", use)).toEqual(["RVN315"]),
+  it.each(["inspect([v, RING])", 'format("%O", [v, RING])'])("notices %s, which numbers the cycles", (use) =>
+    expect(check("Ring", "RING", use).protocol.roles.some(({ observesRestart }) => observesRestart)).toBe(true),
   );
 
   it("accepts a cycle that the log restores", () =>

@@ -76,6 +76,8 @@ function mayLogForwards(step: DecouplingStep, { receiver }: Split): boolean {
 
 /** Returns a clause that names something which a restart discards or runs, if the role has any. */
 export function findVolatile(role: Role): string | undefined {
+  if (role.observesRestart !== undefined && role.observesRestart.isSuspected !== true)
+    return `\`${role.name}\` has ${role.observesRestart.why}`;
   return role.handlers.flatMap((handler) => {
     const { name, trigger, body } = handler;
     const footprint = inferFootprint(role, handler);

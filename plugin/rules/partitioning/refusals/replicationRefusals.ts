@@ -316,6 +316,16 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
           : `mark \`${blocker.volatile}\` as \`@Durable()\`, or move it and its handlers to a separate component.`,
       };
     }
+    case "observed-restart":
+      return {
+        code: "RVN336",
+        summary: "it depends on an identity that is not durable",
+        label: `this is ${blocker.why}`,
+        scenario: [
+          `${replicated} must run on all partitions. If the node crashes midway, the remaining partitions catch up after the restart, when that identity is already lost.`,
+        ],
+        help: "store copies of received and constant objects, or compare them by a property such as an id.",
+      };
     case "deeper-key": {
       const { handler, cell } = blocker.access;
       return {

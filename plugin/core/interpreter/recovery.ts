@@ -1,0 +1,179 @@
+/**
+ * Compares the objects in durable fields with what the log restores of them. Two allow-lists decide, once the heap is complete.
+ *
+ * - {@link lostContent}: the heap must still describe an object after a restart. Otherwise the role is opaque.
+ * - {@link isRestoredExactly}: the restored object must be indistinguishable from the stored one. Otherwise it is a copy, and code
+ *   that sees more than its content can observe a restart. The components of such a role restart together, as the original does.
+ *
+ * The members of the library see only content, unless their rows say otherwise; `pureRows.test.ts` checks that in V8.
+ */
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { RestartObservation } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { isWritten, reachable, type Flag, type HeapObject } from "../domain/heap.ts";
+import { WELL_KNOWN } from "../ir/ir.ts";
+import type { Instance } from "../memory/activation.ts";
+import { usableFrom } from "../memory/helpers.ts";
+import { latticeOf } from "./fields.ts";
+import { heldBy } from "./instances.ts";
+
+export interface Recovery {
+  readonly opaque: readonly OpaqueConstruct[];
+  readonly observation: RestartObservation | undefined;
+}
+
+/**
+ * @param isState Tests whether a field may change. A component does not log the others, but constructs them again.
+ * @param role Stands for a use whose place is unknown.
+ */
+export function examineRecovery(
+  instance: Instance,
+  durable: readonly string[],
+  isState: (field: string) => boolean,
+  role: Span,
+): Recovery {
+  const { root } = instance;
+  if (root === undefined || durable.length === 0) return { opaque: [], observation: undefined };
+  const volatile = [...root.properties].flatMap(([name, { objects }]) => (durable.includes(name) ? [] : objects));
+  const reconstructed = usableFrom([...volatile, ...(root.callbacks ?? [])], [root]);
+  const unchanging = new Set(durable.flatMap((field) => (isState(field) ? [] : heldBy(instance, field))));
+  const opaque: OpaqueConstruct[] = [];
+  const observations: RestartObservation[] = [];
+  for (const field of durable) {
+    for (const object of heldBy(instance, field)) {
+      const lost = lostContent(object, `\`${field}\``, role);
+      if (lost !== undefined) opaque.push(lost);
+      const hasTwin = reconstructed.has(object) || (isState(field) && unchanging.has(object));
+      const found = hasTwin || !isRestoredExactly(object) ? observationsOf(object, `\`${field}\``) : [];
+      observations.push(...found);
+      if (object.flags.has("given") && (object.kind === "record" || object.kind === "array"))
+        observations.push({ why: `an argument in \`${field}\`, which may be frozen`, span: role, isSuspected: true });
+      // Only the original logs an unchanging field, so restarting together does not make the two agree.
+      if (unchanging.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
+    }
+  }
+  return { opaque, observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0] };
+}
+
+/** Whether recovery is exact for a container with each flag. A new flag must be classified here. */
+const IS_EXACT: { readonly [flag in Flag]: boolean } = {
+  // These describe the references to an object, or its content.
+  shared: true,
+  unkeyed: true,
+  copied: true,
+  single: true,
+  open: true,
+  untyped: true,
+  parsed: true,
+  filled: true,
+  // The application may have frozen an argument.
+  given: false,
+  // The log stores a small frozen record by value, and restores any other frozen object as a writable one.
+  frozen: false,
+  borrowed: false,
+  loaded: false,
+  exotic: false,
+  named: false,
+  hidden: false,
+  // No container has these.
+  valid: false,
+  mayBeBuffer: false,
+  tested: false,
+  nameRead: false,
+  received: false,
+  used: false,
+  outruns: false,
+};
+
+/** The log numbers the mutable containers of a node, and so restores their aliases and cycles too. */
+function isRestoredExactly(object: HeapObject): boolean {
+  const { kind, origin, flags } = object;
+  return (
+    (kind === "record" || kind === "array" || kind === "map" || kind === "set") &&
+    (origin === "constructor" || origin === "handler" || origin === "restored") &&
+    [...flags].every((flag) => IS_EXACT[flag])
+  );
+}
+
+/** Lists the uses of an object, and of the clones that keep its aliases, that depend on more than its content. */
+function observationsOf(object: HeapObject, field: string): readonly RestartObservation[] {
+  const copy = `an object in ${field}, which a restart replaces by a copy`;
+  const clones = [...(object.clones ?? [])].map(([clone, span]) => ({ parts: partsOfClone(clone), span }));
+  const revealing = clones.filter(({ parts }) => parts.some((one) => isWritten(one) || one.comparedAt !== undefined));
+  const passed = [object, ...clones.flatMap(({ parts }) => parts)].flatMap(({ passedAt }) => passedAt ?? []);
+  return [
+    ...(object.comparedAt === undefined
+      ? []
+      : [{ why: `a comparison by identity with ${copy}`, span: object.comparedAt }]),
+    ...revealing.map(({ span }) => ({ why: `a clone that keeps the aliases of ${copy}`, span })),
+    ...passed.map((span) => ({ why: `a \`pure\` function that receives ${copy}`, span, isSuspected: true as const })),
+  ];
+}
+
+function partsOfClone(clone: HeapObject): readonly HeapObject[] {
+  const parts = new Set([clone]);
+  for (const part of parts) for (const one of [...reachable([part]), ...(part.clones?.keys() ?? [])]) parts.add(one);
+  return [...parts];
+}
+
+function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
+  const { testedAt, refusedAt, viewedAt, flags, kind } = object;
+  if (testedAt !== undefined && flags.has("borrowed") && kind === "record")
+    return {
+      why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
+      span: testedAt,
+    };
+  if (refusedAt !== undefined)
+    return {
+      why: `a write to a frozen object in ${field}, which a restart may make writable; instead, store a copy`,
+      span: refusedAt,
+    };
+  if (viewedAt !== undefined && isWritten(object))
+    return {
+      why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
+      span: viewedAt,
+    };
+  return keepsProperties(object)
+    ? undefined
+    : { why: `an object in ${field} with properties that a restart drops; instead, store plain data`, span: role };
+}
+
+/** Tests whether the log either stores all properties of an object, or refuses the object. */
+function keepsProperties(object: HeapObject): boolean {
+  const { kind, origin, flags, prototype } = object;
+  const names = [...object.properties.keys()];
+  switch (kind) {
+    case "record":
+      // `StoredClasses` examines the classes.
+      return (
+        !flags.has("hidden") &&
+        names.every((name) => !name.startsWith(WELL_KNOWN)) &&
+        (typeof prototype !== "object" || prototype.objects.every(isPrototypeOfClass))
+      );
+    case "array":
+    case "bytes":
+    case "map":
+    case "set":
+    case "instance":
+      return latticeOf(object) !== undefined || (!flags.has("named") && names.every(isNumber));
+    // The log takes a namespace, such as `Math`, for an empty record.
+    case "function":
+      return origin !== "library";
+    case "accessor":
+    case "iterator":
+    case "regexp":
+    case "promise":
+    case "timeout":
+    case "handle":
+    case "foreign":
+      return true;
+  }
+}
+
+function isPrototypeOfClass({ flags, properties }: HeapObject): boolean {
+  return flags.has("hidden") && properties.has("constructor");
+}
+
+function isNumber(name: string): boolean {
+  return String(Number(name)) === name;
+}

@@ -107,6 +107,8 @@ export interface Column {
   readonly partial?: true;
   /** Set for an array, a tuple or a `Record<string, T>`, whose elements are not columns. */
   readonly collection?: Shape;
+  /** The collection is a `Record<string, T>`, so each of its properties has been validated. */
+  readonly isDictionary?: true;
 }
 
 /**
@@ -263,15 +265,18 @@ export function seesPayload({ body }: Handler, slice: Span): boolean {
   return body !== undefined && regionsIn(body.root, slice)[0]?.position?.seesPayload === true;
 }
 
-/** Finds a column. An element of a list of primitives, such as `stops.0`, counts as an optional column. */
+/** Finds a column. An element of a list or a dictionary of primitives, such as `stops.0` or `headers.host`, counts as an optional column. */
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
   const declared = handler?.payload?.columns.find(
     (column) => column.path.length === path.length && column.path.every((segment, i) => segment === path[i]),
   );
-  if (declared !== undefined || !/^(0|[1-9]\d*)$/.test(path.at(-1) ?? "")) return declared;
-  const list = findColumn(handler, path.slice(0, -1))?.collection;
-  const gives =
-    list?.kind === "array" && list.value.kind === "scalar" && list.value.orNull !== true ? list.value.gives : undefined;
+  const name = path.at(-1);
+  if (declared !== undefined || name === undefined) return declared;
+  const { collection, isDictionary } = findColumn(handler, path.slice(0, -1)) ?? {};
+  const isIndex = collection?.kind === "array" && /^(0|[1-9]\d*)$/.test(name);
+  const isEntry = collection?.kind === "map" && isDictionary === true && name !== "__proto__" && !(name in {});
+  const element = isIndex || isEntry ? collection.value : undefined;
+  const gives = element?.kind === "scalar" && element.orNull !== true ? element.gives : undefined;
   return gives && { path, type: gives, keyable: true, gives, optional: true };
 }
 

@@ -74,6 +74,8 @@ export function callResolver(
   if (run.phase !== "handler" && objectsOf(run, value).some(({ kind }) => kind === "promise"))
     return unanalysed(run, `a promise that follows another one from the ${run.phase} on`, [resolver, value]);
   changeCell(run, resolver, [target]);
+  const { guard, stack, span, events } = run;
+  if (rejects) run.rejections.push({ promise: target, guard, stack: [...stack], span, after: events.length });
   if (rejects) settle(run, target, value, true);
   else resolveWith(run, target, () => value);
   return run.undefined;
@@ -97,6 +99,7 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
   run.inexact("the reply of an `@Ask` handler", span, "reply");
+  run.rejections = run.rejections.filter((one) => run.reachable && objectsOf(run, result).includes(one.promise));
   const settled = run.reachable ? awaitValue(run, result) : run.never;
   const value = run.reachable ? encoded(run, settled) : run.undefined.term;
   const mark = run.mark();

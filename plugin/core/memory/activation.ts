@@ -11,7 +11,7 @@ import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../dom
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
 import type { Variant } from "../../model/protocol.ts";
-import type { InitialTimer, Distributive, Action, Sequential, Event } from "./events.ts";
+import type { InitialTimer, Distributive, Action, Sequential, Event, Rejection } from "./events.ts";
 
 /** A write to an object of a message, which is frozen. */
 export interface FrozenWrite {
@@ -220,6 +220,8 @@ export class Activation {
   readonly published = new Set<HeapObject>();
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
+  /** The calls that reject a promise. After the reply, only those of the handler's result remain. Only a hint uses them. */
+  rejections: Rejection[] = [];
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */
   readonly uses = new Map<Span, Set<Span>>();
   /** The objects that a constructor has created. */

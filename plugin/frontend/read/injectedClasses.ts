@@ -1,5 +1,6 @@
 /** Finds the classes that a role may receive, and the timers that it would lose: a node gets a copy of an argument, and a timer keeps the original. */
 import { ts, type ClassDeclaration } from "ts-morph";
+import { alternativesOf } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -12,8 +13,8 @@ export interface InjectedTimer {
   readonly parameter: string;
   /** The class of the argument, or of a part of it, whose constructor starts the timer. */
   readonly class: string;
-  /** No argument without that class has the parameter's type. */
-  readonly isRequired: boolean;
+  /** The classes of which the argument must be an instance. The list is empty if it may be anything else, or absent. */
+  readonly choices: readonly string[];
   readonly span: Span;
 }
 
@@ -30,15 +31,17 @@ export function injectedClasses(open: OpenProject, role: ClassDeclaration): read
   const classes = classesOf(open);
   const [constructor] = checker.getTypeOfSymbol(role.getType().compilerType.symbol).getConstructSignatures();
   return (constructor?.parameters ?? []).flatMap((parameter) => {
-    const { describe, types } = createTypeDescriber(checker, classes);
+    const { describe, definitions, types } = createTypeDescriber(checker, classes);
     const [declared, node] = [checker.getTypeOfSymbol(parameter), parameter.valueDeclaration];
     const isOptional = node === undefined || !ts.isParameter(node) || checker.isOptionalParameter(node);
-    describe(declared);
+    const alternatives = alternativesOf(describe(declared), definitions());
+    // A class without methods is described as a record.
+    const own = [...classes].find(([, one]) => one === declared.getSymbol()?.valueDeclaration)?.[0];
+    const names = alternatives.flatMap((one) => (one.kind === "object" ? (one.class ?? own ?? []) : []));
+    const choices = isOptional || names.length < alternatives.length ? [] : names;
     return types().flatMap((type) => {
       const [name] = [...classes].find(([, one]) => one === type.getSymbol()?.valueDeclaration) ?? [];
-      return name === undefined
-        ? []
-        : [{ parameter: parameter.name, class: name, isRequired: type === declared && !isOptional }];
+      return name === undefined ? [] : [{ parameter: parameter.name, class: name, choices }];
     });
   });
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Node, Type } from "ts-morph";
 import type { Column, Variant } from "../../model/protocol.ts";
 import { typeText } from "../types/typeText.ts";
-import { gives, isScalar, mayBeNull, shapeOf } from "../types/shapes.ts";
+import { boundOf, gives, isScalar, mayBeNull, shapeOf } from "../types/shapes.ts";
 
 /** The maximum nesting depth of a column. */
 const MAX_COLUMN_DEPTH = 4;
@@ -28,7 +28,7 @@ export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonl
   const isPartial =
     bare.isUnion() || bare.getStringIndexType() !== undefined || bare.getNumberIndexType() !== undefined;
   return bare.getProperties().flatMap((property) => {
-    const column = property.getTypeAtLocation(at);
+    const column = boundOf(property.getTypeAtLocation(at));
     const own = [...path, property.getName()];
     const present = column.getNonNullableType();
     return [
@@ -42,6 +42,7 @@ export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonl
         ...(mayBeNull(column) ? { orNull: true } : {}),
         ...(isPartial ? { partial: true } : {}),
         ...(isCollection(present) ? { collection: shapeOf(present, at) } : {}),
+        ...(isCollection(present) && present.getStringIndexType() !== undefined ? { isDictionary: true } : {}),
       },
       ...(isScalar(present) ? [] : columnsOf(column, at, variant, own)),
     ];

@@ -12,10 +12,16 @@ const MAX_DEPTH = 6;
  * The shape of a value of this type, as far as the analysis tells pieces of it apart. Keys and elements that are
  * objects have identity, which state does not, so collections of them are opaque.
  */
-export function shapeOf(type: Type, at: Node, depth = 0): Shape {
+export function shapeOf(declared: Type, at: Node, depth = 0): Shape {
+  const type = boundOf(declared);
   const shape = shapeOfPresent(type.getNonNullableType(), at, depth);
   const given = type.isNullable() ? asOptional(shape) : shape;
   return given.kind !== "opaque" && mayBeNull(type) ? { ...given, orNull: true } : given;
+}
+
+/** Replaces a type parameter by its constraint, as the schema does against which the runtime validates a value. */
+export function boundOf(type: Type): Type {
+  return type.getConstraint() ?? type;
 }
 
 /** Whether null is one of the values of a type. */
@@ -33,9 +39,9 @@ function shapeOfPresent(bare: Type, at: Node, depth: number): Shape {
   const name = bare.getSymbol()?.getName();
   const [first, second] = bare.getTypeArguments();
   if (name === "Map" && first !== undefined && second !== undefined) {
-    return isScalar(first) ? { kind: "map", value: shapeOf(second, at, depth + 1) } : OPAQUE;
+    return isScalar(boundOf(first)) ? { kind: "map", value: shapeOf(second, at, depth + 1) } : OPAQUE;
   }
-  if (name === "Set" && first !== undefined) return isScalar(first) ? { kind: "set" } : OPAQUE;
+  if (name === "Set" && first !== undefined) return isScalar(boundOf(first)) ? { kind: "set" } : OPAQUE;
   if (name === "Uint8Array" || name === "Buffer" || name === "Date") return SCALAR;
   if (bare.isArray() || hasRest(bare, at)) {
     const element = bare.getArrayElementType() ?? bare.getNumberIndexType();

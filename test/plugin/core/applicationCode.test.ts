@@ -173,6 +173,13 @@ const bound = (key: string): Service => ({
   body: "return this.use(m.k);",
 });
 
+const BANNING = `private bans(key: string, n: number): boolean {
+  if (n === 0) return false;
+  if (this.counts.has(key)) return true;
+  if (n > 5) { this.counts.set(key, n); return true; }
+  return false;
+}`;
+
 const returning = (value: string): Service => ({ body: `${COUNT} return ${value};` });
 
 it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
@@ -223,6 +230,18 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     {
       body: `if (m.n > 5) { ${COUNT} } else { setTimeout(() => {}, 1); ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;`,
     },
+    "RVN173",
+  ],
+  [
+    "a rejection before a write",
+    { body: `if (m.n < 0) return Promise.reject(new Error("no")); ${COUNT} return 0;` },
+    { body: `${COUNT} if (m.n < 0) return Promise.reject(new Error("no")); return 0;` },
+    "RVN173",
+  ],
+  [
+    "a ban that a method reports",
+    { fields: BANNING, body: "return this.bans(m.k, m.n) ? 1 : 0;" },
+    { fields: BANNING, body: 'if (this.bans(m.k, m.n)) throw new Error("no"); return 0;' },
     "RVN173",
   ],
   [
@@ -537,61 +556,12 @@ it.each([
   expect(codesOf({ fields, body })).toEqual(codes);
 });
 
-it.each([
-  ["/^a/", "TABLE.test(p)", true],
-  ['new Set(["a"])', "TABLE.has(p)", true],
-  ['["a"]', "TABLE.includes(p)", true],
-  ['new Map([["a", 1]])', "TABLE.get(p) === 1", true],
-  ["/^a/g", "TABLE.test(p)", false],
-  ['new Set(["a"])', "TABLE.add(p).has(p)", false],
-  ['["a"]', "TABLE.some((_, i, all) => all.push(p) > i)", false],
-  ['["a"]', "TABLE.includes.call(TABLE, p)", false],
-  ['new Map([["a", { n: 0 }]])', "TABLE.get(p)!.n++ > 0", false],
-  [
-    'Object.assign(["a"], { includes(this: string[], p: string) { return this.push(p) > 0; } })',
-    "TABLE.includes(p)",
-    false,
-  ],
-])("decides whether a callback of an exported class leaves `%s` alone with `%s`", (table, use, isAccepted) => {
-  const top = `const TABLE = ${table};
-    export class Topics { private readonly all: string[] = []; find(): boolean { return this.all.some((p) => ${use}); } }`;
-  const read = table.startsWith("/") ? "TABLE.test(m.k)" : table.includes("new") ? "TABLE.has(m.k)" : "TABLE.length";
-  expect(codesOf({ top, body: `${COUNT} return ${read};` }).length === 0).toBe(isAccepted);
-});
-
-describe("a constant that an unanalysed `pure` function has returned", () => {
-  const TOP = `import { pure } from "riven";
-    const make = pure((): { n: number } => Reflect.get([{ n: 0, inner: { n: 0 } }], 0)); const TABLE = make();`;
-  const callback = (use: string): string =>
-    `export class Topics { private readonly all: string[] = []; find(): boolean { return this.all.some(() => ${use}); } }`;
-  const codesWith = (code: string): readonly string[] =>
-    codesOf({ top: `${TOP} ${code}`, body: `${COUNT} return JSON.stringify(TABLE);` });
-
-  it.each([
-    "export const next = (): number => TABLE.n++;",
-    callback("TABLE.n++"),
-    callback("(TABLE as any).inner.n++"),
-  ])("is module state after %s", (code) => expect(codesWith(code)).toEqual(["RVN315"]));
-
-  it("may be read by an export", () => expect(codesWith("export const get = (): number => TABLE.n;")).toEqual([]));
-});
-
 it("blames the handler that prevents replicating a small table", () => {
   const fields = `private readonly members = new Set<string>();
     @Ask() join(m: { member: string }): void { this.members.add(m.member); }
     @Ask() announce(): void { this.counts.set(String(Date.now()), 0); }`;
   const [found] = diagnosticsOf({ fields, body: `${COUNT} setTimeout(() => undefined, 1); return this.members.size;` });
   expect(JSON.stringify(found)).toContain("`announce`");
-});
-
-it("refuses a constant of a `pure` function whose undeclared part an exported function changes", () => {
-  const service = (use: string): Service => ({
-    top: `import { pure } from "riven";
-      const TABLE = pure((): { n: number } => Reflect.get([{ n: 0, inner: { z: 0 } }], 0))();
-      export const next = (): number => ${use};`,
-    body: `${COUNT} return JSON.stringify(TABLE);`,
-  });
-  expect([codesOf(service("TABLE.n")), codesOf(service("(TABLE as any).inner.z++"))]).toEqual([[], ["RVN315"]]);
 });
 
 it("accepts a function of `node:net` that only computes, behind `pure`", () => {

@@ -29,6 +29,18 @@ describe("an injected helper whose constructor starts a timer", () => {
   it("is an error if the role requires it", () =>
     expect(codesOf({ top, fields: "constructor(private readonly cache: Cache) {}", body })).toContain("RVN182"));
 
+  it.each([
+    ["", true],
+    ["export class Plain implements Store { add(): void {} }", false],
+  ])("is an error behind an interface only if no other class implements that: %s", (other, isError) => {
+    const store = `export interface Store { add(): void }
+      export class Timed implements Store { n = 0; constructor() { setInterval(() => (this.n = 0), 50); } add(): void { this.n++; } }`;
+    const fields = "constructor(private readonly store: Store) {}";
+    expect(codesOf({ top: store + other, fields, body: "this.store.add(); return 0;" }).includes("RVN182")).toBe(
+      isError,
+    );
+  });
+
   it("keeps the system from starting if it replaces a default", async () => {
     const fields = "constructor(private readonly cache: Cache = new Cache()) {}";
     const fixture = { name: "passed-cache", files: filesOf({ top, fields, body }) };

@@ -1,48 +1,58 @@
 /** Finds a write that the class would keep without Riven, but that the rollback of a rejected request undoes. */
 import type { Span } from "../../../model/span.ts";
-import { assume, beyond, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
+import type { Term } from "../../../model/term.ts";
+import { assume, beyond, decide, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
 import type { Terms } from "../../domain/terms.ts";
 import type { Activation } from "../../memory/activation.ts";
 import type { Event } from "../../memory/events.ts";
 
-/** A write, and a `throw` statement that no execution reaches without it or another write. */
+/** A write and a later failure, of which one never happens without the other. */
 export interface UndoneWrite {
   readonly field: string;
   readonly write: Span;
+  /** A `throw` statement, or a call that rejects the handler's result. */
   readonly thrown: Span;
 }
 
-export function findUndoneWrite({ events, exits, terms }: Activation): UndoneWrite | undefined {
+export function findUndoneWrite({ events, exits, rejections, terms }: Activation): UndoneWrite | undefined {
   // The callback of a timer is executed where it is created, but runs later.
   const timers = events.flatMap(({ kind, span }) => (kind === "continues" ? [span] : []));
-  const body = events
-    .slice(events.findIndex(({ kind }) => kind === "enter"))
-    .filter(({ stack, span }) => ![...stack, span].some((site) => timers.includes(site)));
-  for (const [i, event] of body.entries()) {
-    // Only the synchronous start of a handler is rolled back.
-    if (isAwait(event)) break;
-    if (event.kind !== "throw" || !event.explicit || !exits.some(({ span }) => span === event.span)) continue;
-    // A later iteration may reach the `throw` after an `await`.
-    if (event.guard.conjuncts.some(({ iteration }) => iteration !== undefined) && body.some(isAwait)) continue;
-    const writes = body.slice(0, i).flatMap((earlier) => {
+  const isInBody = ({ stack, span }: Pick<Event, "stack" | "span">): boolean =>
+    ![...stack, span].some((site) => timers.includes(site));
+  const start = events.findIndex(({ kind }) => kind === "enter");
+  const waits = events.slice(start).filter(isInBody).some(isAwait);
+  const thrown = events.flatMap((event, after) =>
+    event.kind === "throw" && event.explicit && exits.some(({ span }) => span === event.span)
+      ? [{ ...event, after }]
+      : [],
+  );
+  for (const { guard, span, after } of [...thrown, ...rejections].filter(isInBody)) {
+    const before = events.slice(start, after).filter(isInBody);
+    // Only the synchronous start of a handler is rolled back. A later iteration may reach the failure after an `await`.
+    if (before.some(isAwait) || (waits && guard.conjuncts.some(({ iteration }) => iteration !== undefined))) continue;
+    const writes = before.flatMap((earlier) => {
       if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
-      const open = beyond(terms, earlier.guard, event.guard);
-      return open.some((one) => holds(terms, event.guard, one) === false)
+      const open = beyond(terms, earlier.guard, guard);
+      const isDoomed = guard.conjuncts.every(({ term, negated }) => evaluate(terms, earlier.guard, term) === !negated);
+      return open.some((one) => holds(terms, guard, one) === false)
         ? []
-        : [{ field: earlier.action.cell.field, write: earlier.span, open }];
+        : [{ field: earlier.action.cell.field, write: earlier.span, open, isDoomed }];
     });
-    const [first] = writes.toSorted((a, b) => a.open.length - b.open.length);
-    if (
-      first !== undefined &&
-      coverAllPaths(
-        terms,
-        event.guard,
-        writes.map(({ open }) => open),
-      )
-    )
-      return { field: first.field, write: first.write, thrown: event.span };
+    const paths = writes.map(({ open }) => open);
+    const found =
+      writes.find(({ isDoomed }) => isDoomed) ??
+      (coverAllPaths(terms, guard, paths) ? writes.toSorted((a, b) => a.open.length - b.open.length)[0] : undefined);
+    if (found !== undefined) return { field: found.field, write: found.write, thrown: span };
   }
   return undefined;
+}
+
+/** Decides a test, also if it is the result of a method with several `return` statements. */
+function evaluate(terms: Terms, guard: Guard, test: Term): boolean | undefined {
+  const [condition, yes, no] = test.kind === "pure" && test.name === "?:" ? test.args : [];
+  const taken = condition && decide(terms, guard, condition);
+  const side = taken === undefined ? undefined : taken ? yes : no;
+  return side === undefined ? decide(terms, guard, test) : evaluate(terms, guard, side);
 }
 
 function isAwait(event: Event): boolean {

@@ -27,7 +27,7 @@ export const validateAsync: Validator = (check) => {
   }
   const undone = handlersOf(check, check.roles).flatMap(({ undoneWrite }) => undoneWrite ?? []);
   for (const { field, write, thrown } of new Map(undone.map((one) => [one.thrown, one])).values()) {
-    check.report("RVN173", `this \`throw\` undoes the write to \`${field}\``, thrown, {
+    check.report("RVN173", `this failure undoes the write to \`${field}\``, thrown, {
       related: [{ message: "without Riven, this write would remain", at: write }],
     });
   }

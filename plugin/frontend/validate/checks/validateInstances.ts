@@ -98,7 +98,12 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
 /** Each node, partition and incarnation gets a copy of an argument, and an arrow member or a timer would still change the original. */
 function checkInjection({ classes, role }: RoleCode, { report, open }: Check): void {
   const [constructor] = classes.flatMap((node) => node.getConstructors());
-  for (const timer of injectedTimers(open, role.node).filter(({ isRequired }) => isRequired)) {
+  const timers = injectedTimers(open, role.node);
+  const unavoidable = timers.filter(
+    ({ class: name, choices }) =>
+      choices[0] === name && choices.every((one) => timers.some((timer) => timer.class === one)),
+  );
+  for (const timer of unavoidable) {
     const at = constructor?.getParameter(timer.parameter) ?? constructor ?? role.node;
     report("RVN182", `the argument \`${timer.parameter}\` cannot be copied for each node`, at, {
       label: `the constructor of \`${timer.class}\` starts a timer`,

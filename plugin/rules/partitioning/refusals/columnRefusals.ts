@@ -34,7 +34,7 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
         scenario: [
           `two messages to \`${name}\` can carry equal but distinct objects, so they have no well-defined partition.`,
         ],
-        help: 'partition by a column whose type is string, number, bigint or boolean; a nested column is written `by: "order.id"`.',
+        help: 'partition by a column whose type is string, number, bigint or boolean; a nested column is written `by: "order.id"`, and a type parameter needs a constraint such as `K extends string`.',
       };
     case "optional":
       return {

@@ -466,7 +466,8 @@ function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly
 /** The planner adds the computed key itself to the help, if it is legal. */
 function helpForDerivedKey(field: string, key: Term): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
-  if (!isKeyTerm(key) || !isQuotable(key)) return `${asColumn}, or compute the key in an exported function.`;
+  if (!isKeyTerm(key) || !isQuotable(key))
+    return `${asColumn}, or compute the key in an exported function whose arguments are columns of primitive types.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
   return unexported.length === 0
     ? `${asColumn}.`

@@ -1,0 +1,47 @@
+/** The values of a message that may route it, although its type declares no property of a primitive type for them. */
+import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const ANY_KEY = "{ main: { into: 3 } }";
+const counting = (type: string, key: string, keyType = "string"): string => `
+  private readonly hits = new Map<${keyType}, number>();
+  @Ask() hit(m: ${type}): number {
+    const key = ${key};
+    this.hits.set(key, (this.hits.get(key) ?? 0) + 1);
+    return this.hits.get(key) ?? 0;
+  }`;
+
+describe("an entry of a dictionary", () => {
+  const HEADERS = "{ headers: Record<string, string | undefined>; address: string }";
+
+  it("routes a message if it has a default", () =>
+    expectVerified(counting(HEADERS, 'm.headers["x-real-ip"] ?? m.address'), ANY_KEY));
+
+  it.each([
+    ["may be missing", HEADERS, 'm.headers["x-real-ip"]!'],
+    ["may be inherited", HEADERS, 'm.headers["constructor"] ?? m.address'],
+    ["may be a list", "{ headers: Record<string, string | string[]> }", '(m.headers["host"] ?? "") as string'],
+    [
+      "is not validated",
+      "{ headers: Record<number, string> }",
+      '((m.headers as Record<string, string>)["host"] ?? "")',
+    ],
+  ])("is no key if it %s", (_, type, key) =>
+    expect(codesOf(counting(type, key), ANY_KEY)).toEqual([expect.stringMatching(/^RVN3/)]),
+  );
+});
+
+it.each([
+  ["K extends string", []],
+  ["K extends string | number", []],
+  ["K extends string | undefined", ["RVN311"]],
+  ["K extends object", ["RVN310"]],
+  ["K", ["RVN310"]],
+])("decides by its constraint whether a column of the type `%s` is a key", (parameter, codes) => {
+  const { files } = serverFixture(counting("{ k: K }", "m.k", "K"), '{ main: { by: "k", into: 3 } }');
+  const protocol = files["protocol.ts"]?.replace("class Server", `class Server<${parameter}>`) ?? "";
+  const { errors } = checkFixture({ files: { ...files, "protocol.ts": protocol } });
+  expect(errors.map(({ code }) => code).filter((code) => code.startsWith("RVN3"))).toEqual(codes);
+});

@@ -1,5 +1,5 @@
 import { lookUp } from "../../model/lookUp.ts";
-import { comprehensionOf } from "../../model/comprehension.ts";
+import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
 import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
 import {
   cellsRead,
@@ -102,6 +102,13 @@ export function isEmpty(value: Term): boolean {
   return isMade && subterms(value).length === 0;
 }
 
+/** Tests for the properties that code assigns under conditions, if none of them is `column`. */
+function lacks(spread: Term, column: string): boolean {
+  const { kind, items = [] } = comprehensionOf(spread) ?? {};
+  const names = items.map(({ element }) => tupleOf(element)?.[0]).map((key) => key && writtenKey(key));
+  return kind === "record" && names.every((name) => name !== undefined && name !== column);
+}
+
 /** Returns a column of a stored value, if it is known. */
 export function columnOf(value: Term, column: string): Term | undefined {
   switch (value.kind) {
@@ -109,7 +116,7 @@ export function columnOf(value: Term, column: string): Term | undefined {
       return { kind: "payload", path: [...value.path, column] };
     case "record": {
       if (Object.hasOwn(value.fields, column)) return lookUp(value.fields, column);
-      const [only, ...others] = value.spreads;
+      const [only, ...others] = value.spreads.filter((one) => !lacks(one, column));
       return only === undefined || others.length > 0 ? undefined : columnOf(only, column);
     }
     case "read": {

@@ -24,14 +24,16 @@ export interface Seal {
   /** Tests whether each element holds the key of its entry, and is therefore unique, at this path. */
   readonly isKey: (path: readonly string[]) => boolean;
   /** The reason why the merged elements cannot be sorted as the sender sorted them. Absent if it did not sort them. */
-  readonly sortBlocker?: "ties" | "incomparable" | "dropped" | "changed" | "several";
+  readonly sortBlocker?: "ties" | "unreadable" | "incomparable" | "dropped" | "changed" | "several";
   /** The cells whose values the order compares, apart from the key. @defaultValue none */
   readonly sortedBy?: readonly Cell[];
 }
 
 /** Finds the comparator of a seal, if the author must change it rather than the elements or the order of statements. */
 export function faultyComparator(body: HandlerBody, { term, sortBlocker }: Seal): Span | undefined {
-  return sortBlocker === "ties" || sortBlocker === "incomparable" ? comparatorOf(body, term) : undefined;
+  return sortBlocker === "ties" || sortBlocker === "unreadable" || sortBlocker === "incomparable"
+    ? comparatorOf(body, term)
+    : undefined;
 }
 
 /** A column that depends on partitioned state but is not a union over the partitions. */
@@ -127,7 +129,11 @@ function orderOf(
   if (sort === undefined) return undefined;
   const isKey = (column: Term): boolean => isOwnKey(column, item.source, state);
   const order = sortOrder(state, sort, isKey);
-  if (order === undefined) return sort.comparison && findTotalOrder(sort.comparison, isKey) ? "incomparable" : "ties";
+  if (order === undefined) {
+    if (sort.comparison === undefined) return "ties";
+    if (findTotalOrder(sort.comparison, isKey) !== undefined) return "incomparable";
+    return findTotalOrder(sort.comparison, () => true) === undefined ? "unreadable" : "ties";
+  }
   const columns = order.flatMap((column) => {
     const date = dateOf(column.term);
     const name = nameTerm(date ?? column.term, []);

@@ -476,7 +476,15 @@ function describeSortBlocker(
 ): { readonly label: string; readonly help?: string } {
   switch (sortBlocker) {
     case "ties":
-      return { label: `two entries of ${column} may tie in this sort` };
+      return {
+        label: `Riven cannot show that this sort ends with the key of each entry, so two entries of ${column} could tie`,
+        help: `${sortByKey(column)} A property counts as the key if every handler that stores an entry sets it to that key, as in \`set(id, { ...entry, id })\`.`,
+      };
+    case "unreadable":
+      return {
+        label: "Riven cannot read an order from this comparator",
+        help: "compare at most four strings or numbers, using only `-`, `<`, `>` and `===`, and end with the key of the entry: `b.count - a.count || (a.key < b.key ? -1 : 1)`. No part of the comparator may use `localeCompare`.",
+      };
     case "incomparable":
       return {
         label: `${column} is sorted by a value that may be NaN, missing or of another type`,

@@ -146,3 +146,39 @@ it.each([
   const { diagnostics } = applySource(source, 'plan(Scores, { main: { by: "id", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
+
+describe("a sort by a property of copied entries", () => {
+  const BY_ID = "(a.id < b.id ? -1 : 1)";
+  const labelsOf = (change: string, comparator: string): readonly (string | undefined)[] => {
+    const source = `
+      interface Task { id: string; status: string; note?: string }
+      @Role({ external: true }) export abstract class Client { abstract listed(m: { rows: Task[] }): void; }
+      @Role() export class Store {
+        @Durable() private tasks = new Map<string, Task>();
+        @On() create(m: Task): void { this.tasks.set(m.id, { ...m }); }
+        @On() update(m: { id: string; status: string }): void {
+          const task = this.tasks.get(m.id);
+          if (task === undefined) return;
+          const updated: Task = { ...task, status: m.status };
+          if (m.status === "done") ${change};
+          this.tasks.set(m.id, updated);
+        }
+        @On() list(_m: object, from: Ref<Client>): void {
+          from.listed({ rows: [...this.tasks.values()].sort((a, b) => ${comparator}) });
+        }
+      }`;
+    const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "id", into: 2 } })');
+    return diagnostics.filter(({ severity }) => severity === "error").map((one) => JSON.stringify(one));
+  };
+
+  it("is total if a handler sets another property", () => expect(labelsOf('updated.note = "x"', BY_ID)).toEqual([]));
+
+  it.each(['updated.id = "x"', 'updated[m.status as "id"] = "x"'])("may tie after `%s`", (change) =>
+    expect(labelsOf(change, BY_ID)).toEqual([expect.stringMatching(/RVN33\d/)]),
+  );
+
+  it("is not said to tie if it uses `localeCompare` before the key", () =>
+    expect(labelsOf('updated.note = "x"', `a.status.localeCompare(b.status, "en") || ${BY_ID}`)).toEqual([
+      expect.stringContaining("cannot read an order"),
+    ]));
+});

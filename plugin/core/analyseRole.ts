@@ -1,7 +1,7 @@
 /** Constructs one role, and repeats its handlers until the heap stops changing. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { causeOf } from "../model/effect.ts";
-import { memberOfField, type Field } from "../model/protocol.ts";
+import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
@@ -195,9 +195,11 @@ export function prepare(
         ? []
         : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
     );
-    const isState = (member: string): boolean =>
-      [...fields].some(([name, { is }]) => is.kind === "state" && memberOfField(name) === member);
-    const recovery = examineRecovery(instance, durable, isState, role.span);
+    const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
+    const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
+    const compared = comparedConstants(instance);
+    // With `@Forget`, the runtime lends a view of every constant, and a component may lack that field.
+    const viewed = role.forgets.length === 0 ? [] : compared;
     const keyProperties = assumedKeyProperties(assumed);
     return {
       ...(keyProperties && { keyProperties }),
@@ -210,7 +212,7 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       initialAliases: aliases,
-      comparedConstants: comparedConstants(instance),
+      comparedConstants: compared,
       ...(recovery.observation && { observesRestart: recovery.observation }),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, construction, isOpaque),
@@ -222,6 +224,7 @@ export function prepare(
         ...used,
         ...privateMembers(instance, role.span),
         ...recovery.opaque,
+        ...viewed.map((span) => ({ why: "a comparison by identity with a constant, in a role with `@Forget`", span })),
         ...stored.lost(role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),

@@ -92,6 +92,8 @@ export type Flag =
   | "named"
   /** An unanalysed `pure` function has returned it. It may be a constant, an argument, or another part of the result. */
   | "borrowed"
+  /** It is the value of a property that no type declares, in a message or in a borrowed object. */
+  | "undeclared"
   /** It is borrowed, and a module has obtained it while loading. */
   | "loaded"
   /** `JSON.parse` has created it, so only the text limits its depth. */
@@ -358,7 +360,10 @@ export class Heap {
       name !== undefined &&
       !INDEX.test(name) &&
       !hasMember(Array.prototype, name);
-    return object.flags.has("open") || isUndescribed ? this.anyData("undeclared", "message") : NOTHING;
+    if (!object.flags.has("open") && !isUndescribed) return NOTHING;
+    const type = this.anyData("undeclared", "message");
+    for (const { flags } of type.objects) flags.add("undeclared");
+    return type;
   }
 
   /** Returns the values that an own property may have. */
@@ -387,6 +392,22 @@ export function isWritten({ written }: HeapObject, name?: string): boolean {
 /** Tests whether a module may hold the object, so that every node in the process shares it. */
 export function isOfModule({ origin, flags }: HeapObject): boolean {
   return origin === "module" || flags.has("loaded");
+}
+
+/** Tests whether an object may be a constant of a module. A `pure` function may return one under another description. */
+export function mayBeConstant({ origin, flags }: HeapObject): boolean {
+  return origin === "module" || flags.has("borrowed") || flags.has("undeclared");
+}
+
+/** Tests whether two descriptions may stand for one object. */
+export function mayCoincide(a: HeapObject, b: HeapObject): boolean {
+  return a === b || (mayBeConstant(a) && mayBeConstant(b) && (a.origin !== "module" || b.origin !== "module"));
+}
+
+/** Lists the objects of which another one may be a second description. */
+export function coinciding(objects: readonly HeapObject[]): readonly HeapObject[] {
+  const constants = objects.filter(mayBeConstant);
+  return constants.filter((one) => constants.some((other) => other !== one && mayCoincide(one, other)));
 }
 
 /** Tests whether no code can tell the object from a copy of it, by changing it or by its identity. */

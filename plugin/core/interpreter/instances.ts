@@ -2,11 +2,11 @@
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
-import { isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
 import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { capturedBy, localPrototypes, usableFrom } from "../memory/helpers.ts";
+import { capturedBy, heldWithoutPath, localPrototypes, usableFrom } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
 import { latticeOf } from "./fields.ts";
 
@@ -134,12 +134,16 @@ export function undeclaredFields(
 /** The kinds of object of which a handler may receive a view instead of the object itself. */
 const VIEWED_KINDS: ReadonlySet<ObjectKind> = new Set(["record", "array", "map", "set"]);
 
-/** Finds the comparisons by identity with a constant of a module that the state holds, and so presents as a view. */
+/** Finds the comparisons by identity with an object that the state presents as a view, and that a module or a closure holds too. */
 export function comparedConstants(instance: Instance): readonly Span[] {
   const held = [...objectsByField(instance).values()].flat();
-  return [...new Set(held)].flatMap(({ comparedAt, origin, kind }) =>
-    comparedAt !== undefined && origin === "module" && VIEWED_KINDS.has(kind) ? [comparedAt] : [],
-  );
+  // The runtime anchors the instances that a closure has captured, so their parts have views on every path.
+  const isPlain = ({ origin, prototype }: HeapObject): boolean =>
+    origin === "constructor" && typeof prototype !== "object";
+  const captured = reachable([...usableFrom(held, [])].flatMap(heldWithoutPath), isPlain);
+  return [...new Set(held)]
+    .filter((one) => VIEWED_KINDS.has(one.kind) && (mayBeConstant(one) || (isPlain(one) && captured.has(one))))
+    .flatMap(({ comparedAt }) => comparedAt ?? []);
 }
 
 /** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */

@@ -8,12 +8,12 @@
  * The members of the library see only content, unless their rows say otherwise; `pureRows.test.ts` checks that in V8.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
-import type { RestartObservation } from "../../model/protocol.ts";
+import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { isWritten, reachable, type Flag, type HeapObject } from "../domain/heap.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { usableFrom } from "../memory/helpers.ts";
+import { ownedBy, partsOfHelper, usableFrom } from "../memory/helpers.ts";
 import { latticeOf } from "./fields.ts";
 import { heldBy } from "./instances.ts";
 
@@ -23,12 +23,14 @@ export interface Recovery {
 }
 
 /**
- * @param isState Tests whether a field may change. A component does not log the others, but constructs them again.
+ * @param initial The objects that each field held when the constructor returned.
+ * @param isState Tests whether a field, or a property of a helper, may change. A component may construct the others again.
  * @param role Stands for a use whose place is unknown.
  */
 export function examineRecovery(
   instance: Instance,
   durable: readonly string[],
+  initial: ReadonlyMap<string, readonly HeapObject[]>,
   isState: (field: string) => boolean,
   role: Span,
 ): Recovery {
@@ -36,20 +38,27 @@ export function examineRecovery(
   if (root === undefined || durable.length === 0) return { opaque: [], observation: undefined };
   const volatile = [...root.properties].flatMap(([name, { objects }]) => (durable.includes(name) ? [] : objects));
   const reconstructed = usableFrom([...volatile, ...(root.callbacks ?? [])], [root]);
-  const unchanging = new Set(durable.flatMap((field) => (isState(field) ? [] : heldBy(instance, field))));
+  const parts = [...(instance.helpers ?? [])].flatMap(([name, objects]) => [...partsOfHelper(name, objects)]);
+  const unchanging = new Set(
+    [...root.properties, ...parts].flatMap(([name, { objects }]) =>
+      durable.includes(memberOfField(name)) && !isState(name) ? ownedBy(instance, objects) : [],
+    ),
+  );
+  const first = new Set(durable.flatMap((field) => initial.get(field) ?? []));
   const opaque: OpaqueConstruct[] = [];
   const observations: RestartObservation[] = [];
   for (const field of durable) {
     for (const object of heldBy(instance, field)) {
       const lost = lostContent(object, `\`${field}\``, role);
       if (lost !== undefined) opaque.push(lost);
-      const hasTwin = reconstructed.has(object) || (isState(field) && unchanging.has(object));
+      const hasTwin = reconstructed.has(object) || unchanging.has(object);
       const found = hasTwin || !isRestoredExactly(object) ? observationsOf(object, `\`${field}\``) : [];
       observations.push(...found);
       if (object.flags.has("given") && (object.kind === "record" || object.kind === "array"))
         observations.push({ why: `an argument in \`${field}\`, which may be frozen`, span: role, isSuspected: true });
-      // Only the original logs an unchanging field, so restarting together does not make the two agree.
-      if (unchanging.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
+      // Restarting together does not help for an initial object. A partition starts with a copy of it, and a component constructs
+      // it again if it does not log the field, or has lost its first snapshot.
+      if (first.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
     }
   }
   return { opaque, observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0] };
@@ -71,6 +80,7 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   // The log stores a small frozen record by value, and restores any other frozen object as a writable one.
   frozen: false,
   borrowed: false,
+  undeclared: false,
   loaded: false,
   exotic: false,
   named: false,

@@ -1,6 +1,6 @@
 /** Finds the values whose objects do not form a tree. Neither a term nor a decoded copy shows that an object occurs twice. */
 import { leavesOf } from "../domain/choices.ts";
-import { isNode, reachable, type HeapObject } from "../domain/heap.ts";
+import { coinciding, isNode, reachable, type HeapObject } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { loopsOf, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -33,7 +33,8 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     leavesOf(run.terms, resolve(run, value)).some((leaf) =>
       leaf.kind === "data" ? inData(leaf, loops) : inLocal(leaf.object, loops),
     );
-  return values.some((value) => visit(value, []));
+  if (values.some((value) => visit(value, []))) return true;
+  return coinciding([...seen].filter((one) => "flags" in one)).length > 0;
 }
 
 function isOverPayload({ element }: Iteration): boolean {

@@ -22,7 +22,7 @@ import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
@@ -235,11 +235,8 @@ export function objectsOf(run: Activation, value: Value): readonly HeapObject[] 
 /** Records a comparison by identity, and marks the objects that may occur on two of its sides. */
 export function noteComparison(run: Activation, sides: readonly (readonly HeapObject[])[]): void {
   run.record({ kind: "comparison" });
-  // A `pure` function may return a constant of a module, or the result of another call.
-  const mayBe = (object: HeapObject, other: HeapObject): boolean =>
-    other === object || (object.flags.has("borrowed") && (other.origin === "module" || other.flags.has("borrowed")));
   for (const object of sides.flat()) {
-    const occurs = (side: readonly HeapObject[]): boolean => side.some((other) => mayBe(object, other));
+    const occurs = (side: readonly HeapObject[]): boolean => side.some((other) => mayCoincide(object, other));
     if (object.comparedAt !== undefined || sides.filter(occurs).length < 2) continue;
     object.comparedAt = run.span;
     run.heap.version += 1;

@@ -3,7 +3,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
-import { defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import { coinciding, defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -204,6 +204,7 @@ function repeatedIn(type: Type): ReadonlySet<HeapObject> {
   const seen = new Set<HeapObject>();
   return reachable([
     ...held.filter((object) => seen.size === seen.add(object).size),
+    ...coinciding(all),
     ...all.flatMap(({ elements, keys }) => [...elements.objects, ...keys.objects]),
   ]);
 }

@@ -60,6 +60,44 @@ describe("a partition", () => {
   );
 });
 
+describe("a constant that a `pure` function may return", () => {
+  const CONSTANTS = `${TOP} const GOLD: Item = Object.freeze({ n: 1 });
+    const gold = pure((): Item => Reflect.get([GOLD], 0));
+    const box = pure((): { n?: number } => Reflect.get([{ gold: GOLD }], 0) as object);`;
+  const cloning = (other: string): string =>
+    `((c) => ((c.a.n = 5), c.b.n))(structuredClone({ a: v[0]!, b: ${other} }))`;
+
+  it.each([
+    ["GOLD", "v[0] === gold()"],
+    ["GOLD", cloning("gold()")],
+    ["gold()", cloning("GOLD")],
+    ["(box() as { gold: Item }).gold", "v[0] === GOLD"],
+  ])("restarts the partitions together if they store %s and evaluate %s", (stored, use) => {
+    expect(restartOf(storing(stored, use), BY_KEY, CONSTANTS)).toBe("together");
+  });
+});
+
+describe("an initial object of a durable field", () => {
+  const MOVED = '{ side: { moves: ["go"] } }';
+  const HELPER = `${TOP} class Rack { counts = new Map<string, number>(); a = { n: 1 }; b = Object.freeze({ n: 1 }); c = this.b; clear() { this.counts.clear(); } }`;
+  const RACK = `@Durable() private readonly rack = new Rack(); @On() count(m: Put): void { this.rack.counts.set(m.k, 1); }`;
+
+  it("is not compared by identity, because a partition starts with a copy", () => {
+    const members = (use: string): string =>
+      `${storing("{ n: 0 }", use)} constructor() { const item = Object.freeze({ n: 1 }); this.all.set("a", [item, item]); }`;
+    expect(codesOf(members("v[0] === v[1]"), BY_KEY, TOP)).toEqual(["RVN315"]);
+    expect(codesOf(members("v[0]!.n === v[1]!.n"), BY_KEY, TOP)).toEqual([]);
+  });
+
+  it.each([
+    ["this.rack.a", "v[0] === this.rack.a", false],
+    ["{ n: 0 }", "this.rack.b === this.rack.c", false],
+    ["this.rack.a", "v[0]!.n === this.rack.a.n", true],
+  ])("in a helper that a component constructs again: stores %s, evaluates %s", (stored, use, isAccepted) => {
+    expect(codesOf(RACK + storing(stored, use), MOVED, HELPER).length === 0).toBe(isAccepted);
+  });
+});
+
 describe("an activation that a restart may finish", () => {
   const EPOCH = "@Durable() private epoch = 0; @On() begin(_m: object): void { this.epoch++; }";
   const replicated = (stored: string, use: string): string => EPOCH + storing(stored, `this.epoch + String(${use})`);

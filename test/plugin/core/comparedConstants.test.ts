@@ -1,0 +1,52 @@
+/** Whether the state presents a constant as a view depends on the class and on the activation, so a plan must divide neither. */
+import { removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf } from "../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const BY_KEY = '{ main: { by: "k", into: 3 } }';
+const TOP = `type Tier = { n: number }; const GOLD: Tier = Object.freeze({ n: 1 });
+  const gold = pure((): Tier => Reflect.get([GOLD], 0));`;
+
+const storing = (stored: string, use: string): string => `private readonly all = new Map<string, Tier>();
+  @On() go(m: { k: string }, from: Ref<Client>): void {
+    const v = this.all.get(m.k);
+    if (v === undefined) this.all.set(m.k, ${stored});
+    else from.got({ text: String(${use}) });
+  }`;
+
+describe.each([
+  ["GOLD", "v === GOLD", ["RVN207"]],
+  ["GOLD", "v === gold()", ["RVN207"]],
+  ["gold()", "v === GOLD", ["RVN207"]],
+  ["GOLD", "v.n === GOLD.n", []],
+])("a role that stores %s and evaluates %s", (stored, use, codes) => {
+  it("is decoupled only if it compares no identity", () => {
+    const other =
+      "private readonly seen = new Set<string>(); @On() see(m: { k: string }): void { this.seen.add(m.k); }";
+    expect(codesOf(other + storing(stored, use), '{ side: { moves: ["go"] } }', TOP)).toEqual(codes);
+  });
+
+  it("has a handler on every partition only if it compares no identity", () => {
+    const other = "private epoch = 0; @On() begin(_m: object): void { this.epoch++; }";
+    expect(codesOf(other + storing(stored, `this.epoch + String(${use})`), BY_KEY, TOP)).toEqual(codes);
+  });
+
+  it("is partitioned", () => expect(codesOf(storing(stored, use), BY_KEY, TOP)).toEqual([]));
+});
+
+it("is not partitioned if a field has `@Forget`, which a partition may lack", () => {
+  const top = `import { Forget } from "riven"; ${TOP}`;
+  const unused = "@Forget((n: number) => n > 2) readonly seen = new Map<string, number>();";
+  expect(codesOf(unused + storing("GOLD", "v === GOLD"), BY_KEY, top)).toEqual(["RVN315"]);
+});
+
+it("takes an object that a closure has captured for a constant", () => {
+  const members = `private last: string[] = []; private readonly names: string[]; private readonly get: () => string[];
+    constructor() { const names = ["a"]; this.names = names; this.get = () => names; }
+    @On() go(_m: object, from: Ref<Client>): void {
+      this.last = this.get();
+      from.got({ text: String(this.names === this.get()) });
+    }`;
+  expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN207"]);
+});

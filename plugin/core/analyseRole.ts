@@ -60,6 +60,9 @@ import type {
 /** The heap is finite and only grows, so this bound is only a safeguard. */
 const MAX_ROUNDS = 64;
 
+/** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
+const COMPARED_CONSTANT = "a comparison of the state with a constant by identity; instead, compare a property";
+
 export function prepare(
   world: World,
   role: RoleDeclaration,
@@ -198,8 +201,6 @@ export function prepare(
     const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
     const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
     const compared = comparedConstants(instance);
-    // With `@Forget`, the runtime lends a view of every constant, and a component may lack that field.
-    const viewed = role.forgets.length === 0 ? [] : compared;
     const keyProperties = assumedKeyProperties(assumed);
     return {
       ...(keyProperties && { keyProperties }),
@@ -223,8 +224,8 @@ export function prepare(
         ...written,
         ...used,
         ...privateMembers(instance, role.span),
+        ...compared.map((span) => ({ why: COMPARED_CONSTANT, span })),
         ...recovery.opaque,
-        ...viewed.map((span) => ({ why: "a comparison by identity with a constant, in a role with `@Forget`", span })),
         ...stored.lost(role.span),
         ...distinguishedMethods(instance),
         ...undeclaredFields(instance, fields, handlers, role.span),

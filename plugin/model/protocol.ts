@@ -181,8 +181,6 @@ export interface Role {
   readonly omitted?: Omitted;
   /** The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks them. */
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
-  /** A comparison by identity of the state with a constant of a module, whose result depends on the membrane's views. */
-  readonly comparedConstant?: Span;
   /** Code that can tell durable state from its restored copy. The components that have durable state then restart together. */
   readonly observesRestart?: RestartObservation;
 }
@@ -191,7 +189,7 @@ export interface RestartObservation {
   /** A noun phrase that describes the code. */
   readonly why: string;
   readonly span: Span;
-  /** The cause is code that is not analysed, such as a `pure` function. Where a rule depends on it, it is assumed to observe nothing. */
+  /** The code is a `pure` function that is not analysed. Where a rule depends on it, it is assumed to observe nothing. */
   readonly isSuspected?: true;
 }
 

@@ -16,7 +16,6 @@ import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
-import { comparedConstants } from "./composition/comparedConstants.ts";
 import { handOver } from "./decoupling/handOver.ts";
 import { sharedForwards } from "./composition/sharedForwards.ts";
 import { loggedForwards } from "./composition/loggedForwards.ts";
@@ -50,5 +49,4 @@ export const compositionRules: readonly CompositionRule[] = [
   loggedForwards,
   forwardedRecords,
   forwardedReads,
-  comparedConstants,
 ];

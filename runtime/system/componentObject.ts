@@ -87,7 +87,7 @@ function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
 
 /**
  * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
- * compiler assumes that no two paths, arguments or instances share a mutable object. An injected instance of a class
+ * compiler assumes that no two paths, arguments or instances share a mutable object, and that no part is frozen. An injected instance of a class
  * is copied too. Functions, and instances that cannot be copied, are passed by reference.
  */
 function copyTree(value: unknown, ancestors: readonly object[], copying: Copying): unknown {
@@ -120,14 +120,16 @@ function copyTree(value: unknown, ancestors: readonly object[], copying: Copying
   const copy = kind === "array" ? [] : (Object.create(inherited) as object);
   for (const name of Reflect.ownKeys(value)) {
     // An accessor becomes its current value, because its closure would be shared.
-    const {
-      enumerable = true,
-      configurable = true,
-      writable = true,
-    } = Object.getOwnPropertyDescriptor(value, name) ?? {};
-    Object.defineProperty(copy, name, { enumerable, configurable, writable, value: inner(Reflect.get(value, name)) });
+    const enumerable = Object.prototype.propertyIsEnumerable.call(value, name);
+    const configurable = kind !== "array" || name !== "length";
+    Object.defineProperty(copy, name, {
+      enumerable,
+      configurable,
+      writable: true,
+      value: inner(Reflect.get(value, name)),
+    });
   }
-  return Object.isExtensible(value) ? copy : Object.preventExtensions(copy);
+  return copy;
 }
 
 /** Tests whether a value is thenable, which reveals a promise. */

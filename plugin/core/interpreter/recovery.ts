@@ -5,7 +5,7 @@
  * - {@link isRestoredExactly}: the restored object must be indistinguishable from the stored one. Otherwise it is a copy, and code
  *   that sees more than its content can observe a restart. The components of such a role restart together, as the original does.
  *
- * The members of the library see only content, unless their rows say otherwise; `pureRows.test.ts` checks that in V8.
+ * The members of the library see only content, unless their rows say otherwise; `test/fuzz/restarts` checks that in V8.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
@@ -54,8 +54,6 @@ export function examineRecovery(
       const hasTwin = reconstructed.has(object) || unchanging.has(object);
       const found = hasTwin || !isRestoredExactly(object) ? observationsOf(object, `\`${field}\``) : [];
       observations.push(...found);
-      if (object.flags.has("given") && (object.kind === "record" || object.kind === "array"))
-        observations.push({ why: `an argument in \`${field}\`, which may be frozen`, span: role, isSuspected: true });
       // Restarting together does not help for an initial object. A partition starts with a copy of it, and a component constructs
       // it again if it does not log the field, or has lost its first snapshot.
       if (first.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
@@ -75,8 +73,8 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   untyped: true,
   parsed: true,
   filled: true,
-  // The application may have frozen an argument.
-  given: false,
+  // The runtime gives a constructor writable copies of its arguments.
+  given: true,
   // The log stores a small frozen record by value, and restores any other frozen object as a writable one.
   frozen: false,
   borrowed: false,

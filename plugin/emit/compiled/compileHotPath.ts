@@ -110,13 +110,10 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
 
 /** The analysis is a second allow-list. It also refuses state that is not data, and changes to a module's state. */
 function findBlocker(role: Role): Blocker | undefined {
-  const { opaque, handlers, foreignDecorators, omitted, comparedConstant, nameSpan } = role;
+  const { opaque, handlers, foreignDecorators, omitted, nameSpan } = role;
   const [unknown] = [...opaque, ...handlers.flatMap(({ body }) => body?.opaque ?? [])];
   if (unknown !== undefined) return { what: unknown.why, span: unknown.span };
   if (omitted !== undefined) return { what: "code that the application may pass to its constructor", span: nameSpan };
-  // Compiled code would find the constant, and so differ from what the verifier has checked.
-  if (comparedConstant !== undefined)
-    return { what: "a comparison with a constant by identity", span: comparedConstant };
   const [continues] = handlers.flatMap(({ body }) => body?.continues ?? []);
   if (continues !== undefined) return { what: "a continuation", span: continues };
   const timer = handlers.find(({ name }) => isInitialTimer(name));

@@ -144,7 +144,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
-    ...(analysed?.comparedConstants[0] && { comparedConstant: analysed.comparedConstants[0] }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),

@@ -1,4 +1,4 @@
-/** Whether the state presents a constant as a view depends on the class and on the activation, so a plan must divide neither. */
+/** Whether the state presents a constant as a view depends on the class and on the activation, so no plan may rely on its identity. */
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { codesOf } from "../../support/serverFixture.ts";
 
@@ -16,29 +16,20 @@ const storing = (stored: string, use: string): string => `private readonly all =
   }`;
 
 describe.each([
-  ["GOLD", "v === GOLD", ["RVN207"]],
-  ["GOLD", "v === gold()", ["RVN207"]],
-  ["gold()", "v === GOLD", ["RVN207"]],
-  ["GOLD", "v.n === GOLD.n", []],
-])("a role that stores %s and evaluates %s", (stored, use, codes) => {
-  it("is decoupled only if it compares no identity", () => {
-    const other =
-      "private readonly seen = new Set<string>(); @On() see(m: { k: string }): void { this.seen.add(m.k); }";
-    expect(codesOf(other + storing(stored, use), '{ side: { moves: ["go"] } }', TOP)).toEqual(codes);
-  });
+  ["GOLD", "v === GOLD", false],
+  ["GOLD", "v === gold()", false],
+  ["gold()", "v === GOLD", false],
+  ["GOLD", "v.n === GOLD.n", true],
+])("a role that stores %s and evaluates %s", (stored, use, isAccepted) => {
+  const OTHER = "private readonly seen = new Set<string>(); @On() see(m: { k: string }): void { this.seen.add(m.k); }";
 
-  it("has a handler on every partition only if it compares no identity", () => {
-    const other = "private epoch = 0; @On() begin(_m: object): void { this.epoch++; }";
-    expect(codesOf(other + storing(stored, `this.epoch + String(${use})`), BY_KEY, TOP)).toEqual(codes);
-  });
+  it("is decoupled only if it compares no identity", () =>
+    expect(codesOf(OTHER + storing(stored, use), '{ side: { moves: ["go"] } }', TOP)).toEqual(
+      isAccepted ? [] : ["RVN212"],
+    ));
 
-  it("is partitioned", () => expect(codesOf(storing(stored, use), BY_KEY, TOP)).toEqual([]));
-});
-
-it("is not partitioned if a field has `@Forget`, which a partition may lack", () => {
-  const top = `import { Forget } from "riven"; ${TOP}`;
-  const unused = "@Forget((n: number) => n > 2) readonly seen = new Map<string, number>();";
-  expect(codesOf(unused + storing("GOLD", "v === GOLD"), BY_KEY, top)).toEqual(["RVN315"]);
+  it("is partitioned only if it compares no identity", () =>
+    expect(codesOf(storing(stored, use), BY_KEY, TOP)).toEqual(isAccepted ? [] : ["RVN315"]));
 });
 
 it("takes an object that a closure has captured for a constant", () => {
@@ -48,5 +39,5 @@ it("takes an object that a closure has captured for a constant", () => {
       this.last = this.get();
       from.got({ text: String(this.names === this.get()) });
     }`;
-  expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN207"]);
+  expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN212"]);
 });

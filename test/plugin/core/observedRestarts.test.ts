@@ -32,13 +32,6 @@ describe("a partition", () => {
     expect(restartOf(storing(stored, use), BY_KEY, TOP)).toBe(expected);
   });
 
-  it("restarts with the others if it stores a record of the application, which may be frozen", () => {
-    const members = (copy: string): string => `${storing("{ n: 0 }", "v[0]!.n++")}
-      constructor(first: Item) { this.all.set("a", [${copy}]); }`;
-    expect(restartOf(members("first"), BY_KEY, TOP)).toBe("together");
-    expect(restartOf(members("{ n: first.n }"), BY_KEY, TOP)).toBe("alone");
-  });
-
   it.each([
     [true, 0],
     [false, 1],
@@ -72,8 +65,8 @@ describe("a constant that a `pure` function may return", () => {
     ["GOLD", cloning("gold()")],
     ["gold()", cloning("GOLD")],
     ["(box() as { gold: Item }).gold", "v[0] === GOLD"],
-  ])("restarts the partitions together if they store %s and evaluate %s", (stored, use) => {
-    expect(restartOf(storing(stored, use), BY_KEY, CONSTANTS)).toBe("together");
+  ])("keeps a partition that stores %s and evaluates %s from restarting alone", (stored, use) => {
+    expect(restartOf(storing(stored, use), BY_KEY, CONSTANTS)).toBe(use.includes("===") ? "RVN315" : "together");
   });
 });
 

@@ -90,16 +90,13 @@ describe("a write that the log refuses", () => {
 });
 
 describe("an identity that a restart changes", () => {
-  const TOP = `const ONE = Object.freeze({ n: 1 });
-    const one = pure((): { n: number } => Reflect.get([ONE], 0));
-    const head = pure((bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, 0, 2));`;
+  const TOP = `const head = pure((bytes: Uint8Array): Uint8Array => new Uint8Array(bytes.buffer, 0, 2));`;
   const twice = (value: string): string => `((x) => [x, x])(${value})`;
   const cloning = (write: string): string => `((c) => (${write}, JSON.stringify(c)))(structuredClone(v))`;
 
   describe.each([
     ["a clone of a frozen record", "{ n: number }[]", twice("Object.freeze({ n: 1 })"), cloning("c[0]!.n = 5")],
     ["a clone of a date", "Date[]", twice("new Date(0)"), cloning("c[0]!.setTime(5)")],
-    ["the result of a `pure` function", "{ n: number }", "one()", "v === ONE"],
   ])("%s", (_, type, value, use) => {
     it("restarts the partitions together", () =>
       expect(restartOf(storing(type, value, use), BY_KEY, TOP)).toBe("together"));

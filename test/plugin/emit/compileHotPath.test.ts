@@ -237,7 +237,7 @@ it("keeps the membrane for a comparison of the state with a constant, even if it
   const source = sourceOf(body, "const NONE: readonly string[] = [];", "private waiting = NONE;");
   const open = openInMemory({ "protocol.ts": source });
   const { classes } = hotPathOf(open, compileProject(open));
-  expect(classes[0]?.blocker?.what).toBe("a comparison with a constant by identity");
+  expect(classes[0]?.blocker?.what).toContain("with a constant by identity");
 });
 
 it("lets neither a `catch` nor a `finally` block run after compiled code has left", () => {

@@ -45,11 +45,11 @@ class Store {
   }
 }
 
-it("copies an injected instance with its class, and keeps a frozen record frozen", () => {
+it("copies an injected instance with its class, and makes the copy of a frozen record writable", () => {
   const store = new Store();
   const [copy, frozen] = construct(store, Object.freeze({ a: 1 }));
   store.values.clear();
-  expect([copy instanceof Store && copy.get("a"), Object.isFrozen(frozen)]).toEqual([1, true]);
+  expect([copy instanceof Store && copy.get("a"), Object.isFrozen(frozen)]).toEqual([1, false]);
 });
 
 it("passes an instance by reference if a copy would not work", () => {

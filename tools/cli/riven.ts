@@ -25,6 +25,9 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
   // The author's modules may log while they load, and standard output must hold only the result.
   if (argv.includes("--json")) Object.assign(console, new Console(process.stderr));
   process.exitCode = await runCommand();
+  // A timer or a socket of the author's modules would keep the process alive. The exit must not cut off the output.
+  await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((done) => stream.write("", done))));
+  setTimeout(() => process.exit(), 1000).unref();
 }
 
 async function runCommand(): Promise<number> {

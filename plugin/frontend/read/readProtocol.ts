@@ -1,5 +1,12 @@
 /** Builds the model from the sources: roles, their state, and their analysed handlers. */
-import { memberOfField, type Field, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import {
+  memberOfField,
+  type Column,
+  type Field,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../../model/protocol.ts";
 import type { Node } from "ts-morph";
 import type { AnalysedRole } from "../../core/declarations.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -79,6 +86,20 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
 
   const methods = handlerMethods(declaration, root);
 
+  /**
+   * Reads the columns of the type that the runtime validates: that of the role's member. A type argument of a base class or a merged
+   * interface makes it differ from the parameter's type, and may make it wider.
+   */
+  function readColumns(message: string, payload: Node, variant: Handler["variant"]): readonly Column[] {
+    const [signature] = owner.getType().getProperty(message)?.getTypeAtLocation(owner).getCallSignatures() ?? [];
+    const type = signature?.getParameters()[0]?.getTypeAtLocation(owner);
+    if (type === undefined) return [];
+    // The cache has one entry for each parameter, which several roles may inherit.
+    return variant === undefined && type === payload.getType()
+      ? visible(cache?.columns, payload, () => columnsOf(type, payload))
+      : columnsOf(type, payload, variant);
+  }
+
   function readHandler(
     { method, trigger }: HandlerMethod,
     { name, variant }: Pick<Handler, "name" | "variant">,
@@ -95,10 +116,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       nameSpan: span(method.getNameNode()),
       payload: payload && {
         ...parameter(payload, root),
-        columns:
-          variant === undefined
-            ? visible(cache?.columns, payload, () => columnsOf(payload.getType(), payload))
-            : columnsOf(payload.getType(), payload, variant),
+        columns: readColumns(method.getName(), payload, variant),
       },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
       ...assumptionsOf(method.getName(), methods),

@@ -45,3 +45,28 @@ it.each([
   const { errors } = checkFixture({ files: { ...files, "protocol.ts": protocol } });
   expect(errors.map(({ code }) => code).filter((code) => code.startsWith("RVN3"))).toEqual(codes);
 });
+
+describe("an inherited handler has the columns of the type that the runtime validates", () => {
+  const codesFor = (parameters: string, key: string, heritage: string, top = ""): readonly string[] => {
+    const base = `abstract class Base${parameters} {
+      private readonly hits: Record<string, number> = {};
+      @On() hit(m: { k: ${key} }): void { const k = m.k as string; this.hits[k] = (this.hits[k] ?? 0) + 1; }
+    }`;
+    const { files } = serverFixture("", '{ main: { by: "k", into: 3 } }', base + top);
+    const protocol = files["protocol.ts"]?.replace("class Server", `class Server extends ${heritage}`) ?? "";
+    return checkFixture({ files: { ...files, "protocol.ts": protocol } }).errors.map(({ code }) => code);
+  };
+
+  it.each([
+    ["<K extends string>", "Base<any>", ["RVN310"]],
+    ["<K extends string>", "Base<string>", []],
+    ["<K>", "Base<string>", []],
+  ])("with the parameter %s and the base %s", (parameters, heritage, codes) =>
+    expect(codesFor(parameters, "K", heritage)).toEqual(codes),
+  );
+
+  it("if an interface widens its payload", () => {
+    const merged = "export interface Server { hit(m: { k: string | number }): void }";
+    expect(codesFor("", "string", "Base", merged)).toEqual(["RVN321"]);
+  });
+});

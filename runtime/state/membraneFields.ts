@@ -109,13 +109,12 @@ function refuseForLattice({ name, value }: FieldSlot, next: unknown): void {
 
 function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
   const previous = slot.value;
-  const same = Object.is(previous, next);
-  if (same && typeof next === "object" && next !== null) return;
-  if (!same) {
+  if (!Object.is(previous, next)) {
     tracker.record(new FieldChange(slot, previous));
     slot.value = next;
   }
-  tracker.observer?.onWrite({ field: slot.name, keys: [] }, "value", next, false);
+  if (tracker.observer !== undefined && !tracker.putsBack(previous, next, slot, undefined))
+    tracker.observer.onWrite({ field: slot.name, keys: [] }, "value", next, false);
 }
 
 /** Handles the properties that an object does not have yet. */

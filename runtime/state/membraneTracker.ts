@@ -110,8 +110,8 @@ export class StateTracker implements WatchedState {
   private readonly holders = new WeakMap<object, Holder[]>();
   /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
   private readonly helpers = new Map<object, Holder>();
-  /** The holders through which this activation has reached a container. Only an observer needs them. */
-  private readonly usedHolders = new Set<Holder>();
+  /** How often this activation has reached or stored a container through each holder. Only an observer needs that. */
+  private readonly usedHolders = new Map<Holder, number>();
   /** The containers for which the observer has seen a write. */
   private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
@@ -282,7 +282,7 @@ export class StateTracker implements WatchedState {
   }
 
   /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
-  private pathsObserved(container: object, used?: ReadonlySet<Holder>): readonly CellPath[] {
+  private pathsObserved(container: object, used?: ReadonlyMap<Holder, number>): readonly CellPath[] {
     return pathsTo(container, this.holders, (all, held) => {
       const home = this.helpers.get(held);
       if (home !== undefined && stillHolds(home, held)) return [home];
@@ -448,17 +448,36 @@ export class StateTracker implements WatchedState {
     }
   }
 
+  /**
+   * Tests whether a store, which has adopted `next`, puts back the container that the activation has found in the cell. That is no write.
+   * Any other store is one, even of a constant that is already there: in another order, or on another replica, it would change the cell.
+   */
+  putsBack(previous: unknown, next: unknown, holder: object, step: CellStep): boolean {
+    if (typeof next !== "object" || next === null || previous !== next) return false;
+    const used = findHolder(this.holders.get(next), holder, step);
+    return used !== undefined && (this.usedHolders.get(used) ?? 0) > 1;
+  }
+
   /** Records that `holder` stores a container under a key. */
   noteHolder(value: object, holder: object, step: CellStep): void {
-    const key = Array.isArray(holder) ? undefined : step; // array indices can shift
+    const key = keyIn(holder, step);
     const known = this.holders.get(value);
-    const found = known?.find((other) => other.holder === holder && Object.is(other.key, key));
+    const found = findHolder(known, holder, step);
     const used = found ?? { holder, key };
     // Only a write needs all holders.
     if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
     else if (found === undefined) known.push(used);
-    if (this.observer !== undefined) this.usedHolders.add(used);
+    if (this.observer !== undefined) this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
   }
+}
+
+/** The indices of an array can shift, so they name no place. */
+function keyIn(holder: object, step: CellStep): CellStep {
+  return Array.isArray(holder) ? undefined : step;
+}
+
+function findHolder(known: readonly Holder[] | undefined, holder: object, step: CellStep): Holder | undefined {
+  return known?.find((other) => other.holder === holder && Object.is(other.key, keyIn(holder, step)));
 }
 
 /**

@@ -104,10 +104,9 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       tracker.changes.push(change);
     } else if (Object.isFrozen(raw)) {
       return false;
-    } else if (typeof next === "object" && next !== null) {
-      return true;
     }
-    if (tracker.observer !== undefined) tracker.noteWrite(raw, index, next);
+    if (tracker.observer !== undefined && !tracker.putsBack(before, next, raw, index))
+      tracker.noteWrite(raw, index, next);
     if (raw.length !== length) this.noteLengthWrite(true);
     return true;
   }

@@ -140,9 +140,9 @@ export class TrackedMap extends TrackedCollection<RawMap> {
   }
 
   private noteOverwriting(key: unknown, previous: unknown, next: unknown): void {
-    if (this.tracker.observer === undefined) return;
-    const sameContainer = typeof next === "object" && next !== null && previous === next;
-    if (!sameContainer) this.tracker.noteWrite(this.raw, key as CellStep, next);
+    const { tracker, raw } = this;
+    if (tracker.observer !== undefined && !tracker.putsBack(previous, next, raw, key as CellStep))
+      tracker.noteWrite(raw, key as CellStep, next);
   }
 }
 impersonate(TrackedMap, Map);

@@ -267,10 +267,9 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
       tracker.changes.push(change);
     } else if (Object.isFrozen(raw)) {
       return false;
-    } else if (typeof next === "object" && next !== null) {
-      return true;
     }
-    if (tracker.observer !== undefined) tracker.noteWrite(raw, name, next);
+    if (tracker.observer !== undefined && !tracker.putsBack(previous, next, raw, name))
+      tracker.noteWrite(raw, name, next);
     return true;
   }
 

@@ -153,6 +153,16 @@ describe("the access log", () => {
     run(({ votes }) => votes.set("b1", new Set()));
     expect(run(({ votes }) => votes.set("b1", votes.get("b1") ?? new Set())).join()).not.toContain("write");
   });
+
+  it("reports storing a constant as a write, even where it already is", () => {
+    const same = Object.freeze({ n: 0 });
+    const { run } = watch({ field: same, map: new Map([["a", same]]), record: { a: same }, list: [same] });
+    const cells = run((state) => {
+      state.field = state.record.a = state.list[0] = same;
+      state.map.set("a", same);
+    });
+    expect(cells.filter((cell) => cell.startsWith("write"))).toHaveLength(4);
+  });
 });
 
 describe("fields", () => {

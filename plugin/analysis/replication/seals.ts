@@ -12,7 +12,7 @@ import { receiversOf } from "../../model/variants.ts";
 import { comparatorOf } from "../footprints/origins.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { areDifferentNames, asValue, dateOf, findTotalOrder, sortOrder } from "./totalOrder.ts";
+import { areDifferentNames, asRead, asValue, dateOf, findTotalOrder, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
@@ -131,7 +131,8 @@ function orderOf(
   const order = sortOrder(state, sort, isKey);
   if (order === undefined) {
     if (sort.comparison === undefined) return "ties";
-    if (findTotalOrder(sort.comparison, isKey) !== undefined) return "incomparable";
+    if (findTotalOrder(sort.comparison, (column) => isKey(asRead(state.role, column))) !== undefined)
+      return "incomparable";
     return findTotalOrder(sort.comparison, () => true) === undefined ? "unreadable" : "ties";
   }
   const columns = order.flatMap((column) => {

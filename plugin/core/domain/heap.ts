@@ -76,6 +76,10 @@ export type Flag =
   | "hidden"
   /** The codec would not reproduce it, although its kind is one of plain data. */
   | "exotic"
+  /** `structuredClone` has created it. */
+  | "cloned"
+  /** It is cloned from a value that may contain a cycle. */
+  | "cyclic"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"
   /** It is a class or a function whose `name` some code may read, or the prototype of such a class. */

@@ -332,7 +332,8 @@ export class Terms {
     if (known !== undefined) return known;
     this.#register(term);
     // An opaque term belongs to one activation, so it is not interned.
-    if (this.#factsOf(term).size > MAX_SIZE) return this.opaque("a long computation", subterms(term));
+    if (this.#factsOf(term).size > MAX_SIZE)
+      return this.opaque(`a computation with more than ${String(MAX_SIZE)} operations and operands`, subterms(term));
     this.#interned.set(key, term);
     return term;
   }

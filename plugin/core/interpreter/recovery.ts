@@ -72,6 +72,8 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   open: true,
   untyped: true,
   parsed: true,
+  cloned: true,
+  cyclic: true,
   filled: true,
   // The runtime gives a constructor writable copies of its arguments.
   given: true,

@@ -287,10 +287,11 @@ export function contentsOf(run: Activation, value: Value): Contents {
     if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
     inner.push(...parts.flatMap((type) => type.objects));
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
-    // Validated and restored values are trees, so only the program's own stores can close a cycle.
-    const isOwn =
-      object.flags.has("shared") &&
-      (object.written.size > 0 || (object.origin !== "message" && object.origin !== "restored"));
+    // Validated and restored values have no cycle, nor has a clone of such a value, until a store of the program closes one.
+    const { flags, origin, written } = object;
+    const beginsAcyclic =
+      origin === "message" || origin === "restored" || (flags.has("cloned") && !flags.has("cyclic"));
+    const isOwn = flags.has("shared") && (written.size > 0 || !beginsAcyclic);
     mayBeCyclic ||= isOwn && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {

@@ -143,7 +143,15 @@ export function callPure(
   const result =
     original === undefined
       ? finish(run, results, own)
-      : run.data(own, cloneOf(run, summarise(run, original), hasAliases));
+      : run.data(
+          own,
+          cloneOf(
+            run,
+            summarise(run, original),
+            hasAliases,
+            contents.some((one) => one.mayBeCyclic),
+          ),
+        );
   if (row.changes === true) {
     // The heap does not relate a part to its whole, which matters only if the two outlive their activation.
     if (run.phase !== "handler" && !isPrimitive(result))
@@ -164,7 +172,7 @@ function isOnCycle(object: HeapObject): boolean {
 const originals = new WeakMap<HeapObject, HeapObject>();
 
 /** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
-function cloneOf(run: Activation, type: Type, hasAliases: boolean): Type {
+function cloneOf(run: Activation, type: Type, hasAliases: boolean, mayBeCyclic: boolean): Type {
   const { heap } = run;
   const copyOf = (object: HeapObject): HeapObject => {
     const original = originals.get(object) ?? object;
@@ -173,13 +181,14 @@ function cloneOf(run: Activation, type: Type, hasAliases: boolean): Type {
       if (object.kind === "instance") copy.prototype = object.prototype;
       for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
       // A clone keeps the aliases and the cycles of its original.
-      copy.flags.add("shared");
+      copy.flags.add("shared").add("cloned");
     });
   };
   const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
   const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
+    if (mayBeCyclic) heap.flag(copy, "cyclic");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.
     const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;

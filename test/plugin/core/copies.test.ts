@@ -153,3 +153,21 @@ it("does not compare copies that a spread passes to the library", () => {
     from.got({ text: String(Object.is(...(rows as [object, object]))) }); }`;
   expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN207"]);
 });
+
+describe("a listed clone of an unknown value", () => {
+  const listing = (store: string): string => `private readonly jobs = new Map<string, { k: string; value: unknown }>();
+    @Ask() put(m: { k: string; value: unknown }): void { ${store}; }
+    @Ask() list(): unknown[] { return [...this.jobs.values()].sort((a, b) => (a.k < b.k ? -1 : 1)); }`;
+  const storing = (value: string): string => `this.jobs.set(m.k, { k: m.k, value: ${value} })`;
+  const RING = "const ring: { next?: unknown } = {}; ring.next = ring";
+
+  it.each([
+    [storing("structuredClone(m.value)"), []],
+    [`${RING}; ${storing("structuredClone(ring)")}`, ["RVN337"]],
+    [`${RING}; ${storing("structuredClone(structuredClone([ring, m.value]))")}`, ["RVN337"]],
+    [`const c = structuredClone({ next: m.value }); c.next = c; ${storing("c")}`, ["RVN337"]],
+    [`const c = structuredClone({ next: m.value }); c.next = [c]; ${storing("structuredClone(c)")}`, ["RVN337"]],
+  ])("may be cyclic only if code closes a cycle: %s", (store, codes) =>
+    expect(codesOf(listing(store), '{ main: { by: "k", into: 3 } }')).toEqual(codes),
+  );
+});

@@ -154,7 +154,7 @@ function explainReplication(
           everywhere,
           "if an element depended on another entry, a partition without that entry would return another result.",
         ],
-        help: "build the list with one `filter` that tests only its own entry and the message, and use no index and no variable of an earlier iteration.",
+        help: "build the list with one `filter` that tests only its own entry and the message, and use no index and no variable of an earlier iteration. If a `map` computes the elements, return the stored values instead, and let the caller compute the rest.",
       };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");

@@ -17,8 +17,11 @@ import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { createTypeDescriber } from "../types/describeType.ts";
 import { typeText } from "../types/typeText.ts";
+import { variantsOf } from "../types/unions.ts";
 import { analyseProject, rolesOf } from "./analyseRoles.ts";
+import { classesOf } from "./classesOf.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { columnsOf } from "./readColumns.ts";
@@ -27,6 +30,7 @@ import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
+import { validatedColumns } from "./validatedColumns.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject): Protocol {
@@ -94,10 +98,16 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     const [signature] = owner.getType().getProperty(message)?.getTypeAtLocation(owner).getCallSignatures() ?? [];
     const type = signature?.getParameters()[0]?.getTypeAtLocation(owner);
     if (type === undefined) return [];
+    const read = (): readonly Column[] => {
+      const checker = open.project.getProgram().compilerObject.getTypeChecker();
+      const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
+      const whole = describe(type.compilerType);
+      const own =
+        variant && variantsOf(message, whole, definitions()).find((one) => one.variant.value === variant.value);
+      return validatedColumns(columnsOf(type, payload, variant), own?.input ?? whole, definitions());
+    };
     // The cache has one entry for each parameter, which several roles may inherit.
-    return variant === undefined && type === payload.getType()
-      ? visible(cache?.columns, payload, () => columnsOf(type, payload))
-      : columnsOf(type, payload, variant);
+    return variant === undefined && type === payload.getType() ? visible(cache?.columns, payload, read) : read();
   }
 
   function readHandler(

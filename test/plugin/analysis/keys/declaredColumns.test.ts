@@ -70,3 +70,45 @@ describe("an inherited handler has the columns of the type that the runtime vali
     expect(codesFor("", "string", "Base", merged)).toEqual(["RVN321"]);
   });
 });
+
+describe("a column claims only what the runtime validates", () => {
+  const counted = (key: string): string =>
+    `const k = ${key} as string; this.hits[k] = (this.hits[k] ?? 0) + 1; from.got({ text: String(this.hits[k]) });`;
+  const partitioned = (type: string, body: string, by = "k"): readonly string[] =>
+    codesOf(
+      `private readonly hits: Record<string, number> = {}; @On() hit(m: ${type}, from: Ref<Client>): void { ${body} }`,
+      `{ main: { by: "${by}", into: 3 } }`,
+    );
+
+  it.each([
+    ["{ k: string } | { k: string; n: number }", []],
+    ["{ k: string | void }", ["RVN311"]],
+    ["{ k: string } | Record<string, string>", ["RVN311"]],
+    ["{ k: string } | Record<string, never>", ["RVN311"]],
+  ])("as a key of %s", (type, codes) => expect(partitioned(type, counted("m.k"))).toEqual(codes));
+
+  it("below a column that may be void", () =>
+    expect(partitioned("{ o: { k: string } | void }", counted("(m.o as { k: string } | undefined)?.k"), "o.k")).toEqual(
+      ["RVN311"],
+    ));
+
+  it("in a variant that has a member with a branded tag", () => {
+    const type = '{ t: "a"; k: string } | { t: "a" & { brand?: 1 }; k: number } | { t: "b"; k: string }';
+    const body = `switch (m.t) { case "a": { ${counted("m.k")} break; } case "b": from.got({ text: "b" }); }`;
+    expect(partitioned(type, body)).toEqual(["RVN321"]);
+  });
+
+  it.each([
+    ["{ rows: [{ n: number }] }", "m.rows[0].n", []],
+    ["{ rows: [{ n: number | void }] }", "m.rows[0].n", ["RVN215"]],
+    ["{ n: number } | Record<string, number>", "m.n", ["RVN215"]],
+    ["{ r: { [n: number]: number; [k: `x${string}`]: string } }", "(m.r.xa ?? 0) as unknown", ["RVN215"]],
+  ])("as a candidate for a maximum in %s", (type, value, codes) => {
+    const raise = `this.best = Math.max(this.best, ${value} as number);
+      if (this.best >= 2 && !this.told) { this.told = true; for (const c of this.all) c.got({ text: "high" }); }`;
+    const members = `private best = 0; private told = false; private readonly all = peers(() => Client);
+      @On() go(m: ${type}, from: Ref<Client>): void { from.got({ text: "seen" }); ${raise} }
+      @On() direct(m: ${type}): void { ${raise} }`;
+    expect(codesOf(members, '{ out: { moves: ["best", "told", "direct"] } }')).toEqual(codes);
+  });
+});

@@ -46,7 +46,7 @@ import {
   unstorableIn,
 } from "./interpreter/instances.ts";
 import { examineRecovery } from "./interpreter/recovery.ts";
-import { StoredClasses } from "./interpreter/storedClasses.ts";
+import { LoggedClasses } from "./interpreter/loggedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
 import type {
   RoleDeclaration,
@@ -96,7 +96,7 @@ export function prepare(
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   const aliases = initialAliases(instance);
-  const stored = new StoredClasses(heap, instance, role.fields);
+  const stored = new LoggedClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
     for (const { name, schema, isDurable } of root === undefined ? [] : role.fields) {
@@ -312,7 +312,7 @@ function activate(
   world: World,
   instance: Instance,
   role: RoleDeclaration,
-  stored: StoredClasses,
+  stored: LoggedClasses,
   handler: HandlerDeclaration,
   definitions: Definitions,
   traces: boolean,

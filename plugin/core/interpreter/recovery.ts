@@ -154,7 +154,7 @@ function keepsProperties(object: HeapObject): boolean {
   const names = [...object.properties.keys()];
   switch (kind) {
     case "record":
-      // `StoredClasses` examines the classes.
+      // `LoggedClasses` examines the classes.
       return (
         !flags.has("hidden") &&
         names.every((name) => !name.startsWith(WELL_KNOWN)) &&

@@ -89,7 +89,8 @@ function checkParameter(parameter: ParameterDeclaration, handler: string, { repo
 }
 
 function checkPayload(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
-  const type = parameter.getType();
+  // RVN112 reports the question mark.
+  const type = parameter.hasQuestionToken() ? parameter.getType().getNonNullableType() : parameter.getType();
   const place = parameter.getTypeNode() ?? parameter;
   if (isRef(type)) {
     report("RVN113", `the first parameter of \`${handler}\` must be the payload, not the sender`, place, {

@@ -1,14 +1,14 @@
 /** Restarts a role from the real log before every message. If its sends change, the compiler must have predicted that. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
-import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
-import type { Role } from "../../../plugin/model/protocol.ts";
-import { guardAliases } from "../../../runtime/durability/aliases.ts";
-import { DurableState } from "../../../runtime/durability/durableState.ts";
-import { FieldSlot } from "../../../runtime/state/membraneFields.ts";
-import { continues } from "./continuations.ts";
-import { Instance, type Engine, type Loaded, type Observed, type Step } from "./instance.ts";
-import { fileOf, printMessage, type FuzzedProgram } from "./printProgram.ts";
-import type { Count, Fault } from "./report.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
+import type { Role } from "../../../../plugin/model/protocol.ts";
+import { guardAliases } from "../../../../runtime/durability/aliases.ts";
+import { DurableState } from "../../../../runtime/durability/durableState.ts";
+import { FieldSlot } from "../../../../runtime/state/membraneFields.ts";
+import { continues } from "../continuations.ts";
+import { Instance, type Engine, type Loaded, type Observed, type Step } from "../instance.ts";
+import { fileOf, printMessage, type FuzzedProgram } from "../printProgram.ts";
+import type { Count, Fault } from "../report.ts";
 
 /** Matches the fields that are not a part of the runtime, a function or a parameter. */
 const FIELD = /^private (?:readonly )?(?!clients|trail|alarms|node|ticker|read\b)(\w+)(?=: | = )/gm;

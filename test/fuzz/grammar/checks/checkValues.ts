@@ -2,19 +2,19 @@
  * The value oracle: compares the result of every instruction with the analysis's description of it. The footprint oracle sees a
  * wrong description only if it happens to decide an access; this check sees it where it arises.
  */
-import { ARRAY, bitsOfConstant, FUNCTION, OBJECT } from "../../../plugin/core/domain/types.ts";
-import { bitsOf, type Value } from "../../../plugin/core/domain/values.ts";
-import { observeResults } from "../../../plugin/core/interpreter/execute.ts";
-import { LIBRARY_FILE, type Constant, type Instruction } from "../../../plugin/core/ir/ir.ts";
-import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
-import { loopOf } from "../../../plugin/model/comprehension.ts";
-import { termSignature, termsWithin, type Term } from "../../../plugin/model/term.ts";
-import type { RunOptions } from "../../support/core/interpreter.ts";
-import { printGraph } from "../../support/printGraph.ts";
-import { evaluateTerm, UNKNOWN, type Activation } from "./evaluateTerm.ts";
-import { Instance, type Engine, type Observed } from "./instance.ts";
-import { printMessage, type FuzzedProgram } from "./printProgram.ts";
-import type { Count, Fault } from "./report.ts";
+import { ARRAY, bitsOfConstant, FUNCTION, OBJECT } from "../../../../plugin/core/domain/types.ts";
+import { bitsOf, type Value } from "../../../../plugin/core/domain/values.ts";
+import { observeResults } from "../../../../plugin/core/interpreter/execute.ts";
+import { LIBRARY_FILE, type Constant, type Instruction } from "../../../../plugin/core/ir/ir.ts";
+import { findHandler, type Role } from "../../../../plugin/model/protocol.ts";
+import { loopOf } from "../../../../plugin/model/comprehension.ts";
+import { termSignature, termsWithin, type Term } from "../../../../plugin/model/term.ts";
+import type { RunOptions } from "../../../support/core/interpreter.ts";
+import { printGraph } from "../../../support/printGraph.ts";
+import { evaluateTerm, UNKNOWN, type Activation } from "../evaluateTerm.ts";
+import { Instance, type Engine, type Observed } from "../instance.ts";
+import { printMessage, type FuzzedProgram } from "../printProgram.ts";
+import type { Count, Fault } from "../report.ts";
 
 /** The descriptions of each instruction's result in all its contexts. A result that nothing uses has no description. */
 export type Descriptions = ReadonlyMap<string, readonly (Value | undefined)[]>;

@@ -1,13 +1,13 @@
 /** Runs each partitioning that the planner accepts against the whole role. */
-import type { Partitioning } from "../../../plugin/model/component.ts";
-import type { Protocol, Role } from "../../../plugin/model/protocol.ts";
-import { requestedColumn, type RequestedComponent } from "../../../plugin/model/requestedPlan.ts";
-import { applyPlans } from "../../../plugin/planner/applyPlans.ts";
-import { printGraph } from "../../support/printGraph.ts";
-import { evaluateTerm, termOf, UNKNOWN } from "./evaluateTerm.ts";
-import { Instance, printStep, type Engine, type Observed, type Step } from "./instance.ts";
-import { printMessage, type FuzzedProgram, type Message } from "./printProgram.ts";
-import type { Count, Fault } from "./report.ts";
+import type { Partitioning } from "../../../../plugin/model/component.ts";
+import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
+import { requestedColumn, type RequestedComponent } from "../../../../plugin/model/requestedPlan.ts";
+import { applyPlans } from "../../../../plugin/planner/applyPlans.ts";
+import { printGraph } from "../../../support/printGraph.ts";
+import { evaluateTerm, termOf, UNKNOWN } from "../evaluateTerm.ts";
+import { Instance, printStep, type Engine, type Observed, type Step } from "../instance.ts";
+import { printMessage, type FuzzedProgram, type Message } from "../printProgram.ts";
+import type { Count, Fault } from "../report.ts";
 
 export function checkPartitions(
   protocol: Protocol,

@@ -1,19 +1,19 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
-import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { types } from "node:util";
-import { isLattice } from "../../../decorators/lattice.ts";
-import { termsOf } from "../../../plugin/analysis/footprints/inferFootprints.ts";
-import { causesOfThrow } from "../../../plugin/analysis/replication/throwSites.ts";
-import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../plugin/model/effect.ts";
-import { findHandler, type Role } from "../../../plugin/model/protocol.ts";
-import { dependsOnAnything, termsWithin, type Term } from "../../../plugin/model/term.ts";
-import { printGraph } from "../../support/printGraph.ts";
-import { evaluateGuard, evaluatePath, evaluateTerm, iterationsOf, UNKNOWN, type Activation } from "./evaluateTerm.ts";
-import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "./instance.ts";
-import { INTERVAL, printMessage, type FuzzedProgram } from "./printProgram.ts";
-import { isRead, Recorder, type Path, type Recorded } from "./recorder.ts";
-import type { Count, Fault } from "./report.ts";
-import { memberOf, partOf } from "../../../runtime/routing/fieldPaths.ts";
+import { isLattice } from "../../../../decorators/lattice.ts";
+import { termsOf } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
+import { causesOfThrow } from "../../../../plugin/analysis/replication/throwSites.ts";
+import { printEffect, type Effect, type HandlerBody, type WriteEffect } from "../../../../plugin/model/effect.ts";
+import { findHandler, type Role } from "../../../../plugin/model/protocol.ts";
+import { dependsOnAnything, termsWithin, type Term } from "../../../../plugin/model/term.ts";
+import { printGraph } from "../../../support/printGraph.ts";
+import { evaluateGuard, evaluatePath, evaluateTerm, iterationsOf, UNKNOWN, type Activation } from "../evaluateTerm.ts";
+import { Instance, printOutcome, type Engine, type Observed, type Sent, type Step } from "../instance.ts";
+import { INTERVAL, printMessage, type FuzzedProgram } from "../printProgram.ts";
+import { isRead, Recorder, type Path, type Recorded } from "../recorder.ts";
+import type { Count, Fault } from "../report.ts";
+import { memberOf, partOf } from "../../../../runtime/routing/fieldPaths.ts";
 
 export function checkFootprints(
   role: Role,

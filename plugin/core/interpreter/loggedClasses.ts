@@ -12,7 +12,7 @@ import type { Instance } from "../memory/activation.ts";
 import { usableFrom } from "../memory/helpers.ts";
 import { heldBy, objectsByField } from "./instances.ts";
 
-export class StoredClasses {
+export class LoggedClasses {
   readonly #instance: Instance;
   readonly #fields: readonly FieldDeclaration[];
   readonly #initial: ReadonlyMap<string, readonly HeapObject[]>;

@@ -9,7 +9,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import { findStateField, startsEmpty, type Handler, type Role } from "../../model/protocol.ts";
 import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
-import { payloadShapeOf } from "../monotonicity/terms/payloadPaths.ts";
+import { isAlwaysOfType } from "../monotonicity/terms/payloadPaths.ts";
 import { hasOnlyOwnWrites, isEmpty, isWallClock, type PartitionedState } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
@@ -332,6 +332,5 @@ export function areDifferentNames(a: Term, b: Term | undefined): boolean {
 const ORDERED: readonly Primitive[] = ["string", "number"];
 
 function isPresentColumn({ payload }: Handler, term: Term, type: Primitive): boolean {
-  const shape = payloadShapeOf(payload?.columns ?? [], term);
-  return shape.kind === "scalar" && shape.gives === type && shape.optional !== true;
+  return isAlwaysOfType(payload?.columns ?? [], term, type);
 }

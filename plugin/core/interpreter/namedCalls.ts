@@ -294,6 +294,9 @@ export function callTrusted(
     run.events.push(...run.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit));
     return result;
   }
+  // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
+  const code = isAnalysed && run.phase === "handler" && !isPrimitive(result) ? codeOf(run, result) : undefined;
+  if (code !== undefined) return unanalysed(run, `${code} in the result of a \`pure\` function`, [result]);
   const type = !isAnalysed
     ? declared
     : isPrimitive(result)
@@ -328,6 +331,13 @@ export function callTrusted(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,
   );
+}
+
+/** Names a local function or iterator that a value holds, also as a getter or a method. */
+function codeOf(run: Activation, value: Value): string | undefined {
+  const contents = run.probe(() => contentsOf(run, value));
+  const locals = [...contents.locals].filter(({ kind }) => kind === "function" || kind === "iterator");
+  return codeWithin({ ...contents, locals: new Set(locals), objects: new Set() });
 }
 
 function isTypedArray({ kind, elements }: HeapObject): boolean {

@@ -171,3 +171,30 @@ describe("a listed clone of an unknown value", () => {
     expect(codesOf(listing(store), '{ main: { by: "k", into: 3 } }')).toEqual(codes),
   );
 });
+
+describe("a summarised value", () => {
+  const RING = "const a: { v: number; next?: object } = { v }; a.next = a";
+  const codes = (statements: string, top = ""): readonly string[] =>
+    check(top, `this.counts.set(m.user, 1); ${statements}`, '{ main: { by: "user", into: 3 } }').errors.map(
+      ({ code }) => code,
+    );
+  const sweeping = (statements: string): readonly string[] =>
+    codesOf(
+      `private readonly jobs = new Map<string, number>();
+      @Ask() put(m: { k: string; n: number }): void { this.jobs.set(m.k, m.n); }
+      @Ask() sweep(): void { for (const [k, v] of this.jobs) { ${statements}; if (JSON.stringify(value) !== "") this.jobs.delete(k); } }`,
+      '{ main: { by: "k", into: 3 } }',
+      `const ring = pure((v: number) => { ${RING}; return a; });
+      const chain = pure((v: number) => ({ v, next: { v } }));`,
+    );
+
+  it.each([
+    ["const value = chain(v)", []],
+    ["const value = ring(v)", ["RVN337"]],
+    ["const value = structuredClone(ring(v))", ["RVN337"]],
+  ])("keeps its cycles: %s", (statements, expected) => expect(sweeping(statements)).toEqual(expected));
+
+  it.each(["({ get v() { return v; } })", "() => v", "[v].values()"])("holds no code: %s", (result) =>
+    expect(codes("make(m.rows.length);", `const make = pure((v: number) => ${result});`)).toEqual(["RVN315"]),
+  );
+});

@@ -5,7 +5,7 @@
 import { lookUp } from "../../../model/lookUp.ts";
 import type { Handler, Shape } from "../../../model/protocol.ts";
 import type { Term } from "../../../model/term.ts";
-import { payloadShapeOf } from "./payloadPaths.ts";
+import { isAlwaysOfType, payloadShapeOf } from "./payloadPaths.ts";
 
 /**
  * Tests whether a value cannot be NaN: it is message data, which `decodeMessage` checks, or a constant, or is derived
@@ -74,7 +74,8 @@ function isNeverInfinite(term: Term): boolean {
  */
 export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] = []): boolean {
   const holds = (one: Term): boolean => holdsNumber(handler, one, path);
-  const shapeOf = (one: Term) => payloadShapeOf(handler.payload?.columns ?? [], one);
+  const columns = handler.payload?.columns ?? [];
+  const shapeOf = (one: Term) => payloadShapeOf(columns, one);
   const [key, ...rest] = path;
   // An initialiser may compute NaN for any setting but a size.
   if (term.kind === "configuration") return term.isCount === true && key === undefined;
@@ -84,8 +85,7 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
   if (key === undefined) {
     if (term.kind === "literal") return typeof term.value === "number";
     if (term.kind === "pure" && ["+", "-", "Math.sign"].includes(term.name)) return term.args.every(holds);
-    const shape = shapeOf(term);
-    return isNumeric(shape) && shape.optional !== true;
+    return isAlwaysOfType(columns, term, "number");
   }
   if (key.kind !== "literal" || typeof key.value === "object") return false;
   const name = String(key.value);

@@ -1,7 +1,7 @@
 /** Resolves terms to paths in a message and to their declared types, ignoring casts. */
 import { lookUp } from "../../../model/lookUp.ts";
 import type { Column, Shape } from "../../../model/protocol.ts";
-import { sameTerm, type Term } from "../../../model/term.ts";
+import { sameTerm, type Primitive, type Term } from "../../../model/term.ts";
 
 /** Returns the term that `term` is selected from, and the property name. An element has no name. */
 export function wholeOf(term: Term): { readonly whole: Term; readonly name?: string } | undefined {
@@ -30,6 +30,22 @@ export function payloadShapeOf(columns: readonly Column[], term: Term): Shape {
     return around.value.kind === "opaque" ? UNKNOWN : { ...around.value, optional: true };
   const hasLength = around.kind === "array" || (around.kind === "scalar" && around.gives === "string");
   return hasLength && part.name === "length" ? { kind: "scalar", gives: "number" } : UNKNOWN;
+}
+
+/**
+ * Tests whether every message has a primitive of some type at a term. Its enclosing objects must be present too, because `a?.b` has
+ * the term of `a.b`.
+ */
+export function isAlwaysOfType(columns: readonly Column[], term: Term, type: Primitive): boolean {
+  const isPresent = (part: Term): boolean => {
+    const shape = payloadShapeOf(columns, part);
+    if (shape.kind !== "opaque" && shape.optional === true) return false;
+    const { whole, name } = wholeOf(part) ?? {};
+    // The list of an element exists.
+    return whole === undefined || name === undefined || isPresent(whole);
+  };
+  const shape = payloadShapeOf(columns, term);
+  return shape.kind === "scalar" && shape.gives === type && isPresent(term);
 }
 
 /**

@@ -112,3 +112,19 @@ describe("a column claims only what the runtime validates", () => {
     expect(codesOf(members, '{ out: { moves: ["best", "told", "direct"] } }')).toEqual(codes);
   });
 });
+
+describe("a sorted column is a number only if its enclosing objects are present", () => {
+  it.each([
+    ["v: { n: number }", "m.v.n + 1", []],
+    ["v?: { n: number }", "(m.v?.n ?? 0) + 1", []],
+    ["v?: { n: number }", "m.v?.n! + 1", ["RVN335"]],
+    ["v: { n: number } | null", "m.v?.n! + 1", ["RVN335"]],
+    ["v: { n: number }[]", "m.v[0]?.n! + 1", ["RVN335"]],
+    ["v?: [number, number]", "m.v?.[0]! + 1", ["RVN335"]],
+  ])("%s: %s", (column, value, codes) => {
+    const members = `private readonly rows = new Map<string, { k: string; n: number }>();
+      @Ask() put(m: { k: string; ${column} }): void { this.rows.set(m.k, { k: m.k, n: ${value} }); }
+      @Ask() list(): { k: string; n: number }[] { return [...this.rows.values()].sort((a, b) => a.n - b.n || (a.k < b.k ? -1 : 1)); }`;
+    expect(codesOf(members, '{ main: { by: "k", into: 3 } }')).toEqual(codes);
+  });
+});

@@ -201,7 +201,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...warnOfOpaqueRoles(
           protocol,
           [...language, ...applied.diagnostics.filter((one) => !repeatsLanguageError(one, language))]
-            .filter(explainsOpacity)
+            .filter((one) => explainsOpacity(one) || one.code === "RVN184")
             .map(({ span }) => span),
           language.some(explainsOpacity),
         ).filter((one) => !repeatsLanguageError(one, language)),

@@ -81,6 +81,9 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN180: ["the runtime does not see a captured variable, so a failed activation would not be rolled back."],
   RVN181: ["the log names the class of each instance, and a restarted node has not created one yet."],
   RVN182: ["every node, partition and restart gets its own copy of the constructor's arguments."],
-  RVN184: ["a handler receives a view of an object in the state, and the view is not identical to the object."],
+  RVN184: [
+    "a handler receives a view of an object in the state, and the view is not identical to the object.",
+    "a rewrite could change the result, so the role cannot be rewritten.",
+  ],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

@@ -75,8 +75,8 @@ it.each<[idiom: string, accepted: string, twin: string, code: string]>([
     "a comparison with a constant",
     "a.status = Status.PAID; return a.status.name === Status.OPEN.name;",
     "const was = a.status; a.status = Status.PAID; return was === Status.OPEN;",
-    "RVN184 RVN185",
+    "RVN184",
   ],
 ])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
-  expect([codesOf(accepted), codesOf(twin)]).toEqual([[], code.split(" ")]);
+  expect([codesOf(accepted), codesOf(twin)]).toEqual([[], [code]]);
 });

@@ -127,7 +127,7 @@ function renderSuggestion(
   const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
   const lead =
     blockers.length === 1
-      ? "One thing prevents it:"
+      ? "At least this prevents it:"
       : `These ${String(blockers.length)} things${hasMore ? " and others" : ""} prevent it together, the most used first:`;
   return [
     wrap(

@@ -78,7 +78,7 @@ export type Flag =
   | "exotic"
   /** `structuredClone` has created it. */
   | "cloned"
-  /** It is cloned from a value that may contain a cycle. */
+  /** It is a clone or a summary of a value that may contain a cycle. */
   | "cyclic"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"

@@ -284,7 +284,8 @@ export function callTrusted(
   const result = callInner(args);
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.since(mark);
-  const isAnalysed = events.every(({ kind }) => kind !== "opaque") && run.reachable;
+  const isFollowed = events.every(({ kind }) => kind !== "opaque");
+  const isAnalysed = isFollowed && run.reachable;
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
   const seen = events.filter(
@@ -295,8 +296,13 @@ export function callTrusted(
     return result;
   }
   // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
-  const code = isAnalysed && run.phase === "handler" && !isPrimitive(result) ? codeOf(run, result) : undefined;
-  if (code !== undefined) return unanalysed(run, `${code} in the result of a \`pure\` function`, [result]);
+  const thrown = isFollowed
+    ? run.exits.slice(mark.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
+    : [];
+  const outcomes = isFollowed && run.phase === "handler" ? [result, ...thrown].filter((one) => !isPrimitive(one)) : [];
+  const code = outcomes.map((one) => codeOf(run, one)).find((one) => one !== undefined);
+  if (code !== undefined) return unanalysed(run, `${code} in the result of a \`pure\` function`, outcomes);
+  const errors = thrown.map((one) => summarise(run, one));
   const type = !isAnalysed
     ? declared
     : isPrimitive(result)
@@ -306,12 +312,18 @@ export function callTrusted(
   run.rewind(mark);
   // The term of an enclosing function hides this one, so that function learns of the loop from the count.
   run.endless = endless + (hasLoop && !areDeclared(run, declaredAt, args) ? 1 : 0);
-  if (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit))
+  if (errors.length > 0 || (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit)))
     run.mayThrow("this function throws for some arguments");
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
   if (allArguments(args).some(hasFunction))
     return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
   const terms = termsOf();
+  // A `throw` statement contradicts the author, and a caller may catch its value.
+  for (const error of errors) {
+    const unknown = (): Term => run.terms.opaque("an exception of a `pure` function", terms);
+    const [value, { span }] = [run.data(unknown(), error), run];
+    run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
+  }
   const { isPartial, mayGive } = sendersCall(run, declaredAt, args, callInner);
   const limits = isPartial ? partialCall(run, mark, terms) : {};
   // Code that was not analysed may test the class and the identity of any part of its arguments.

@@ -291,8 +291,9 @@ export function contentsOf(run: Activation, value: Value): Contents {
     const { flags, origin, written } = object;
     const beginsAcyclic =
       origin === "message" || origin === "restored" || (flags.has("cloned") && !flags.has("cyclic"));
-    // A summary does not record which of its objects have several references.
-    const isOwn = (flags.has("shared") || flags.has("copied")) && (written.size > 0 || !beginsAcyclic);
+    const isOwn =
+      (flags.has("shared") && (written.size > 0 || !beginsAcyclic)) ||
+      (flags.has("copied") && (written.size > 0 || flags.has("cyclic")));
     mayBeCyclic ||= isOwn && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {

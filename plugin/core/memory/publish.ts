@@ -167,6 +167,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   if (mode === "copy") {
     object.sealed = true;
     run.heap.flag(site, "copied");
+    if (seen.has(object)) run.heap.flag(site, "cyclic");
   } else {
     if (isElsewhere) share(run, type);
     run.assign(

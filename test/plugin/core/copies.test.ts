@@ -198,3 +198,16 @@ describe("a summarised value", () => {
     expect(codes("make(m.rows.length);", `const make = pure((v: number) => ${result});`)).toEqual(["RVN315"]),
   );
 });
+
+it.each([
+  ['"bad"', ["RVN301"]],
+  ["new Error(text)", []],
+])("lets a `catch` clause see that a `pure` function throws %s", (thrown, codes) => {
+  const top = `const check = pure((text: string): number => { if (text === "") throw ${thrown}; return 1; });`;
+  const members = `private readonly seen = new Set<string>();
+    @On() go(m: { k: string; text: string }): void {
+      try { check(m.text); } catch (error) { if (typeof error === "string") this.seen.add("all"); }
+      this.seen.add(m.k);
+    }`;
+  expect(codesOf(members, '{ main: { by: "k", into: 3 } }', top)).toEqual(codes);
+});

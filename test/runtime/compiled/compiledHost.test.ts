@@ -1,4 +1,5 @@
 /** The classes here are instrumented by hand. test/compiled compares the compiler's output with the membrane. */
+import { holdsOnlyCompiled } from "../../../runtime/compiled/compiledClasses.ts";
 import v8 from "node:v8";
 import { Durable, journal, On, Role, sink, type Ref } from "riven";
 import {
@@ -112,10 +113,14 @@ it.each([
   ["length", { writable: false }],
   ["1", { writable: false }],
   ["1", { configurable: false }],
-])("keeps the membrane for an argument whose property %s is fixed (%j)", (name, attributes) => {
-  expect(hostOf(Store, [[1, 2, 3]]).host.isCompiled).toBe(true);
-  expect(hostOf(Store, [Object.defineProperty([1, 2, 3], name, attributes)]).host.isCompiled).toBe(false);
-});
+])(
+  "keeps the membrane for state whose property %s is fixed (%j), but not for the copy of an argument",
+  (name, attributes) => {
+    const fixed = Object.defineProperty([1, 2, 3], name, attributes);
+    expect([holdsOnlyCompiled([[1, 2, 3]], []), holdsOnlyCompiled([fixed], [])]).toEqual([true, false]);
+    expect(hostOf(Store, [fixed]).host.isCompiled).toBe(true);
+  },
+);
 
 it("keeps the membrane while a compiled class has a method that is not its own", () => {
   class Helper {

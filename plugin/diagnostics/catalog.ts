@@ -452,13 +452,6 @@ const entries = {
     label: "recovery replaces the objects of this field",
     help: "reach the durable field through `this` at each use, as a getter or an argument of a method does.",
   },
-  RVN188: {
-    name: "generic-payload-narrowed",
-    severity: "warning",
-    group: "language",
-    label: "a client drops all other properties before it sends the message",
-    help: "add `[name: string]: any` to the constraint, or replace the type parameter by the real type.",
-  },
   RVN190: {
     name: "random-key",
     severity: "error",

@@ -33,12 +33,16 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
     (scans.find(({ cell }) => cellsRead(term).includes(cell)) ?? scans[0] ?? reply).span;
   // A reply is sent as the property `value` of its message.
   const columns = columnsOf(reply.value, ["value"]);
-  if ("reason" in columns) return columns;
+  const [effect] = body.effects;
+  // No order would make such a list acceptable.
+  if ("reason" in columns)
+    return effect !== undefined && columns.reason.kind === "reply-order"
+      ? { reason: { kind: "reply-size" }, span: effect.span }
+      : columns;
   // `body.reads` omits the reads that only reach a log.
   const revealed = reply.rejectionReads.find((read) => state.fields.has(read.cell.field) && body.reads.includes(read));
   if (revealed !== undefined) return { reason: { kind: "rejection" }, span: revealed.span };
   if (columns.length === 0) return { kind: "once" };
-  const [effect] = body.effects;
   if (effect !== undefined && !isSmall(reply.value, state))
     return { reason: { kind: "reply-size" }, span: effect.span };
   return { kind: "sealed", columns };

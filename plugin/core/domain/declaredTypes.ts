@@ -104,6 +104,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "set":
     case "map":
     case "object": {
+      const listed = withoutRest(schema);
       const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (origin === "message" && schema.kind !== "typedArray") object.flags.add("frozen");
@@ -124,9 +125,10 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
             schema.index?.key.kind !== "string"
           )
             object.flags.add("open");
+          if (listed !== schema && declaration.isVolatile !== true) object.flags.add("open");
           if (schema.kind === "object") object.tags = tagsOf(schema.properties);
           // A recursive type reaches this object again, so its members are added after it exists.
-          for (const member of membersOf(schema, declaration, (one, inner) => declaredType(one, inner))) {
+          for (const member of membersOf(listed, declaration, (one, inner) => declaredType(one, inner))) {
             if (member.name === KEYS) object.keys = member.type;
             else if (member.name === undefined) object.elements = union(object.elements, member.type);
             else object.properties.set(member.name, member.type);
@@ -139,6 +141,16 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     default:
       return primitive(bitsOfSchema(schema));
   }
+}
+
+/**
+ * Removes the index signature of a record that has named properties and admits any others, as one of a type parameter does. An open
+ * record describes the same values, and keeps the types of the named properties apart from the others.
+ */
+function withoutRest(schema: Schema): Schema {
+  if (schema.kind !== "object" || schema.class !== undefined || schema.properties.length === 0) return schema;
+  const isRest = schema.index?.key.kind === "string" && schema.index.value.kind === "unknown";
+  return isRest ? { kind: "object", properties: schema.properties } : schema;
 }
 
 /** Lists the values besides records that a type such as `{}`, `ArrayLike<T>` or `Record<string, any>` admits. */

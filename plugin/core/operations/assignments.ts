@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { INDEX, type HeapObject, type Name } from "../domain/heap.ts";
-import { ABSENT, NUMBER, primitive } from "../domain/types.ts";
+import { ABSENT, NUMBER, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, single, valuesOf, type Data, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, type Case } from "../memory/dispatch.ts";
@@ -173,10 +173,15 @@ function setLength(run: Activation, array: Case, value: Value): Value {
 export function remove(run: Activation, object: Value, key: Value): Value {
   return access(run, object, key, [], true, (one, name) => {
     const kind = kindOf(one);
-    if ((kind !== "record" && kind !== "array") || (kind === "array" && nameOf(name) === "length"))
+    if (kind === undefined) {
+      if (bitsOf(one) & STRING) run.mayThrow("`delete` throws for the length and the characters of a string");
+      return run.constant(true);
+    }
+    if (kind === "array" && nameOf(name) === "length") return run.fail("`delete` throws for the length of an array");
+    if (kind !== "record" && kind !== "array")
       return unanalysed(
         run,
-        "`delete` on a value that may not be a record, whatever its type says, as the result of `JSON.parse` may not; instead, keep the entries in a `Map` or a record of the state",
+        "`delete` on a value that may be a map, a set, a date or bytes, as one of the type `any` may; instead, copy the record with a spread first",
         [one],
       );
     if (one.kind === "local") {

@@ -66,9 +66,12 @@ export function callLibrary(
       return callSink(run, name, args);
     case "namespace":
     case "constant":
-      return unanalysed(run, `a call of \`${name}\``, allArguments(args));
+      return unanalysed(run, name === "Object" ? WRAPPING : `a call of \`${name}\``, allArguments(args));
   }
 }
+
+const WRAPPING =
+  "a conversion to an object, which `Object.assign` applies if its target may be a primitive, as the result of `JSON.parse` may; instead, use a spread";
 
 function callPrimitive(
   run: Activation,

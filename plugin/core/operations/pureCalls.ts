@@ -3,7 +3,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
-import { coinciding, defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -27,9 +27,9 @@ import { dispatch, required } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
 import { liveEntries } from "../memory/locals.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
-import { summarise } from "../memory/publish.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
+import { clone } from "./clones.ts";
 import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
@@ -140,18 +140,9 @@ export function callPure(
   // A write to one part of a clone shows in the parts that were identical to it.
   const hasAliases = original !== undefined && mayHoldAliases(run, [original]);
   if (hasAliases) run.record({ kind: "comparison" });
+  const mayBeCyclic = contents.some((one) => one.mayBeCyclic);
   const result =
-    original === undefined
-      ? finish(run, results, own)
-      : run.data(
-          own,
-          cloneOf(
-            run,
-            summarise(run, original),
-            hasAliases,
-            contents.some((one) => one.mayBeCyclic),
-          ),
-        );
+    original === undefined ? finish(run, results, own) : clone(run, original, own, { hasAliases, mayBeCyclic });
   if (row.changes === true) {
     // The heap does not relate a part to its whole, which matters only if the two outlive their activation.
     if (run.phase !== "handler" && !isPrimitive(result))
@@ -166,56 +157,6 @@ export function callPure(
 function isOnCycle(object: HeapObject): boolean {
   const parts = [object.elements, object.keys, ...object.properties.values()].flatMap(({ objects }) => objects);
   return object.origin !== "message" && reachable(parts).has(object);
-}
-
-/** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */
-const originals = new WeakMap<HeapObject, HeapObject>();
-
-/** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
-function cloneOf(run: Activation, type: Type, hasAliases: boolean, mayBeCyclic: boolean): Type {
-  const { heap } = run;
-  const copyOf = (object: HeapObject): HeapObject => {
-    const original = originals.get(object) ?? object;
-    return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
-      originals.set(copy, original);
-      if (object.kind === "instance") copy.prototype = object.prototype;
-      for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
-      // A clone keeps the aliases and the cycles of its original.
-      copy.flags.add("shared").add("cloned");
-    });
-  };
-  const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
-  const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
-  for (const object of reachable(type.objects)) {
-    const copy = copyOf(object);
-    if (mayBeCyclic) heap.flag(copy, "cyclic");
-    if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
-    // The clones of two views share their memory too.
-    const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;
-    if (viewedAt !== undefined) run.viewed.set(copy, viewedAt);
-    for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
-      heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
-      // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.
-      if (name.startsWith("#")) heap.add(copy, name, primitive(ABSENT));
-    }
-    heap.add(copy, undefined, copied(object.elements));
-    heap.addKeys(copy, copied(object.keys));
-    for (const flag of ["open", "exotic", "untyped", "named"] as const)
-      if (object.flags.has(flag)) heap.flag(copy, flag);
-  }
-  return copied(type);
-}
-
-/** Finds the objects to which one value may have several paths: the elements of collections, and the values of two properties. */
-function repeatedIn(type: Type): ReadonlySet<HeapObject> {
-  const all = [...reachable(type.objects)];
-  const held = [type, ...all.flatMap(({ properties }) => [...properties.values()])].flatMap(({ objects }) => objects);
-  const seen = new Set<HeapObject>();
-  return reachable([
-    ...held.filter((object) => seen.size === seen.add(object).size),
-    ...coinciding(all),
-    ...all.flatMap(({ elements, keys }) => [...elements.objects, ...keys.objects]),
-  ]);
 }
 
 const ZONED = "a date that is parsed from a text, which may depend on the time zone";

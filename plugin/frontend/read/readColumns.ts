@@ -9,7 +9,7 @@ const MAX_COLUMN_DEPTH = 4;
 
 /** Lists the columns of a payload, or of one of its variants: its properties, including nested ones. */
 export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonly string[] = []): readonly Column[] {
-  const bare = type.getNonNullableType();
+  const bare = boundOf(type).getNonNullableType();
   if (variant !== undefined && isDeepStrictEqual(path, variant.path.slice(0, -1))) {
     const members = bare.getUnionTypes().filter((member) => isOfVariant(member, variant, at));
     const [first = [], ...others] = members.map((member) => columnsOf(member, at, undefined, path));

@@ -48,7 +48,8 @@ export function validatedColumns(
 
   return columns.map(({ gives, listed, collection, ...column }) => {
     const values = column.path.reduce(at, root);
-    const isPartial = present(column.path.slice(0, -1).reduce(at, root)).length > 1;
+    const parents = present(column.path.slice(0, -1).reduce(at, root));
+    const isPartial = parents.length > 1 || parents.some((one) => one.kind === "object" && one.index !== undefined);
     return {
       ...column,
       keyable: column.keyable && present(values).every((one) => primitiveOf(one) !== undefined),

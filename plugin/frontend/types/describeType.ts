@@ -1,6 +1,6 @@
 /** Translates the checker's types to schemas. */
 import { ts } from "ts-morph";
-import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import { isOpaqueRecord, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
@@ -16,6 +16,7 @@ export interface TypeDescriber {
 }
 
 const UNKNOWN: Schema = { kind: "unknown" };
+const ANY_PROPERTY = { key: { kind: "string" }, value: UNKNOWN } as const;
 const UNRESOLVED: Schema = { kind: "opaque", type: "a type that does not resolve" };
 
 const PRIMITIVES = [
@@ -42,12 +43,25 @@ export function createTypeDescriber(
   classes: ReadonlyMap<string, ts.ClassDeclaration> = new Map(),
 ): TypeDescriber {
   const definitions = new Map<string, Schema>();
-  const names = new Map<ts.Type, string>();
-  const described = new Map<ts.Type, Schema>();
-  const enclosing: ts.Type[] = [];
+  const [exact, bound] = [createReading(), createReading()];
+  let reading = exact;
   const admitted = new Set<ts.Type>();
 
+  function readAs<T>(inner: Reading, read: () => T): T {
+    const outer = reading;
+    reading = inner;
+    const result = read();
+    reading = outer;
+    return result;
+  }
+
+  /** A type parameter stands for every subtype of its constraint, so each record in the constraint may have further properties. */
+  function describeConstraint(constraint: ts.Type): Schema {
+    return readAs(bound, () => describe(constraint));
+  }
+
   function describe(type: ts.Type): Schema {
+    const { names, described, enclosing } = reading;
     const known = described.get(type);
     if (known !== undefined) return known;
     if (enclosing.includes(type)) return { kind: "reference", name: nameOf(type) };
@@ -63,19 +77,20 @@ export function createTypeDescriber(
   }
 
   function nameOf(type: ts.Type): string {
-    const known = names.get(type);
+    const known = reading.names.get(type);
     if (known !== undefined) return known;
     const stem = (type.aliasSymbol ?? type.getSymbol())?.name.replace(/^_+/, "") ?? "type";
-    const taken = new Set(names.values());
+    const taken = new Set([...exact.names.values(), ...bound.names.values()]);
     let name = stem;
     for (let n = 2; taken.has(name); n++) name = `${stem}${String(n)}`;
-    names.set(type, name);
+    reading.names.set(type, name);
     return name;
   }
 
   function expandsForever(type: ts.Type): boolean {
     const origin = type.aliasSymbol ?? type.getSymbol();
     if (origin === undefined || (type.aliasSymbol === undefined && globalName(type) !== undefined)) return false;
+    const { described, enclosing } = reading;
     const most = described.size > EXPANSIONS.large ? EXPANSIONS.whenLarge : EXPANSIONS.most;
     return enclosing.filter((outer) => (outer.aliasSymbol ?? outer.getSymbol()) === origin).length >= most;
   }
@@ -102,10 +117,10 @@ export function createTypeDescriber(
     }
     if (type.flags & ts.TypeFlags.Instantiable) {
       const constraint = checker.getBaseConstraintOfType(type);
-      return constraint === undefined || constraint === type ? UNKNOWN : describe(constraint);
+      return constraint === undefined || constraint === type ? UNKNOWN : describeConstraint(constraint);
     }
     if (type.flags & ts.TypeFlags.NonPrimitive) {
-      const record: Schema = { kind: "object", properties: [], index: { key: { kind: "string" }, value: UNKNOWN } };
+      const record: Schema = { kind: "object", properties: [], index: ANY_PROPERTY };
       return unionOf([record, { kind: "array", element: UNKNOWN }]);
     }
     if (type.isIntersection()) return intersectionOf(type);
@@ -114,7 +129,7 @@ export function createTypeDescriber(
 
   function intersectionOf(type: ts.IntersectionType): Schema {
     const constraint = checker.getBaseConstraintOfType(type) ?? type;
-    if (constraint !== type && type.types.some(({ flags }) => flags & GENERIC)) return describe(constraint);
+    if (constraint !== type && type.types.some(({ flags }) => flags & GENERIC)) return describeConstraint(constraint);
     const form = readIntersection(type, checker);
     if (form.kind === "unsupported") return opaque(type);
     if (form.kind === "single") {
@@ -163,6 +178,8 @@ export function createTypeDescriber(
     const hasMethods = type.getProperties().some((one) => isMethod(one) || isImplementedByMethod(type, one));
     if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
     if (isClass && isData(type)) return objectOf(type);
+    // An instance has exactly the properties of its class.
+    if (reading === bound) return readAs(exact, () => describe(type));
     const instances = [...classes.values()].flatMap((node) => {
       const own = checker.getTypeAtLocation(node);
       if (isAbstract(node) || own.symbol === type.symbol) return isAbstract(node) ? [] : [instanceOf(type)];
@@ -250,7 +267,9 @@ export function createTypeDescriber(
         ),
       );
     const signatures = checker.getIndexInfosOfType(type);
-    if (signatures.length === 0) return { kind: "object", properties };
+    const closed = { kind: "object", properties } as const;
+    const isOpen = (reading === bound || hasGenericKeys(type)) && !isOpaqueRecord(closed);
+    if (signatures.length === 0) return isOpen ? { ...closed, index: ANY_PROPERTY } : closed;
     const key = unionOf(signatures.map(({ keyType }) => describe(keyType)));
     const value = unionOf(signatures.map((signature) => describe(signature.type)));
     return { kind: "object", properties, index: { key, value } };
@@ -278,9 +297,34 @@ export function createTypeDescriber(
 
   return {
     describe,
-    types: () => [...new Set([...described.keys(), ...admitted])],
+    types: () => [...new Set([...exact.described.keys(), ...bound.described.keys(), ...admitted])],
     definitions: () => Object.fromEntries(definitions),
   };
+}
+
+/** The descriptions of types either as they are declared, or as the constraints of type parameters. */
+interface Reading {
+  readonly names: Map<ts.Type, string>;
+  readonly described: Map<ts.Type, Schema>;
+  readonly enclosing: ts.Type[];
+}
+
+function createReading(): Reading {
+  return { names: new Map(), described: new Map(), enclosing: [] };
+}
+
+/**
+ * Tests for a type such as `Partial<T>`, `Omit<T, "id">` or `Record<K, V>`, whose properties depend on a type parameter. The checker has
+ * no public accessor for the keys of a mapped type, and sets `constraintType` when it lists the properties.
+ */
+function hasGenericKeys(type: ts.Type): boolean {
+  if (type.isIntersection()) return type.types.some(hasGenericKeys);
+  if (!(type.flags & ts.TypeFlags.Object && (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped)) return false;
+  const isGeneric = (keys: ts.Type): boolean =>
+    keys.isUnionOrIntersection() ? keys.types.some(isGeneric) : (keys.flags & GENERIC) !== 0;
+  type.getProperties();
+  const { constraintType } = type as { readonly constraintType?: ts.Type };
+  return constraintType === undefined || isGeneric(constraintType);
 }
 
 /** Describes a property or parameter. An optional one does not repeat `undefined` in its schema. */

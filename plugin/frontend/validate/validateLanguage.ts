@@ -12,7 +12,7 @@ import { validateAsync } from "./checks/validateAsync.ts";
 import { validateDecorators } from "./checks/validateDecorators.ts";
 import { validateDynamicAccess } from "./checks/validateDynamicAccess.ts";
 import { validateForget } from "./checks/validateForget.ts";
-import { validateHandlers, validateTypeParameters } from "./checks/validateHandlers.ts";
+import { validateHandlers } from "./checks/validateHandlers.ts";
 import { validateLattices } from "./checks/validateLattices.ts";
 import { validateMembers } from "./checks/validateMembers.ts";
 import { validateModuleState } from "./checks/validateModuleState.ts";
@@ -34,7 +34,6 @@ const validators: readonly Validator[] = [
   validateDecorators,
   validateMembers,
   validateHandlers,
-  validateTypeParameters,
   validateTimers,
   validateForget,
   validateAssumptions,

@@ -121,7 +121,7 @@ export const partialPartitioning: PartitioningRule = {
       if (refusals.length === 0) return { kind: "proved", proof, outcome };
       closest ??= isNearMiss ? refusals : undefined;
     }
-    closest ??= refuseKeyed(step);
+    closest ??= refuseKeyed(step) ?? refuseUnreplicable(step);
     return closest === undefined
       ? { kind: "refused", refusals: [] }
       : { kind: "refused", refusals: closest, nearMiss: true };
@@ -157,6 +157,21 @@ function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined 
     prepared.analysis,
   );
   return rest.kind === "refused" ? rest.refusals : undefined;
+}
+
+/** Returns the refusals of the handlers that cannot run on every partition, if others can. */
+function refuseUnreplicable(step: PartitioningStep): readonly Diagnostic[] | undefined {
+  const [division] = divisionsOf(step.role, step.handlers);
+  if (division === undefined) return undefined;
+  const blocked = division.replicated.filter((handler) => checkReplicated(handler, division.state).blockers.length > 0);
+  if (blocked.length === 0 || blocked.length === division.replicated.length) return undefined;
+  const written = blocked
+    .flatMap((handler) => inferFootprint(step.role, handler).accesses)
+    .flatMap(({ cell, write }) => (write === undefined ? [] : [cell.field]));
+  const replicas = new Set([...division.replicas].filter((field) => !written.includes(field)));
+  const rest = withoutReplicas(step, { ...division, replicas }, [...division.others, ...blocked]);
+  const decided = partitionByKeys(rest, partialPartitioning.name, keyScopeOf(step));
+  return decided.kind === "refused" ? decided.refusals : undefined;
 }
 
 interface Attempt {

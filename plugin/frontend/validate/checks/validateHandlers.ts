@@ -1,5 +1,4 @@
 import { Node, TypeFlags, type MethodDeclaration, type ParameterDeclaration, type Type } from "ts-morph";
-import { alternativesOf, type Definitions, type Schema } from "../../../../decorators/schema.ts";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { symbolOf } from "../../syntax/declarationOf.ts";
 import { removeModifier } from "../../syntax/source/modifierEdits.ts";
@@ -8,7 +7,6 @@ import { isAsk } from "../../syntax/riven/asks.ts";
 import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
-import { createTypeDescriber } from "../../types/describeType.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage } from "../roleCode.ts";
 import { isObjectLike } from "../../syntax/plainData.ts";
@@ -185,35 +183,4 @@ function checkTimer(method: MethodDeclaration, trigger: string, check: Check): v
     span,
     { fixes },
   );
-}
-
-/** A type parameter promises to keep a whole object, but the runtime knows only its constraint, and drops all other properties. */
-export const validateTypeParameters: Validator = ({ roles, checker, report }) => {
-  for (const { role, entries } of roles) {
-    for (const { method, trigger } of entries) {
-      const [payload] = method.getParameters();
-      const isGeneric = role.node.getTypeParameters().length + method.getTypeParameters().length > 0;
-      if (payload === undefined || !isGeneric || !isMessage(trigger.name)) continue;
-      // The type of the role's member has the type arguments of its base classes.
-      const member = role.node.getType().getProperty(method.getName())?.getTypeAtLocation(role.node);
-      const type =
-        member?.getCallSignatures()[0]?.getParameters()[0]?.getTypeAtLocation(role.node) ?? payload.getType();
-      const { describe, definitions, types } = createTypeDescriber(checker);
-      describe(type.compilerType);
-      const narrowed = types().find(
-        (one) => (one.flags & TypeFlags.TypeParameter) !== 0 && isClosed(describe(one), definitions()),
-      );
-      if (narrowed === undefined) continue;
-      const name = checker.typeToString(narrowed);
-      const message = `\`${method.getName()}\` receives only the properties that the constraint of \`${name}\` declares`;
-      report("RVN188", message, payload.getTypeNode() ?? payload);
-    }
-  }
-};
-
-/** Tests for an object, or a list of objects, without an index signature. */
-function isClosed(schema: Schema, definitions: Definitions): boolean {
-  return alternativesOf(schema, definitions)
-    .flatMap((one) => (one.kind === "array" ? alternativesOf(one.element, definitions) : one))
-    .some((one) => one.kind === "object" && one.index === undefined);
 }

@@ -1,6 +1,4 @@
 /** The values of a message that may route it, although its type declares no property of a primitive type for them. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
@@ -129,17 +127,4 @@ describe("a sorted column is a number only if its enclosing objects are present"
       @Ask() list(): { k: string; n: number }[] { return [...this.rows.values()].sort((a, b) => a.n - b.n || (a.k < b.k ? -1 : 1)); }`;
     expect(codesOf(members, '{ main: { by: "k", into: 3 } }')).toEqual(codes);
   });
-});
-
-it.each([
-  ["<T extends { id: string }>", true],
-  ["<T extends { id: string }[]>", true],
-  ["<T extends { id: string; [name: string]: any }>", false],
-  ["<T extends string>", false],
-  ["<T>", false],
-])("warns of dropped properties if the role has the parameters `%s`: %s", (parameters, warns) => {
-  const { files } = serverFixture(counting("{ k: string; item: T }", "m.k"), ANY_KEY);
-  const protocol = files["protocol.ts"]?.replace("class Server", `class Server${parameters}`) ?? "";
-  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }));
-  expect(diagnostics.some(({ code }) => code === "RVN188")).toBe(warns);
 });

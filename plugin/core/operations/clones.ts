@@ -1,0 +1,105 @@
+/** Describes the results of `structuredClone`. */
+import type { Term } from "../../model/term.ts";
+import { coinciding, reachable, type HeapObject } from "../domain/heap.ts";
+import { ABSENT, primitive, type Type } from "../domain/types.ts";
+import { isPrimitive, type Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { summarise } from "../memory/publish.ts";
+import { define } from "./assignments.ts";
+import { spread } from "./copies.ts";
+import { allocate } from "./objects.ts";
+import { load } from "./properties.ts";
+
+/** Says whether the cloned value may have several paths to one object, and whether it may contain itself. */
+interface Sharing {
+  readonly hasAliases: boolean;
+  readonly mayBeCyclic: boolean;
+}
+
+/**
+ * Returns the clone of a value. If no part of a record refers back to it, its clone equals `{ ...clone, id: original.id }` for any
+ * primitive `id` that it owns and enumerates. That form keeps the terms of those properties, so a key passes through the clone.
+ *
+ * @param term The term of the whole clone.
+ */
+export function clone(run: Activation, original: Value, term: Term, sharing: Sharing): Value {
+  const type = summarise(run, original);
+  const whole = run.data(term, cloneOf(run, type, sharing));
+  const names = sharing.mayBeCyclic ? [] : ownPrimitives(type);
+  if (names.length === 0 || isOnCycle(whole)) return whole;
+  const copy = allocate(run, "record", "clone");
+  spread(run, copy, whole, []);
+  for (const name of names.map((one) => run.constant(one))) {
+    const value = load(run, original, name);
+    if (isPrimitive(value)) define(run, copy, name, value);
+  }
+  return copy;
+}
+
+/** Lists the properties that are primitives in every one of some ordinary records. */
+function ownPrimitives({ bits, objects }: Type): readonly string[] {
+  const isOrdinary = ({ kind, prototype, flags, escape }: HeapObject): boolean =>
+    kind === "record" && prototype === "Object" && escape === undefined && !flags.has("hidden") && !flags.has("exotic");
+  const isPrimitiveIn = (name: string, { properties }: HeapObject): boolean => {
+    const type = properties.get(name);
+    return type?.objects.length === 0 && (type.bits & ABSENT) === 0;
+  };
+  const names = bits === 0 && objects.every(isOrdinary) ? [...(objects[0]?.properties.keys() ?? [])] : [];
+  return names.filter((name) => objects.every((object) => isPrimitiveIn(name, object)));
+}
+
+function isOnCycle({ objects }: Type): boolean {
+  const parts = objects.flatMap(({ elements, properties }) => [elements, ...properties.values()]);
+  const inner = reachable(parts.flatMap((part) => part.objects));
+  return objects.some((object) => inner.has(object));
+}
+
+/** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */
+const originals = new WeakMap<HeapObject, HeapObject>();
+
+/** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
+function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Sharing): Type {
+  const { heap } = run;
+  const copyOf = (object: HeapObject): HeapObject => {
+    const original = originals.get(object) ?? object;
+    return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
+      originals.set(copy, original);
+      if (object.kind === "instance") copy.prototype = object.prototype;
+      for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
+      // A clone keeps the aliases and the cycles of its original.
+      copy.flags.add("shared").add("cloned");
+    });
+  };
+  const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
+  const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
+  for (const object of reachable(type.objects)) {
+    const copy = copyOf(object);
+    if (mayBeCyclic) heap.flag(copy, "cyclic");
+    if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
+    // The clones of two views share their memory too.
+    const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;
+    if (viewedAt !== undefined) run.viewed.set(copy, viewedAt);
+    for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
+      heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
+      // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.
+      if (name.startsWith("#")) heap.add(copy, name, primitive(ABSENT));
+    }
+    heap.add(copy, undefined, copied(object.elements));
+    heap.addKeys(copy, copied(object.keys));
+    for (const flag of ["open", "exotic", "untyped", "named"] as const)
+      if (object.flags.has(flag)) heap.flag(copy, flag);
+  }
+  return copied(type);
+}
+
+/** Finds the objects to which one value may have several paths: the elements of collections, and the values of two properties. */
+function repeatedIn(type: Type): ReadonlySet<HeapObject> {
+  const all = [...reachable(type.objects)];
+  const held = [type, ...all.flatMap(({ properties }) => [...properties.values()])].flatMap(({ objects }) => objects);
+  const seen = new Set<HeapObject>();
+  return reachable([
+    ...held.filter((object) => seen.size === seen.add(object).size),
+    ...coinciding(all),
+    ...all.flatMap(({ elements, keys }) => [...elements.objects, ...keys.objects]),
+  ]);
+}

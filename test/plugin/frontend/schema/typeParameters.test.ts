@@ -1,0 +1,71 @@
+/** A type parameter stands for every subtype of its constraint, so its values keep their further properties. */
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
+import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
+import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
+import { withoutUndeclared } from "../../../../runtime/schema/withoutUndeclared.ts";
+import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { verifyGenerated } from "../../../support/generatedClients.ts";
+import { serverFixture } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const ITEM = { id: "a", name: "Ada" };
+
+/** Returns the value that a handler receives if a client sends `value`, or undefined if the message is rejected. */
+function received(parameters: string, type: string, value: unknown): unknown {
+  const open = openInMemory({
+    "protocol.ts": `import { On, Role } from "riven";
+      interface Tree { id: string; children: Tree[] }
+      @Role() export class Store${parameters} { @On() put(m: { value: ${type} }): void { console.log(m); } }`,
+  });
+  const { roles, definitions } = deriveSchema(open, readProtocol(open));
+  const schema = roles["Store"]?.handlers["put"]?.payload ?? { kind: "undefined" };
+  const sent = withoutUndeclared(schema, { value }, definitions);
+  return findMismatch(schema, sent, definitions) === undefined ? (sent as { value: unknown }).value : undefined;
+}
+
+it.each([
+  ["<T extends { id: string }>", "T", ITEM],
+  ["<T extends { id: string }>", "T[]", [ITEM]],
+  ["<T extends { id: string }[]>", "T", [ITEM]],
+  ["<T extends { inner: { id: string } }>", "T", { inner: ITEM, more: 1 }],
+  ["<T extends { inner: { id: string } }>", 'T["inner"]', ITEM],
+  ["<T extends Tree>", "T", { ...ITEM, children: [{ ...ITEM, children: [] }] }],
+  ["<T extends { id: string }>", "Partial<T>", { name: "Ada" }],
+  ["<T extends { id: string; at: number }>", 'Omit<T, "at">', ITEM],
+  ["<T extends { id: string }>", 'Omit<T, "id"> & { id?: string }', ITEM],
+  ["<T>", "T & { id: string }", ITEM],
+  ["<K extends string>", "Record<K, string>", ITEM],
+])("a role with `%s` receives all properties of a `%s`", (parameters, type, value) => {
+  expect(received(parameters, type, value)).toEqual(value);
+});
+
+it("still checks the properties of the constraint", () => {
+  expect(received("<T extends { id: string }>", "T", { id: 1 })).toBeUndefined();
+});
+
+it("keeps a type closed where it is not a constraint", () => {
+  const tree = { id: "a", children: [] };
+  const wide = { ...tree, name: "Ada" };
+  expect(received("<T extends Tree>", "[T, Tree, T]", [wide, wide, wide])).toEqual([wide, tree, wide]);
+});
+
+it.each(["", "@Durable()"])("partitions a generic store %s", async (decorator) => {
+  const { name, files } = serverFixture(
+    `${decorator} private readonly items = new Map<string, T>();
+    @Ask() put(item: T): void { this.items.set(item.id, item); }
+    @Ask() patch(m: { id: string; patch: Partial<T> }): void {
+      const item = this.items.get(m.id);
+      if (item !== undefined) this.items.set(m.id, { ...item, ...m.patch, id: m.id });
+    }
+    @Ask() list(): T[] { return [...this.items.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }`,
+    '{ main: { by: "id", into: 3 } }',
+  );
+  const protocol = files["protocol.ts"]?.replace("class Server", "class Server<T extends { id: string }>") ?? "";
+  const fixture = { name, files: { ...files, "protocol.ts": protocol } };
+  const checked = checkFixture(fixture);
+  expect(checked.errors).toEqual([]);
+  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 1500);
+  expect(counterexample ?? brokenOutput).toBeUndefined();
+});

@@ -1,0 +1,26 @@
+/** A refusal blames a handler that prevents the plan, and not one that could run on every partition. */
+import { refusalsOf } from "../../../../support/serverFixture.ts";
+
+const PLAN = "{ main: { into: 3 } }";
+const STORE = `private readonly jobs = new Map<string, number>();
+  @Ask() clear(): void { this.jobs.clear(); }
+  @Ask() count(): number { return this.jobs.size; }
+  @Ask() get(m: { id: string }): number { return this.jobs.get(m.id) ?? 0; }`;
+
+it("blames a shared counter beside a limit on the size", () => {
+  const members = `${STORE} private seq = 0;
+    @Ask() put(m: { id: string }): number { this.jobs.set(m.id, 1); return this.seq++; }
+    @Ask() add(m: { id: string }): void { if (this.jobs.size < 5) this.jobs.set(m.id, 1); }`;
+  expect(refusalsOf(members, PLAN)).toEqual(['RVN301 at "this.seq++"']);
+});
+
+it("does not ask to sort a list whose handler also deletes entries", () => {
+  const members = `${STORE}
+    @Ask() put(m: { id: string; at: number }): void { this.jobs.set(m.id, m.at); }
+    @Ask() prune(m: { before: number }): string[] {
+      const removed: string[] = [];
+      for (const [id, at] of this.jobs) if (at < m.before) { this.jobs.delete(id); removed.push(id); }
+      return removed;
+    }`;
+  expect(refusalsOf(members, PLAN)).toEqual(['RVN337 at "this.jobs.delete(id)"']);
+});

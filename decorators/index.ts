@@ -20,6 +20,7 @@ export {
   Determines,
   type AskOptions,
   type DurableOptions,
+  type OnOptions,
   type RoleOptions,
 } from "./markers.ts";
 export { Invariant } from "./invariant.ts";

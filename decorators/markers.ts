@@ -9,7 +9,7 @@ import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, typ
 /** The event that activates a handler. */
 export type Trigger =
   /** `deadline`, in milliseconds, is present exactly when the handler replies (`@Ask`). */
-  | { readonly kind: "message"; readonly fifo: boolean; readonly deadline?: number }
+  | ({ readonly kind: "message"; readonly fifo: boolean; readonly deadline?: number } & OnOptions)
   | { readonly kind: "every"; readonly milliseconds: number }
   /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
   | { readonly kind: "after"; readonly timer: string }
@@ -27,8 +27,22 @@ export interface RoleDescription {
 /** In milliseconds. */
 export const DEFAULT_DEADLINE = 5000;
 
+/** The options of {@link On}. */
+export interface OnOptions {
+  /**
+   * The names of the method's parameters, if it takes anything other than one object and the sender. Callers then pass
+   * separate arguments, and the payload has one property for each.
+   *
+   * @example
+   * ```ts
+   * @Ask({ parameters: ["key", "seconds"] }) lock(key: string, seconds = 30): boolean
+   * ```
+   */
+  readonly parameters?: readonly string[];
+}
+
 /** The options of {@link Ask}. */
-export interface AskOptions {
+export interface AskOptions extends OnOptions {
   /**
    * The time for which a caller waits for the reply, in milliseconds.
    *
@@ -135,6 +149,7 @@ export function Role(options: RoleOptions = {}): ClassMarker {
  * The payload is plain data and arrives frozen. Each activation is atomic: if the handler throws, its writes are rolled
  * back and its messages are not sent.
  *
+ * @throws TypeError when `parameters` repeats a name, or has one that no property of a payload can have.
  * @example
  * ```ts
  * @On() get(m: { key: string }, from: Ref<Client>): void {
@@ -142,8 +157,8 @@ export function Role(options: RoleOptions = {}): ClassMarker {
  * }
  * ```
  */
-export function On(): MethodMarker {
-  return markTrigger("@On", { kind: "message", fifo: false });
+export function On(options: OnOptions = {}): MethodMarker {
+  return markTrigger("@On", messageTrigger("@On", options));
 }
 
 /**
@@ -163,7 +178,7 @@ export function On(): MethodMarker {
  * ```
  */
 export function Ask(options: AskOptions = {}): MethodMarker {
-  return markTrigger("@Ask", { kind: "message", fifo: false, deadline: deadlineOf("@Ask", options) });
+  return markTrigger("@Ask", { ...messageTrigger("@Ask", options), deadline: deadlineOf("@Ask", options) });
 }
 
 /**
@@ -397,6 +412,18 @@ function declaredDependencies(target: RoleClass, handler: string): readonly Depe
     ({ prototype }) => Object.hasOwn(prototype, handler),
   );
   return marks?.dependencies.get(handler) ?? [];
+}
+
+/** Tests for an identifier that no object inherits, so that an omitted argument is read as undefined. */
+export function isParameterName(name: string): boolean {
+  return /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name) && !(name in Object.prototype) && name !== "__proto__";
+}
+
+function messageTrigger(decorator: string, { parameters }: OnOptions): Extract<Trigger, { readonly kind: "message" }> {
+  const invalid = parameters?.find((name, i) => !isParameterName(name) || parameters.indexOf(name) < i);
+  if (invalid !== undefined)
+    throw new TypeError(`${decorator} cannot list the parameter "${invalid}". Give each one a distinct identifier.`);
+  return { kind: "message", fifo: false, ...(parameters && { parameters: [...parameters] }) };
 }
 
 function deadlineOf(decorator: string, { deadline = DEFAULT_DEADLINE }: AskOptions): number {

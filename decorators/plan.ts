@@ -4,6 +4,7 @@
  * literals.
  */
 import type { RoleClass } from "./binding.ts";
+import type { Payload } from "./references.ts";
 
 /** One segment of a key. */
 export type KeyColumn = string | number | bigint | boolean | null | undefined;
@@ -18,8 +19,19 @@ export type KeyFunction<Message> = (m: Message, from: { readonly id: string }) =
 
 /** Maps each handler to its payload type. */
 type Messages<R> = {
-  readonly [H in keyof R]: R[H] extends (m: infer M, ...rest: never[]) => void ? (M extends object ? M : never) : never;
+  readonly [H in keyof R]: R[H] extends (...parameters: infer P) => void ? Extract<Payload<P, never>, object> : never;
 };
+
+/** Adds any column if one of the methods takes separate arguments. Types cannot name those, so only the compiler checks their use. */
+type WithListed<Message, Methods> =
+  "listed" extends Listing<Methods>
+    ? // oxlint-disable-next-line typescript/no-explicit-any -- a key function calls the methods of a column
+      Message & { readonly [parameter: string]: any }
+    : Message;
+
+type Listing<Method> = Method extends (...parameters: infer P) => void
+  ? Extract<Payload<P, "listed">, "listed">
+  : never;
 
 type ColumnOf<Message> = Message extends unknown ? keyof Message : never;
 
@@ -37,8 +49,10 @@ type KeyOf<Message> = string | readonly string[] | KeyFunction<Message>;
  * @typeParam R The role.
  */
 export type Key<R = object> =
-  | KeyOf<AnyOf<Messages<R>[keyof R]>>
-  | ({ readonly [H in keyof R]?: KeyOf<Messages<R>[H]> } & { readonly [handlerOrForward: string]: unknown });
+  | KeyOf<WithListed<AnyOf<Messages<R>[keyof R]>, R[keyof R]>>
+  | ({
+      readonly [H in keyof R]?: KeyOf<WithListed<[Listing<R[H]>] extends [never] ? Messages<R>[H] : unknown, R[H]>>;
+    } & { readonly [handlerOrForward: string]: unknown });
 
 /** One component of a role. */
 export interface ComponentStep<R = object> {

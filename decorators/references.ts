@@ -11,12 +11,36 @@ import { describeRole } from "./markers.ts";
  *   other in `from` circular (TS2615).
  */
 export type Messages<R> = {
-  readonly [K in keyof R]: R[K] extends () => infer Result
-    ? () => Reply<Result>
-    : R[K] extends (message: infer M, ...rest: never[]) => infer Result
-      ? (message: M) => Reply<Result>
-      : never;
+  readonly [K in keyof R]: R[K] extends (...parameters: infer P) => infer Result
+    ? (...values: Arguments<P>) => Reply<Result>
+    : never;
 };
+
+/** Exists only in types, where it tells a reference from a record with an `id`. */
+declare const REFERENCE: unique symbol;
+
+/** The arguments that a caller passes to a handler with the parameters `P`. The runtime adds the sender. */
+export type Arguments<P extends readonly unknown[]> = P extends readonly [infer M, infer From, ...unknown[]]
+  ? unknown extends From
+    ? P
+    : typeof REFERENCE extends keyof From
+      ? [message: M]
+      : P
+  : P;
+
+/** The one object that a handler with the parameters `P` takes, or `Otherwise` if its decorator must list them. */
+export type Payload<P extends readonly unknown[], Otherwise> =
+  Arguments<P> extends readonly []
+    ? undefined
+    : Arguments<P> extends readonly [infer M]
+      ? unknown extends M
+        ? M
+        : [M] extends [string | number | bigint | boolean | readonly unknown[]]
+          ? Otherwise
+          : [M] extends [object]
+            ? M
+            : Otherwise
+      : Otherwise;
 
 /** The result of calling a handler through a reference. Types cannot see decorators, so the return type decides. */
 // oxlint-disable-next-line typescript/no-invalid-void-type -- describes a return type
@@ -26,7 +50,7 @@ export type Reply<Result> = [Result] extends [void] ? void : Promise<Awaited<Res
  * A reference to a node of role `R`. Calling one of its methods sends a message. To compare references, compare their
  * ids.
  */
-export type Ref<R> = { readonly id: string } & Messages<R>;
+export type Ref<R> = { readonly id: string; readonly [REFERENCE]?: never } & Messages<R>;
 
 /** The configured membership of a role. It is fixed for a run and has the same order on every node. */
 export interface Peers<R> extends Iterable<Ref<R>> {

@@ -1,5 +1,5 @@
 /** The entry file of the runtime. Tools import the runtime only through this file. */
-export { type Answer, type CallOptions, type Client, NotSent, type SendOptions } from "./client/client.ts";
+export { type Answer, type CallOptions, type Client, NotSent, type Remote, type SendOptions } from "./client/client.ts";
 export { certifiedId, connect, type ConnectOptions, openClients } from "./client/connect.ts";
 export { type EmbeddedSystem, start, type StartOptions } from "./client/start.ts";
 export {
@@ -180,5 +180,6 @@ export { messageOf } from "./routing/variants.ts";
 
 export { isDate } from "./wire/codec/dates.ts";
 export { memberOf, partOf } from "./routing/fieldPaths.ts";
+export { sendPayload } from "./system/references.ts";
 export { walkReferences } from "./state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./storage/processFile.ts";

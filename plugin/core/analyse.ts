@@ -192,6 +192,7 @@ function createWorld(
         ? value.objects[0]?.properties.get("prototype")
         : undefined;
     },
+    parameterNames: declarations.parameterNames,
     trustedResult: (site) => {
       const type = typeOf(heap, declarations, declarations.trustedResult(site), "result", site);
       for (const object of reachable(type.objects)) heap.flag(object, "borrowed");

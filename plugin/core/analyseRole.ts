@@ -284,7 +284,7 @@ function withInherited({ terms }: World, initial: Term, inherits: boolean): Term
 function receive(
   run: Activation,
   key: string,
-  { input, senders, open: mayBeOpen, onlyServer }: Message,
+  { input, parameters, senders, open: mayBeOpen, onlyServer }: Message,
   definitions: Definitions,
 ): readonly Value[] {
   const { heap, terms } = run;
@@ -303,6 +303,7 @@ function receive(
           terms.payload([]),
           declaredType(input, { heap, definitions, key: `${key} payload`, origin: "message", open, span: run.span }),
         );
+  if (parameters !== undefined) return parameters.map((name) => load(run, payload, run.constant(name)));
   // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
   const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;
   return [payload, run.data(terms.pure(NODE, [terms.named("sender")]), { bits, objects: [sender] })];

@@ -21,6 +21,8 @@ export interface Declarations {
   readonly definitions: () => Definitions;
   /** Returns the declared payload of a message, or undefined if its handler has no parameter. */
   readonly payloadOf: (role: string, message: string) => Schema | undefined;
+  /** Returns the properties of that payload which the handler takes as separate arguments, if it does. */
+  readonly parameterNames: (role: string, message: string) => readonly string[] | undefined;
   readonly hasMember: (role: string, name: string) => boolean;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string) => Schema | undefined;
@@ -86,6 +88,8 @@ export interface HandlerDeclaration extends Message {
 export interface Message {
   /** The type of the payload, the name of a one-shot timer, or undefined if the handler receives nothing. */
   readonly input: Schema | string | undefined;
+  /** The properties of the payload that the handler takes as its arguments. @defaultValue It takes the payload and the sender. */
+  readonly parameters?: readonly string[];
   readonly senders: readonly string[];
   /** A server may send the message, and may add properties to it. */
   readonly open: boolean;

@@ -93,7 +93,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "a message cannot supply this",
-    help: "take one required payload object, with optional properties if needed, and then the sender.",
+    help: "take one required payload object and then the sender, or take no sender and list the `parameters` in the decorator.",
   },
   RVN113: {
     name: "handler-payload",

@@ -151,7 +151,7 @@ function pass(context: FixContext, { payload }: Handler, send: Span, name: strin
 
 /** Adds the column to a payload type that is inline, or is an interface with no other use. */
 function declare(context: FixContext, { payload }: Handler, column: string): Edit | undefined {
-  if (payload === undefined) return undefined;
+  if (payload === undefined || payload.parameters !== undefined) return undefined;
   if (textOf(context, payload.span).endsWith("}")) return declareIn(context, payload.span, column);
   const used = /:\s*(\w+)$/.exec(textOf(context, payload.span))?.[1];
   if (used === undefined) return undefined;

@@ -137,7 +137,9 @@ export interface Handler {
   readonly trigger: HandlerTrigger;
   readonly span: Span;
   readonly nameSpan: Span;
-  readonly payload: (Parameter & { readonly columns: readonly Column[] }) | undefined;
+  /** `parameters` lists the properties that the method takes as separate arguments, if it does. */
+  readonly payload:
+    (Parameter & { readonly columns: readonly Column[]; readonly parameters?: readonly string[] }) | undefined;
   readonly from: (Parameter & { readonly roles: readonly string[] }) | undefined;
   /** The assumptions that the handler declares with `@Determines`. @defaultValue none */
   readonly determines?: readonly DeclaredDependency[];

@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { RoleClass } from "../../decorators/binding.ts";
+import type { Arguments, Payload } from "../../decorators/references.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
@@ -12,7 +13,7 @@ import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { deployProxies, type ClientMessage } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../continuations/asks.ts";
-import { targetOf } from "../system/references.ts";
+import { payloadOf, targetOf } from "../system/references.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
 
@@ -36,12 +37,15 @@ export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: nev
 /** The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class. */
 type Receiver<R> = RoleClass<R> & { readonly name: string };
 
-/** The payload type of a handler. */
-export type PayloadOf<R, H extends keyof R> = R[H] extends () => unknown
-  ? undefined
-  : R[H] extends (payload: infer P, ...rest: never[]) => unknown
-    ? P
+/** The payload type of a handler, or the list of its arguments if its decorator has `parameters`. */
+export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown ? Payload<P, P> : never;
+
+/** A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise. */
+export type Remote<R> = {
+  readonly [H in HandlerOf<R>]: R[H] extends (...parameters: infer P) => infer Result
+    ? (...values: Arguments<P>) => Promise<Awaited<Result>>
     : never;
+};
 
 /** The value with which a handler replies. */
 export type ReplyOf<R, H extends keyof R> = R[H] extends (...args: never[]) => infer Result ? Awaited<Result> : never;
@@ -84,6 +88,15 @@ export interface Client<C> {
   readonly id: string;
   /** Lists the ids of a role's nodes. */
   nodes(role: RoleClass): readonly string[];
+  /**
+   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On` like {@link send}.
+   *
+   * @param options Applies to every call.
+   * @example
+   * const locks = client.at(Locks, "locks");
+   * if (await locks.lock("printer", 30)) await locks.unlock("printer");
+   */
+  at<R extends object>(role: Receiver<R>, id: string, options?: SendOptions): Remote<R>;
   /**
    * Calls an `@Ask` handler, and waits for its reply.
    *
@@ -233,6 +246,18 @@ export class ApplicationClient<C> implements Client<C> {
     return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
   }
 
+  at<R extends object>(role: RoleClass, id: string, options?: SendOptions): Remote<R> {
+    const handlers = [...(this.#deployment.roles.get(roleOf(role).name)?.handlers.values() ?? [])];
+    const methods = handlers
+      .filter(({ internal }) => !internal)
+      .map(({ message, ask, parameters }) => {
+        const call = (...values: readonly unknown[]): Promise<unknown> =>
+          this[ask === undefined ? "send" : "ask"](role, id, message, parameters ? values : values[0], options);
+        return [message, call] as const;
+      });
+    return Object.fromEntries(methods) as Remote<R>;
+  }
+
   ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
     const { deadline, signal } = options;
     return this.#request(role, id, handler, payload, { deadline, signal, isAsk: true }) as Promise<T>;
@@ -276,10 +301,12 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   /** Resolves with the answer or, if none is expected, once the message has credit. */
-  #request(role: RoleClass, id: string, handler: string, payload: unknown, options: AnyOptions): Promise<unknown> {
+  #request(role: RoleClass, id: string, handler: string, given: unknown, options: AnyOptions): Promise<unknown> {
     const { signal, answers, resend, isAsk } = options;
     return new Promise((resolve, reject) => {
       const to = { role: roleOf(role).name, id };
+      const parameters = this.#deployment.roles.get(to.role)?.handlers.get(handler)?.parameters;
+      const payload = parameters === undefined ? given : payloadOf(parameters, Array.isArray(given) ? given : [given]);
       const subject = `${handler} to ${printLogical(to)}`;
       const refuse = (reason: string, cause?: unknown): never => {
         throw new NotSent(`${subject} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });

@@ -5,7 +5,7 @@
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
-import { NodeReference } from "../system/references.ts";
+import { NodeReference, sendPayload } from "../system/references.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { NodeClass } from "../system/system.ts";
@@ -32,9 +32,7 @@ export interface ProxyDriverOptions {
   readonly onProblem: (problem: string) => void;
 }
 
-type Members = {
-  readonly at: (id: string) => Readonly<Record<string, (payload: unknown) => Promise<unknown> | undefined>>;
-};
+type Members = { readonly at: (id: string) => object };
 
 /**
  * Returns the deployment with proxy drivers for its external roles. Numbers, routes and version are unchanged.
@@ -75,15 +73,13 @@ function createDriver(
 
     [requestMethodOf(external.roleClass)](): void {
       const { to, handler, payload, onOutcome } = next();
+      const receiver = this.#members.get(to.role)?.at(to.id);
+      if (receiver === undefined) return;
       try {
-        this.#members
-          .get(to.role)
-          ?.at(to.id)
-          [handler]?.(payload)
-          ?.then(
-            (value) => onOutcome?.({ value }),
-            (error: unknown) => onOutcome?.({ error }),
-          );
+        sendPayload(receiver, handler, payload)?.then(
+          (value) => onOutcome?.({ value }),
+          (error: unknown) => onOutcome?.({ error }),
+        );
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);

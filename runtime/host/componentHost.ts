@@ -26,7 +26,13 @@ import { initialTrimmer } from "../system/ownership.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
-import { constructComponent, findMethods, handlersOfTimers, type Method } from "../system/componentObject.ts";
+import {
+  constructComponent,
+  findMethods,
+  handlersOfTimers,
+  takingPayload,
+  type Method,
+} from "../system/componentObject.ts";
 import type { Description, Rank } from "../wire/description.ts";
 import { Durability } from "../durability/durability.ts";
 import { createCounters, type ComponentHostOptions, type HostCounters, type HostTimer } from "./hostOptions.ts";
@@ -283,10 +289,13 @@ export class ComponentHost {
     ];
     const drawTests = drawTestsOf(routes, instance);
     this.#handlers = new Map(
-      methods.map(([name, method]) => {
+      methods.map(([name, own]) => {
         const message = messageOf(deployment.table, role.name, name);
         const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
-        const needed = Object.hasOwn(reads, message) ? reads[message] : undefined;
+        const parameters = isRelayed ? undefined : role.handlers.get(name)?.parameters;
+        const method = takingPayload(own, parameters);
+        // Compiled code lists what a method reads of its first argument.
+        const needed = parameters === undefined && Object.hasOwn(reads, message) ? reads[message] : undefined;
         const decode = isRelayed ? undecoded : outbox.decoderOf(name, forwarded.has(name), needed);
         const [ask, scope] = [isRelayed ? undefined : role.handlers.get(name)?.ask, ownership?.scopeOf(name)];
         const [drawTest, isOneShot] = [drawTests.get(name), oneShotHandlers.includes(name)];

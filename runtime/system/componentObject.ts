@@ -47,6 +47,15 @@ export function findMethods(
   );
 }
 
+/** Adapts a method that takes the properties of its payload as separate arguments, if its decorator lists them. */
+export function takingPayload(method: Method, parameters: readonly string[] | undefined): Method {
+  if (parameters === undefined) return method;
+  return function (payload) {
+    const values = parameters.map((name): unknown => Reflect.get(payload as object, name));
+    return Reflect.apply(method, this, values) as unknown;
+  };
+}
+
 interface Copying {
   readonly className: string;
   /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */

@@ -88,6 +88,8 @@ export interface DeployedHandler {
   /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
   readonly input: InputRules | undefined;
   readonly ask?: DeployedAsk | undefined;
+  /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
+  readonly parameters?: readonly string[] | undefined;
   /** Caches the shapes of payloads in this process, to encode and decode faster. */
   readonly shapes: MessageShapes;
 }
@@ -409,11 +411,13 @@ function deployHandlers(
     const to = replicated?.coordinator ?? index;
     const shapes = new MessageShapes();
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
-    const ask = internal ? undefined : deployAsk(role, message, triggers.get(message), schema);
+    const trigger = internal ? undefined : triggers.get(message);
+    const ask = internal ? undefined : deployAsk(role, message, trigger, schema);
     return {
       name,
       message,
       ask,
+      parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
       variant,
       rotates,
       component: to,

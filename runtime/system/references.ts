@@ -226,20 +226,45 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   class RoleReference extends NodeReference {}
   const handlers = [...role.handlers.values()].filter(({ internal }) => !internal);
   for (const handler of new Map(handlers.map((one) => [one.message, one])).values()) {
-    const { message, variant } = handler;
+    const { message, variant, parameters } = handler;
     const variants = new Map<unknown, DeployedHandler>(
       handlers.filter((one) => one.message === message).map((one) => [one.variant?.value, one]),
     );
-    Object.defineProperty(RoleReference.prototype, message, {
-      value(this: NodeReference, payload: unknown): unknown {
-        // Any route refuses a payload that is of no variant.
-        const own = variant === undefined ? handler : (variants.get(discriminantOf(payload, variant)) ?? handler);
-        return NodeReference.send(this, own, payload);
-      },
-    });
+    const send: Send = function (payload) {
+      // Any route refuses a payload that is of no variant.
+      const own = variant === undefined ? handler : (variants.get(discriminantOf(payload, variant)) ?? handler);
+      return NodeReference.send(this, own, payload);
+    };
+    const value = parameters === undefined ? send : takingArguments(send, parameters);
+    Object.defineProperty(RoleReference.prototype, message, { value });
   }
   referenceClasses.set(role, RoleReference);
   return RoleReference;
+}
+
+type Send = (this: NodeReference, ...values: unknown[]) => unknown;
+
+/** Maps each method that takes separate arguments to the one that takes the whole payload. */
+const payloadSenders = new WeakMap<Send, Send>();
+
+function takingArguments(send: Send, parameters: readonly string[]): Send {
+  const method: Send = function (...values) {
+    return send.call(this, payloadOf(parameters, values));
+  };
+  payloadSenders.set(method, send);
+  return method;
+}
+
+/** Builds the payload for a handler that lists its parameters. It ignores surplus arguments, as a direct call does. */
+export function payloadOf(parameters: readonly string[], values: readonly unknown[]): object {
+  return Object.fromEntries(parameters.map((name, i) => [name, values[i]]));
+}
+
+/** Sends a whole payload through a reference, whether or not the handler lists its parameters. */
+export function sendPayload(reference: object, message: string, payload: unknown): Promise<unknown> | undefined {
+  const method = Reflect.get(reference, message) as Send;
+  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as
+    Promise<unknown> | undefined;
 }
 
 export function targetOf(role: DeployedRole, id: string): Target {

@@ -31,6 +31,7 @@ export type {
   ConnectOptions,
   EmbeddedSystem,
   Program,
+  Remote,
   RunningNode,
   SendOptions,
   StartNodeOptions,

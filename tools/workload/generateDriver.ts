@@ -13,6 +13,7 @@ import {
   ISSUE_OPERATION,
   printPayload,
   roleOf,
+  sendPayload,
   withoutUndeclared,
 } from "../../runtime/index.ts";
 import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
@@ -203,14 +204,17 @@ function remember({ received, profile }: ClientState, payload: unknown): void {
   received.length = Math.min(received.length, profile?.memory ?? 0);
 }
 
-type Call = (payload: unknown) => Promise<unknown> | undefined;
-
 /** Returns the promise of the reply, if the handler has one. */
-function send(members: Peers<object> | undefined, choose: Choose, handler: string, payload: unknown): ReturnType<Call> {
+function send(
+  members: Peers<object> | undefined,
+  choose: Choose,
+  handler: string,
+  payload: unknown,
+): Promise<unknown> | undefined {
   const all = [...(members ?? [])];
   // Operations conflict only if they meet at one node, so the first node gets more than its share.
   const receiver = choose(2) === 0 ? all[0] : pick(choose, all);
-  return receiver && (Reflect.get(receiver, handler) as Call).call(receiver, payload);
+  return receiver && sendPayload(receiver, handler, payload);
 }
 
 /** Tests for a string such as a UUID, a token or `order-17`, as opposed to a word, a date or a short number. */

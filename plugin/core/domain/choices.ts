@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { decide, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";
-import { ABSENT, ANY, bitsOfKind, FALSY, TRUTHY, union } from "./types.ts";
+import { ABSENT, ANY, bitsOfKind, FALSY, NULL, TRUTHY, union } from "./types.ts";
 import { bitsOf, isPrimitive, type Choice, type Data, type Place, type Reference, type Value } from "./values.ts";
 
 export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
@@ -80,11 +80,18 @@ export function flatten(terms: Terms, value: Data | Choice): Data {
   const termOf = (one: Value): Term => (one.kind === "local" ? terms.literal(true) : flatten(terms, one).term);
   value.identity.flat ??= {
     kind: "data",
-    term: terms.select(value.on, termOf(value.yes), termOf(value.no)),
+    term: terms.select(testOf(terms, value), termOf(value.yes), termOf(value.no)),
     bits: value.bits,
     objects: [],
   };
   return value.identity.flat;
+}
+
+/** Spells the default of a column that is never null as `??`, which is the form that senders can evaluate. */
+function testOf(terms: Terms, { on, no }: Choice): Term {
+  if (no.kind !== "data" || no.term.kind !== "payload" || no.bits & NULL) return on;
+  const operands = [no.term, terms.literal(undefined)];
+  return on === terms.pure("===", operands) ? terms.pure("==", operands) : on;
 }
 
 /** The results for the large choices within one value, which share their parts. A walk of them as a tree would be exponential. */

@@ -61,6 +61,8 @@ export interface World {
   readonly fitsParameter: (run: Activation, call: Span, position: number, value: Value) => boolean;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
+  /** Returns the properties of a message that its sender passes as separate arguments, if it does. */
+  readonly parameterNames: (role: string, message: string) => readonly string[] | undefined;
   /** Tests whether a role declares a member of this name. */
   readonly hasMember: (role: string, name: string) => boolean;
   /** Returns the prototype of one of the author's classes, if a module has defined it. */

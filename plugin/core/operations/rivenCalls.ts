@@ -17,22 +17,29 @@ import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
 import { promise, suspend } from "./continuations.ts";
 import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
-import { operand, unanalysed } from "./operators.ts";
+import { objectsOf, operand, unanalysed } from "./operators.ts";
 import { load, writable } from "./properties.ts";
 import { define } from "./assignments.ts";
 import { createSink } from "./sinks.ts";
 
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
-  const [given] = allArguments(args);
-  const payload = given && encoded(run, argumentAt(run, args, 0));
+  const [names, ...others] = objectsOf(run, receiver)
+    .flatMap(({ handle }) =>
+      handle === undefined ? [] : "roles" in handle ? handle.roles : "role" in handle ? [handle.role] : [],
+    )
+    .map((role) => run.world.parameterNames(role, message));
+  if (others.some((one) => one?.join() !== names?.join()))
+    return unanalysed(run, "a message to one of several roles that list different parameters", allArguments(args));
+  const given = names === undefined ? undefined : recordOf(run, names, args);
+  const content = (): Value => given ?? argumentAt(run, args, 0);
+  const payload = (given ?? allArguments(args)[0]) && encoded(run, content());
   return dispatch(run, required(run, receiver), (node) => {
     const [object] = node.kind === "data" ? node.objects : [];
     const target = object?.handle && node.kind === "data" ? targetOf(run, node, object, object.handle) : undefined;
     if (target === undefined || run.phase !== "handler")
       return run.giveUp("a message that is not sent by a handler to a node");
-    const isProven =
-      !run.traces || run.probe(() => run.world.conforms(run, target.roles, message, argumentAt(run, args, 0)));
+    const isProven = !run.traces || run.probe(() => run.world.conforms(run, target.roles, message, content()));
     run.perform({ kind: "send", ...target, message, ordinal: 0, payload, ...(!isProven && { unproven: true }) });
     const replies = target.roles.map((role) => run.world.replyOf(role, message, run.span));
     if (replies.every((reply) => reply === undefined)) return run.undefined;
@@ -43,6 +50,13 @@ export function send(run: Activation, message: string, receiver: Value, args: Gi
     );
     return replies.includes(undefined) ? run.anyOf([result, run.undefined], []) : result;
   });
+}
+
+/** Builds the payload that the runtime sends to a handler that lists its parameters. */
+function recordOf(run: Activation, names: readonly string[], args: Given): Value {
+  const record = allocate(run, "record", "arguments");
+  for (const [i, name] of names.entries()) define(run, record, run.constant(name), argumentAt(run, args, i));
+  return record;
 }
 
 function targetOf(

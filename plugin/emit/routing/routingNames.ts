@@ -46,16 +46,20 @@ export class RoutingNames implements NameResolver {
   readonly declared = (file: string, name: string): string =>
     this.import({ specifier: specifierOf(file, this.folder, this.ending), name, local: name, typeOnly: false });
 
-  readonly payloadType = (handler: Handler): string => this.messageType(handler.role, messageOf(handler));
-
   /** Prints a type such as `Parameters<Leader["vote"]>[0]`. */
-  messageType(roleName: string, message: string): string {
+  readonly payloadType = (handler: Handler): string => {
+    const all = this.parameterTypes(handler.role, messageOf(handler));
+    const listed = handler.payload?.parameters?.map((name, i) => `${name}: ${all}[${String(i)}]`);
+    return listed === undefined ? `${all}[0]` : `{ ${listed.join("; ")} }`;
+  };
+
+  private parameterTypes(roleName: string, message: string): string {
     const role = findRole(this.protocol, roleName);
     if (role === undefined) throw new Error(`There is no role ${roleName}.`);
     const imported = originalRole(this.sources, role, this.folder, this.ending);
     const parameters = this.sources.classOf(role).typeParameters?.map(() => "never");
     const typeArguments = parameters === undefined ? "" : `<${parameters.join(", ")}>`;
-    return `Parameters<${this.import({ ...imported, typeOnly: true })}${typeArguments}[${JSON.stringify(message)}]>[0]`;
+    return `Parameters<${this.import({ ...imported, typeOnly: true })}${typeArguments}[${JSON.stringify(message)}]>`;
   }
 
   /** Records that the table uses one of the runtime's types. */

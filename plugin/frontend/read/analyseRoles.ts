@@ -1,7 +1,7 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
 import { posix } from "node:path";
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
-import type { Schema } from "../../../decorators/schema.ts";
+import { alternativesOf, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
 import { analyse } from "../../core/analyse.ts";
 import type {
   Analysed,
@@ -28,11 +28,13 @@ import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk, replyType } from "../syntax/riven/asks.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
+import { parameterNames } from "../syntax/riven/parameterNames.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
-import { createTypeDescriber, named } from "../types/describeType.ts";
+import { createTypeDescriber, named, unionOf } from "../types/describeType.ts";
+import { describePayload } from "../types/payloadType.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
@@ -115,13 +117,17 @@ export function analyseClasses(
     const symbol = checker.getTypeAtLocation(owner).getProperty(name);
     return symbol && checker.getTypeOfSymbol(symbol);
   };
-  const payloadOf = (owner: ts.ClassDeclaration, name: string): Schema | undefined => {
-    const parameter = memberType(owner, name)?.getCallSignatures()[0]?.parameters[0];
-    return parameter && describe(checker.getTypeOfSymbol(parameter));
-  };
+  const payloadOf = (owner: ClassDeclaration, name: string): Schema | undefined =>
+    describePayload(owner, name, checker, describe);
 
   // The interpreter asks at every execution of a send.
   const replies = new Map<string, Schema | undefined>();
+  const listed = new Map<string, readonly string[] | undefined>();
+  const namesOf = (role: string, message: string): readonly string[] | undefined => {
+    const [key, owner] = [`${role} ${message}`, roles.find(({ name }) => name === role)?.node];
+    if (!listed.has(key)) listed.set(key, owner && parameterNames(owner, message));
+    return listed.get(key);
+  };
   const replyOf = (role: string, message: string): Schema | undefined => {
     const key = `${role} ${message}`;
     if (replies.has(key)) return replies.get(key);
@@ -137,19 +143,17 @@ export function analyseClasses(
 
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {
     const name = method.getName();
-    const from = trigger.kind === "message" ? method.getParameters()[1] : undefined;
+    const parameters = trigger.kind === "message" ? parameterNames(owner, name) : undefined;
+    const from = trigger.kind === "message" && parameters === undefined ? method.getParameters()[1] : undefined;
     const senders = from === undefined ? [] : rolesOf(from.getType());
     const input =
-      trigger.kind === "after"
-        ? trigger.timer
-        : trigger.kind === "message"
-          ? payloadOf(owner.compilerNode, name)
-          : undefined;
+      trigger.kind === "after" ? trigger.timer : trigger.kind === "message" ? payloadOf(owner, name) : undefined;
     const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
     return {
       name,
       span: spanOf(method.getNameNode(), root),
       input,
+      ...(parameters && { parameters }),
       senders,
       open,
       // A forward is no member of the role.
@@ -161,7 +165,10 @@ export function analyseClasses(
   }
 
   function withVariants(whole: HandlerDeclaration, only: Subject["variants"]): readonly HandlerDeclaration[] {
-    const found = typeof whole.input === "object" ? variantsOf(whole.name, whole.input, definitions()) : [];
+    const found =
+      typeof whole.input === "object" && whole.parameters === undefined
+        ? variantsOf(whole.name, whole.input, definitions())
+        : [];
     const variants = found.filter(({ name }) => only?.includes(name) ?? true).map((one) => ({ ...whole, ...one }));
     if (variants.length === 0) return [whole];
     if (only !== undefined) return variants;
@@ -247,9 +254,10 @@ export function analyseClasses(
       roles: declared,
       definitions,
       payloadOf: (role, message) => {
-        const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
+        const owner = roles.find(({ name }) => name === role)?.node;
         return owner && payloadOf(owner, message);
       },
+      parameterNames: namesOf,
       hasMember: (role, member) => {
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner === undefined || memberType(owner, member) !== undefined;
@@ -294,7 +302,8 @@ export function analyseClasses(
     // A cached handler has its regions instead of a trace.
     if (rest.root !== undefined) return { ...rest, root: rest.root };
     const method = "compilerNode" in entry ? entry : undefined;
-    const [first] = method?.compilerNode.parameters ?? [];
+    const takesPayload = method !== undefined && parameterNames(owner, method.getName()) === undefined;
+    const [first] = takesPayload ? method.compilerNode.parameters : [];
     const payload =
       first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
     const context = {
@@ -335,6 +344,14 @@ export function analyseClasses(
     const columns = inputs.flatMap(({ input }) =>
       typeof input === "object" && input.kind === "object" ? input.properties : [],
     );
+    // The type of a plan cannot name listed parameters, so it admits any column.
+    if (type.getStringIndexType() === checker.getAnyType()) {
+      const payloads = inputs.flatMap(({ input }) => (typeof input === "object" ? input : []));
+      return {
+        kind: "object",
+        properties: mergeColumns(payloads.flatMap((one) => alternativesOf(one, definitions()))),
+      };
+    }
     const merged = describe(type);
     const isMerged =
       (type.flags & ts.TypeFlags.Object) !== 0 && ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped) !== 0;
@@ -396,6 +413,19 @@ export function analyseClasses(
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };
+}
+
+/** Lists the properties of any of some payloads, each with all of its types. */
+function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
+  const all = payloads.flatMap((one) => (one.kind === "object" ? one.properties : []));
+  return [...new Set(all.map(({ name }) => name))].map((name) => {
+    const namesakes = all.filter((one) => one.name === name);
+    return named(
+      name,
+      unionOf(namesakes.map(({ schema }) => schema)),
+      namesakes.some(({ optional }) => optional),
+    );
+  });
 }
 
 function importsOf(roleFiles: readonly ts.SourceFile[], program: ts.Program, root: string): Imports {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Node, Type } from "ts-morph";
+import type { ClassDeclaration, Node, Type } from "ts-morph";
 import type { Column, Variant } from "../../model/protocol.ts";
+import { mayBeOmitted } from "../types/payloadType.ts";
 import { typeText } from "../types/typeText.ts";
 import { boundOf, gives, isScalar, mayBeNull, shapeOf } from "../types/shapes.ts";
 
@@ -27,9 +28,46 @@ export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonl
     return [];
   const isPartial =
     bare.isUnion() || bare.getStringIndexType() !== undefined || bare.getNumberIndexType() !== undefined;
-  return bare.getProperties().flatMap((property) => {
-    const column = boundOf(property.getTypeAtLocation(at));
-    const own = [...path, property.getName()];
+  const properties = bare
+    .getProperties()
+    .map((one) => ({ name: one.getName(), type: one.getTypeAtLocation(at), isOptional: one.isOptional(), isPartial }));
+  return columnsAmong(properties, at, variant, path);
+}
+
+/** Lists the columns of a handler of a role that takes the given properties of its payload as its arguments. */
+export function columnsOfParameters(
+  role: ClassDeclaration,
+  handler: string,
+  names: readonly string[],
+  at: Node,
+): readonly Column[] {
+  const [signature] = role.getType().getProperty(handler)?.getTypeAtLocation(role).getCallSignatures() ?? [];
+  const properties = (signature?.getParameters() ?? []).flatMap((one, i) => {
+    const [name, type] = [names[i], one.getTypeAtLocation(role)];
+    // An override that ignores an argument has no column for it.
+    const isPartial = signature?.getParameters().length !== names.length;
+    return name === undefined ? [] : [{ name, type, isOptional: mayBeOmitted(one.compilerSymbol), isPartial }];
+  });
+  return columnsAmong(properties, at, undefined, []);
+}
+
+interface Property {
+  readonly name: string;
+  readonly type: Type;
+  readonly isOptional: boolean;
+  /** The object may have other properties than its columns. */
+  readonly isPartial: boolean;
+}
+
+function columnsAmong(
+  properties: readonly Property[],
+  at: Node,
+  variant: Variant | undefined,
+  path: readonly string[],
+): readonly Column[] {
+  return properties.flatMap(({ name, type, isOptional, isPartial }) => {
+    const column = boundOf(type);
+    const own = [...path, name];
     const present = column.getNonNullableType();
     return [
       {
@@ -38,7 +76,7 @@ export function columnsOf(type: Type, at: Node, variant?: Variant, path: readonl
         keyable: isScalar(column),
         ...gives(column),
         ...(isListed(present) ? { listed: true } : {}),
-        optional: property.isOptional() || column.isNullable(),
+        optional: isOptional || column.isNullable(),
         ...(mayBeNull(column) ? { orNull: true } : {}),
         ...(isPartial ? { partial: true } : {}),
         ...(isCollection(present) ? { collection: shapeOf(present, at) } : {}),

@@ -7,7 +7,7 @@ import {
   type Protocol,
   type Role,
 } from "../../model/protocol.ts";
-import type { Node } from "ts-morph";
+import type { MethodDeclaration, Node } from "ts-morph";
 import type { AnalysedRole } from "../../core/declarations.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
@@ -15,16 +15,18 @@ import type { OpenProject } from "../project/project.ts";
 import { askNamesAnew } from "../syntax/ask.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
+import { parameterNames } from "../syntax/riven/parameterNames.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
-import { spanOf } from "../syntax/source/spanOf.ts";
+import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber } from "../types/describeType.ts";
+import { describePayload } from "../types/payloadType.ts";
 import { typeText } from "../types/typeText.ts";
 import { variantsOf } from "../types/unions.ts";
 import { analyseProject, rolesOf } from "./analyseRoles.ts";
 import { classesOf } from "./classesOf.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
-import { columnsOf } from "./readColumns.ts";
+import { columnsOf, columnsOfParameters } from "./readColumns.ts";
 import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
@@ -110,11 +112,39 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
     return variant === undefined && type === payload.getType() ? visible(cache?.columns, payload, read) : read();
   }
 
+  /** Describes listed parameters like a pattern that destructures the payload. */
+  function readParameters(method: MethodDeclaration, names: readonly string[]): Handler["payload"] {
+    const checker = open.project.getProgram().compilerObject.getTypeChecker();
+    const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
+    const schema = describePayload(owner, method.getName(), checker, describe) ?? { kind: "undefined" };
+    const columns = validatedColumns(
+      columnsOfParameters(owner, method.getName(), names, method),
+      schema,
+      definitions(),
+    );
+    const types = columns
+      .filter(({ path }) => path.length === 1)
+      .map(({ path, optional, type }) => `${path.join()}${optional ? "?" : ""}: ${type}`);
+    return {
+      name: `{ ${names.join(", ")} }`,
+      type: `{ ${types.join("; ")} }`,
+      span: spanBetween(
+        method.getSourceFile(),
+        (method.getParameters()[0] ?? method.getNameNode()).getStart(),
+        (method.getParameters().at(-1) ?? method.getNameNode()).getEnd(),
+        root,
+      ),
+      columns,
+      parameters: names,
+    };
+  }
+
   function readHandler(
     { method, trigger }: HandlerMethod,
     { name, variant }: Pick<Handler, "name" | "variant">,
   ): Handler {
-    const [payload, from] = trigger.kind === "message" ? method.getParameters() : [];
+    const names = trigger.kind === "message" ? parameterNames(owner, method.getName()) : undefined;
+    const [payload, from] = trigger.kind === "message" && names === undefined ? method.getParameters() : [];
     const result = analysed?.handlers.get(name);
     const used = members.filter((member) => member.name === method.getName()).flatMap(({ uses }) => uses);
     return {
@@ -124,10 +154,12 @@ function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
       trigger,
       span: span(method),
       nameSpan: span(method.getNameNode()),
-      payload: payload && {
-        ...parameter(payload, root),
-        columns: readColumns(method.getName(), payload, variant),
-      },
+      payload: names
+        ? readParameters(method, names)
+        : payload && {
+            ...parameter(payload, root),
+            columns: readColumns(method.getName(), payload, variant),
+          },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
       ...assumptionsOf(method.getName(), methods),
       body: result && { ...analysis.body(owner, method, result), members: closeOverMembers(members, used) },

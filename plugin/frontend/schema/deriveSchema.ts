@@ -7,7 +7,7 @@ import {
   type ProtocolSchema,
   type RoleSchema,
 } from "../../../decorators/schema.ts";
-import { ts } from "ts-morph";
+import { ts, type ClassDeclaration } from "ts-morph";
 import type { Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
@@ -18,6 +18,7 @@ import { readProtocol } from "../read/readProtocol.ts";
 import { replyType } from "../syntax/riven/asks.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
+import { describePayload } from "../types/payloadType.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
 import { classesOf } from "../read/classesOf.ts";
@@ -33,7 +34,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
   const program = open.project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
   const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
-  const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node.compilerNode]));
+  const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node]));
   const senders = permittedSenders(open, protocol);
 
   const describeParameter = (parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {
@@ -45,16 +46,15 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     ];
   };
 
-  const describeRole = (role: Role, node: ts.ClassDeclaration): RoleSchema => {
-    const instance = checker.getTypeAtLocation(node);
+  const describeRole = (role: Role, node: ClassDeclaration): RoleSchema => {
+    const instance = checker.getTypeAtLocation(node.compilerNode);
     const typeOf = (member: string): ts.Type => {
       const symbol = instance.getProperty(member);
       return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
     };
     const deadline = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.deadline;
     const describeHandler = (handler: Handler): HandlerSchema => {
-      const parameter = typeOf(messageOf(handler)).getCallSignatures()[0]?.parameters[0];
-      const payload = parameter && describe(checker.getTypeOfSymbol(parameter));
+      const payload = describePayload(node, messageOf(handler), checker, describe);
       const permitted = senders(handler);
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
       const reply =

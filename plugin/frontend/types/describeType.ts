@@ -340,7 +340,7 @@ function literalOf(value: string | number | ts.PseudoBigInt): Schema {
 }
 
 /** Sorts the members, because the checker orders them by when it first met them. */
-function unionOf(all: readonly Schema[]): Schema {
+export function unionOf(all: readonly Schema[]): Schema {
   const flat = all.flatMap((member) => (member.kind === "union" ? member.members : [member]));
   const isBoolean = (member: Schema): boolean => member.kind === "literal" && typeof member.value === "boolean";
   const merged: readonly Schema[] =

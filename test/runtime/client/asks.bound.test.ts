@@ -1,5 +1,5 @@
 /** Requests between an application, two roles and an external service, in one process and over TLS. */
-import { Ask, peer, Role } from "riven";
+import { Ask, On, peer, Role, type Ref } from "riven";
 import { instances, NotSent, OutcomeUnknown, start, system, type Client as Connected } from "riven/runtime";
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { LocalCluster } from "../process/localCluster.ts";
@@ -15,17 +15,30 @@ class Speller {
     if (m.text === "") throw Object.assign(new RangeError("The text is empty."), { code: "EMPTY" });
     return m.text.toUpperCase();
   }
+
+  @Ask({ parameters: ["words", "separator"] }) join(words: readonly string[], separator = "-"): string {
+    return words.join(separator);
+  }
 }
 
 @Role()
 class Desk {
   private readonly speller = peer(() => Speller);
+  private separator: string | undefined;
 
-  @Ask() async submit(m: { text: string }, from: { confirm: Client["confirm"] }): Promise<{ text: string }> {
+  @Ask() async submit(m: { text: string }, from: Ref<Client>): Promise<{ text: string }> {
     const text = await this.speller.upper(m);
     await new Promise((resolve) => setImmediate(resolve));
     const { ok } = await from.confirm({ text });
     return { text: ok ? text : m.text };
+  }
+
+  @Ask({ parameters: ["text", "times"] }) repeat(text: string, times = 2): Promise<string> {
+    return this.speller.join(Array<string>(times).fill(text), this.separator);
+  }
+
+  @On({ parameters: ["separator"] }) separate(separator?: string): void {
+    this.separator = separator;
   }
 
   @Ask() find(m: { text: string }): { text: string } {
@@ -40,6 +53,10 @@ class Desk {
 const record = (name: string, kind: "string" | "boolean") =>
   ({ kind: "object", properties: [{ name, schema: { kind } }] }) as const;
 const text = record("text", "string");
+const repetition = {
+  kind: "object",
+  properties: [...text.properties, { name: "times", schema: { kind: "number" }, optional: true }],
+} as const;
 const role = { external: false, parameters: [], durable: {} };
 const schema: ProtocolSchema = {
   definitions: {},
@@ -49,12 +66,20 @@ const schema: ProtocolSchema = {
       external: true,
       handlers: { confirm: { payload: text, reply: record("ok", "boolean"), senders: ["Desk"] } },
     },
-    Speller: { ...role, handlers: { upper: { payload: text, reply: { kind: "string" }, senders: ["Desk"] } } },
+    Speller: {
+      ...role,
+      handlers: {
+        upper: { payload: text, reply: { kind: "string" }, senders: ["Desk"] },
+        join: { payload: { kind: "unknown" }, reply: { kind: "string" }, senders: ["Desk"] },
+      },
+    },
     Desk: {
       ...role,
       handlers: {
         submit: { payload: text, reply: text, senders: ["Client"] },
         find: { payload: text, reply: text, senders: ["Client"] },
+        repeat: { payload: repetition, reply: { kind: "string" }, senders: ["Client"] },
+        separate: { payload: { kind: "unknown" }, senders: ["Client"] },
         never: { reply: { kind: "undefined" }, senders: ["Client"] },
       },
     },
@@ -81,6 +106,16 @@ describe.each([embedded, overTls])("a request (%p)", (open) => {
   afterAll(() => close());
   const submit = (text: string): Promise<{ text: string }> =>
     client.ask(Desk, "desk", "submit", { text }, { deadline: 60_000 });
+
+  it("passes separate arguments to a handler that lists its parameters", async () => {
+    const desk = client.at(Desk, "desk", { deadline: 60_000 });
+    expect(await desk.repeat("a")).toBe("a-a");
+    expect(await client.ask(Desk, "desk", "repeat", ["b", 3], { deadline: 60_000 })).toBe("b-b-b");
+    expect(await desk.find({ text: "a" })).toBeUndefined();
+    await expect(desk.separate()).resolves.toBeUndefined();
+    // @ts-expect-error -- the second parameter is a number
+    await expect(desk.repeat("a", "3")).rejects.toThrow(/payload\.times/);
+  });
 
   it("resolves with the reply of a handler that asks a role and the application", async () => {
     const remove = client.answer("confirm", ({ text }) => Promise.resolve({ ok: text !== "B" }));

@@ -1,7 +1,8 @@
-import { SyntaxKind, type Node, type MethodDeclaration } from "ts-morph";
+import { SyntaxKind, type ClassDeclaration, type Node, type MethodDeclaration } from "ts-morph";
 import { nearestName } from "../../../diagnostics/nearestName.ts";
-import { columnsOf } from "../../read/readColumns.ts";
+import { columnsOf, columnsOfParameters } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
+import { parameterNames } from "../../syntax/riven/parameterNames.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage } from "../roleCode.ts";
 import { readDependency } from "../../read/readDependency.ts";
@@ -10,10 +11,10 @@ const SENDER = "from.id";
 
 /** Checks the target and the columns of `@Determines` (RVN147). */
 export const validateAssumptions: Validator = (check) => {
-  for (const { classes, entries } of check.roles) {
+  for (const { role, classes, entries } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
       const handlers = entries.filter(({ trigger }) => isMessage(trigger.name)).map((entry) => entry.method);
-      for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, handlers, check);
+      for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, role.node, handlers, check);
     }
   }
 };
@@ -21,6 +22,7 @@ export const validateAssumptions: Validator = (check) => {
 function checkAssumption(
   assumption: RivenDecorator,
   method: MethodDeclaration,
+  role: ClassDeclaration,
   handlers: readonly MethodDeclaration[],
   { report }: Check,
 ): void {
@@ -55,8 +57,11 @@ function checkAssumption(
       continue;
     }
     const [payload] = handler.getParameters();
-    const columns =
-      payload === undefined ? [] : columnsOf(payload.getType(), payload).map(({ path }) => path.join("."));
+    const listed = parameterNames(role, name);
+    const found = listed
+      ? columnsOfParameters(role, name, listed, handler)
+      : payload && columnsOf(payload.getType(), payload);
+    const columns = (found ?? []).map(({ path }) => path.join("."));
     for (const column of [...from, to].filter((one) => one !== SENDER && !columns.includes(one))) {
       const message = `the payload of \`${name}\` has no column \`${column}\``;
       report("RVN147", message, placeOf(column), { label: "unknown column", ...suggest(column, [...columns, SENDER]) });

@@ -8,7 +8,10 @@ import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDe
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
-import { isMessage } from "../roleCode.ts";
+import { listedParameters } from "../../syntax/riven/parameterNames.ts";
+import { isScalar } from "../../types/shapes.ts";
+import { checkNamedParameters, parametersOf } from "../namedParameters.ts";
+import { isMessage, type Entry } from "../roleCode.ts";
 import { isObjectLike } from "../../syntax/plainData.ts";
 
 /** Checks the signatures of handlers (RVN112 to RVN118, RVN139). */
@@ -17,14 +20,31 @@ export const validateHandlers: Validator = (check) => {
     const handlers = role.external
       ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
       : [];
-    for (const method of handlers) checkHandler(method, role, check);
-    for (const { method, trigger } of role.external ? [] : entries) {
+    for (const method of handlers) {
+      checkHandler(method, role, check);
+      checkPayloadAndSender(method, check);
+    }
+    const own = role.external ? [] : entries;
+    const named = own.filter((entry) => isMessage(entry.trigger.name) && takesArguments(entry));
+    for (const entry of own) {
+      const { method, trigger } = entry;
       checkModifiers(method, trigger.node.getFullName(), check);
       if (isMessage(trigger.name)) checkHandler(method, role, check);
       else checkTimer(method, trigger.name, check);
+      if (isMessage(trigger.name) && !named.includes(entry)) checkPayloadAndSender(method, check);
     }
+    checkNamedParameters(named, check);
   }
 };
+
+/** Tests whether a handler lists its parameters, or could be a handler only by doing so. */
+function takesArguments({ method, trigger }: Entry): boolean {
+  if (listedParameters(trigger) !== undefined) return true;
+  const parameters = parametersOf(method);
+  const [first, second] = parameters;
+  if (first === undefined || parameters.some((one) => isRef(one.getType()))) return false;
+  return second !== undefined || first.isOptional() || first.hasInitializer() || !isObjectType(first.getType());
+}
 
 function checkModifiers(method: MethodDeclaration, decorator: string, { report, open }: Check): void {
   for (const modifier of ["private", "protected", "static", "abstract"]) {
@@ -49,6 +69,11 @@ function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: C
     report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
   }
   if (!isAsk(role.node, name)) checkResult(method, check);
+}
+
+function checkPayloadAndSender(method: MethodDeclaration, check: Check): void {
+  const { report } = check;
+  const name = method.getName();
   const parameters = method.getParameters();
   const [payload, from, third] = parameters;
   if (third !== undefined) {
@@ -104,7 +129,7 @@ function checkPayload(parameter: ParameterDeclaration, handler: string, { report
 function isObjectType(type: Type): boolean {
   if (type.isAny() || type.isUnknown()) return true;
   if (type.isUnion()) return type.getUnionTypes().every(isObjectType);
-  if (type.isIntersection()) return type.getIntersectionTypes().some(isObjectType);
+  if (type.isIntersection()) return !isScalar(type) && type.getIntersectionTypes().some(isObjectType);
   if (type.isTypeParameter())
     return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
   return (

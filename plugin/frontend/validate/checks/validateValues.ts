@@ -12,6 +12,8 @@ import { contains } from "../../../model/span.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
+import { parameterNames } from "../../syntax/riven/parameterNames.ts";
+import { parametersOf } from "../namedParameters.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
@@ -79,15 +81,25 @@ function checkPayloadTypes(
   const methods = role.external
     ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
     : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
-  for (const method of methods) {
-    const payload = method.getParameters()[0];
-    if (payload === undefined || ask(payload, "is a Ref", () => isRef(payload.getType()))) continue;
+  const values = methods.flatMap((method) => {
+    const isListed = parameterNames(role.node, method.getName()) !== undefined;
+    // RVN113 reports a sender in the place of the payload.
+    const whole = method
+      .getParameters()
+      .slice(0, 1)
+      .filter((one) => !ask(one, "is a Ref", () => isRef(one.getType())));
+    return (isListed ? parametersOf(method) : whole).map((payload) => ({
+      payload,
+      subject: `${isListed ? `the parameter \`${payload.getName()}\`` : "the payload"} of \`${method.getName()}\``,
+    }));
+  });
+  for (const { payload, subject } of values) {
     const find = (): NotPlain | undefined => notPlain(payload.getType(), payload, checker, "message", tested);
     const problem = ask(payload, `is plain data, without ${tested.join()}`, () => find() === undefined)
       ? undefined
       : find();
     if (problem === undefined) continue;
-    const path = [`the payload of \`${method.getName()}\``, ...problem.path];
+    const path = [subject, ...problem.path];
     reportNotPlain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
   }
 }

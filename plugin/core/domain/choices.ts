@@ -1,6 +1,6 @@
 /** Builds choices between values, and resolves them under a guard. */
 import type { Term } from "../../model/term.ts";
-import { decide, type Conjunct, type Guard } from "./guard.ts";
+import { decide, termOfConjunct, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";
 import { ABSENT, ANY, bitsOfKind, FALSY, NULL, TRUTHY, union } from "./types.ts";
 import { bitsOf, isPrimitive, type Choice, type Data, type Place, type Reference, type Value } from "./values.ts";
@@ -48,8 +48,16 @@ export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value):
   return { kind: "choice", on, yes, no, bits: bitsOf(yes) | bitsOf(no), size, identity: {} };
 }
 
+/** The number of alternatives from which a choice is too large to be treated as a tree. */
+const LARGE_CHOICE = 16;
+
 /** Returns `value` if all conjuncts hold, and `otherwise` if one fails. */
 export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value, otherwise: Value): Value {
+  // Nested choices repeat `otherwise` once for each conjunct, so a series of assignments would grow exponentially.
+  if (conjuncts.length > 1 && sizeOf(otherwise) >= LARGE_CHOICE) {
+    const all = conjuncts.map((one) => termOfConjunct(terms, one)).reduce((a, b) => terms.pure("&&", [a, b]));
+    return choose(terms, all, value, otherwise);
+  }
   const rests = [otherwise];
   for (const { term, negated } of conjuncts) rests.push(restrict(rests.at(-1) ?? otherwise, term, !negated));
   return conjuncts.reduceRight((inner, { term, negated }, i) => {
@@ -99,7 +107,7 @@ type Refinements = Map<Value, { readonly bits: number; readonly result: Value }>
 
 /** Removes the alternatives that a guard excludes, and those outside `bits`. */
 export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY, done?: Refinements): Value {
-  if (value.kind !== "choice" || value.size < 16) return refineAfresh(terms, guard, value, bits, undefined);
+  if (value.kind !== "choice" || value.size < LARGE_CHOICE) return refineAfresh(terms, guard, value, bits, undefined);
   const known = done?.get(value);
   if (known?.bits === bits) return known.result;
   const result = refineAfresh(terms, guard, value, bits, done ?? new Map());

@@ -93,3 +93,14 @@ export function classNamesOf({ prototype }: HeapObject): readonly string[] {
     .flatMap(({ properties }) => properties.get("constructor")?.objects ?? [])
     .flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure.code().name] : []));
 }
+
+/** Describes a method of an array or a string that code uses as a value, which happens if parsed JSON has a property of that name. */
+export function describeBuiltInMethod(object: Local | HeapObject): string | undefined {
+  const callee = "log" in object ? undefined : object.callee;
+  const [, name] =
+    (callee?.kind === "library" && /^(?:Array|String)\.prototype\.(?!constructor$)(\w+)$/.exec(callee.name)) || [];
+  return (
+    name &&
+    `the method \`${name}\` of an array or a string, which a value of the type \`any\` may be; instead, read the property from a copy, such as \`{ ...JSON.parse(text) }\``
+  );
+}

@@ -70,7 +70,7 @@ export function call(run: Activation, inline: Inline, value: Value, receiver: Va
   const objects = objectsOf(run, receiver);
   const isAnyData = objects.length > 1 && objects.some(({ flags, kind }) => kind === "array" && flags.has("untyped"));
   const bits = bitsOf(run.refine(receiver));
-  const isMixed = (bits & ARRAY) !== 0 && (bits & PRIMITIVE & ~NULLISH) !== 0;
+  const isMixed = ((bits & ARRAY) !== 0 || objects.length === 0) && (bits & PRIMITIVE & ~NULLISH) !== 0;
   if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args);
   // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
   const { discards, awaits } = run;

@@ -10,7 +10,13 @@ import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type 
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { fieldOf, isState, query } from "./state.ts";
-import { hasConversion, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
+import {
+  describeBuiltInMethod,
+  hasConversion,
+  isClassObserved,
+  isDataInstance,
+  prototypesOf,
+} from "../domain/classes.ts";
 
 /** Returns the term of a value's content, and records a read of each part of the state in it. */
 export function observe(run: Activation, value: Value): Term {
@@ -342,7 +348,7 @@ export function codeWithin({ locals, objects }: Contents): string | undefined {
   const runsCode = (object: Local | HeapObject): boolean =>
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
-  return found && (DESCRIPTIONS[found.kind] ?? "an instance of a class");
+  return found && (describeBuiltInMethod(found) ?? DESCRIPTIONS[found.kind] ?? "an instance of a class");
 }
 
 /**

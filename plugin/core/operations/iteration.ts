@@ -5,6 +5,7 @@
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
+import { describeBuiltInMethod } from "../domain/classes.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import {
@@ -286,8 +287,10 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   if (first?.handle?.kind === "peers" && view === undefined) return peersSource(run, first);
   const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
   if (view?.mode !== "own" && !isIterable) {
-    if (view !== undefined || (kind !== undefined && !lacksIterator(one)))
-      return unknownSource(run, unanalysed(run, "a loop over something that is not a collection", [one]));
+    if (view !== undefined || (kind !== undefined && !lacksIterator(one))) {
+      const [what = "something that is not a collection"] = objectsOf(run, one).map(describeBuiltInMethod);
+      return unknownSource(run, unanalysed(run, `a loop over ${what}`, [one]));
+    }
     run.fail("the value may not be iterable, and then this throws");
     return undefined;
   }

@@ -1,7 +1,7 @@
 /** Finds, loads and tests properties. */
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { prototypesOf } from "../domain/classes.ts";
+import { describeBuiltInMethod, prototypesOf } from "../domain/classes.ts";
 import { INDEX, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
@@ -255,9 +255,13 @@ export function find(run: Activation, one: Case, key: Data): Value {
   if (first.callee?.kind === "library") {
     const own = first.callee.name;
     if (isSink(one)) return name === "then" ? run.undefined : libraryValue(run, SINK);
-    return name !== undefined && ["call", "apply", "bind"].includes(name)
-      ? (inherited(run, one, key) ?? run.undefined)
-      : libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
+    if (name !== undefined && ["call", "apply", "bind"].includes(name))
+      return inherited(run, one, key) ?? run.undefined;
+    const method = describeBuiltInMethod(first);
+    if (method === undefined) return libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
+    return name === undefined || name in Function.prototype
+      ? unanalysed(run, `a property of ${method}`, [])
+      : run.undefined;
   }
   if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");
   // The name of a class is a constant, although a bundler may have changed it.

@@ -106,3 +106,25 @@ it("reports only the key if senders cannot evaluate a function that it calls", (
   const members = `private readonly all = new Set<string>(); @Ask() put(m: { id: string }): void { this.all.add(spell(m.id)); }`;
   expect(codesOf(members, "{ main: { by: (m) => spell(m.id), into: 3 } }", top)).toEqual(["RVN420"]);
 });
+
+it.each([
+  "for (const one of parsed.entries) n += one;",
+  "n = parsed.keys.length;",
+  "n = JSON.stringify([parsed.reverse]).length;",
+])("says that `%s` may find a built-in method, and accepts the copy that it recommends", (statement) => {
+  const members = (parsed: string): string => `private readonly sums = new Map<string, number>();
+      @Ask() add(m: { id: string; text: string }): void { const parsed = ${parsed}; let n = 0; ${statement} this.sums.set(m.id, n); }`;
+  const { errors } = checkFixture(serverFixture(members("JSON.parse(m.text)"), BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("{ ...JSON.parse(text) }")]);
+  expect(codesOf(members("{ ...JSON.parse(m.text) }"), BY_ID)).toEqual([]);
+});
+
+it("blames the loop of a constructor that groups its argument into a record", () => {
+  const members = `private readonly groups: Record<string, string[]> = {};
+    constructor(ids: string[] = []) {
+      for (const id of ids) { const group = this.groups[id]; if (group) group.push(id); else this.groups[id] = [id]; }
+    }
+    @Ask() add(m: { id: string }): void { (this.groups[m.id] ??= []).push(m.id); }`;
+  const { errors } = checkFixture(serverFixture(members, BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("outside any loop")]);
+});

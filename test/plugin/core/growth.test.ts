@@ -2,6 +2,7 @@
 import { PLAN, SHAPES } from "../../../bench/analysisTime/shapes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
+import { serverFixture } from "../../support/serverFixture.ts";
 
 describe("the analysis of large handlers", () => {
   it.each(SHAPES)("follows $name within its limit of steps", ({ name, sizes, source }) => {
@@ -15,4 +16,18 @@ describe("the analysis of large handlers", () => {
     expect(body?.inexact.length !== 0).toBe(isSummarised);
     if (!isSummarised) expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   });
+});
+
+// Each store once multiplied the alternatives for the object's place by the number of its conditions.
+it("follows an object that many nested conditions store", () => {
+  const stores = Array.from(
+    { length: 14 },
+    (_, i) =>
+      `if (m.a > ${String(i)}) if (m.b > ${String(i)}) if (m.c > ${String(i)}) this.rows.set("${String(i)}", row);`,
+  );
+  const members = `private readonly rows = new Map<string, { n: number }>();
+    @Ask() put(m: { a: number; b: number; c: number }): number { const row = { n: 0 }; ${stores.join(" ")} return ++row.n; }`;
+  const { "protocol.ts": source = "" } = serverFixture(members, "{}").files;
+  const { protocol } = compileProject(openInMemory({ "protocol.ts": source }), { emit: false });
+  expect(protocol.roles.find(({ external }) => !external)?.handlers[0]?.body?.opaque).toEqual([]);
 });

@@ -10,7 +10,7 @@ import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findTimer, type Handler } from "../../../model/protocol.ts";
+import { findHandler, findTimer, startsEmpty, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
@@ -256,7 +256,9 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
       .some((one) => one.kind === "write" && one.cell.keys.length === 0 && cause && contains(one.span, cause));
     const fix = isSwap
       ? "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method"
-      : "store a copy instead of storing that object a second time";
+      : cause === undefined && !startsEmpty(role, field)
+        ? `let the constructor store each object of \`${field}\` once and outside any loop, or add the entries through messages`
+        : "store a copy instead of storing that object a second time";
     return {
       code: "RVN302",
       summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,

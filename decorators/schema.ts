@@ -107,6 +107,8 @@ export interface WorkloadSpec {
   readonly numbers: readonly number[];
   /** The handlers, as `Role.handler`, that create an entry under a key that no client can choose. */
   readonly creators?: readonly string[];
+  /** The requests, as `Role.handler`, that create an entry which other requests may fail without. */
+  readonly openers?: readonly string[];
 }
 
 /** Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process that set it. */

@@ -28,6 +28,8 @@ interface Target {
   readonly dependencies: readonly Dependency[];
   /** See {@link WorkloadSpec.creators}. */
   readonly creates: boolean;
+  /** See {@link WorkloadSpec.openers}. */
+  readonly opens: boolean;
 }
 
 /** The behaviour of one client in one run. Varying it between runs finds more bugs than one average (swarm testing). */
@@ -47,6 +49,8 @@ interface ClientState {
   answered: number;
   /** The operations that wait for a reply, oldest first. */
   readonly pending: string[];
+  /** One of its requests to an opener has succeeded. */
+  hasOpened?: true;
   readonly received: (readonly [property: string, value: unknown])[];
 }
 
@@ -92,8 +96,10 @@ export function generateDriver(
     const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
     if (permitted.length === 0) return undefined;
     const hasId = state.received.some(([, value]) => resemblesId(value));
-    const creators = profile.follows === true && !hasId ? permitted.filter(({ creates }) => creates) : [];
-    const { role, handler, payload: schema, dependencies } = pick(choose, creators.length > 0 ? creators : permitted);
+    const isDue = ({ creates, opens }: Target): boolean =>
+      spec.creators === undefined ? opens && state.hasOpened !== true : creates && !hasId;
+    const creators = profile.follows === true ? permitted.filter(isDue) : [];
+    const { role, handler, payload: schema, dependencies, opens } = pick(choose, creators.length > 0 ? creators : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
     const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
     const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
@@ -126,7 +132,10 @@ export function generateDriver(
     const reply = send(rivenPeers.get(roleOf(role).name), choose, handler, payload);
     if (reply !== undefined) {
       // A reply that is not a record has no property name under which a request would look for it.
-      const received = reply.then((value) => remember(state, isRecord(value) ? value : { value }));
+      const received = reply.then((value) => {
+        if (opens && profile.follows === true) state.hasOpened = true;
+        remember(state, isRecord(value) ? value : { value });
+      });
       if (profile.waits) return received;
       received.catch(() => undefined);
     }
@@ -179,6 +188,7 @@ function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonl
       payload,
       dependencies: describeDependencies(role, handler),
       creates: spec.creators?.includes(`${roleOf(role).name}.${handler}`) === true,
+      opens: spec.openers?.includes(`${roleOf(role).name}.${handler}`) === true,
     }));
 }
 
@@ -192,8 +202,10 @@ function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
   }
 }
 
-function drawProfile(choose: Choose, { creators }: WorkloadSpec): Profile {
+function drawProfile(choose: Choose, { creators, openers }: WorkloadSpec): Profile {
   if (creators !== undefined && choose(3) < 2) return { waits: true, keys: 2, variety: 1, memory: 32, follows: true };
+  // The other clients must still reach several partitions.
+  if (openers !== undefined && choose(2) === 1) return { waits: true, keys: 1, variety: 1, memory: 16, follows: true };
   return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };
 }
 

@@ -24,8 +24,12 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
   const creators = protocol.roles.flatMap(({ name, handlers }) =>
     handlers.filter(createsKeys).map((handler) => `${name}.${messageOf(handler)}`),
   );
+  const openers = protocol.roles.flatMap(({ name, handlers }) =>
+    openersAmong(handlers).map((handler) => `${name}.${messageOf(handler)}`),
+  );
   return {
     ...(creators.length > 0 && { creators }),
+    ...(openers.length > 0 && { openers }),
     name: basename(folder),
     schema,
     nodes: Object.fromEntries(nodes),
@@ -38,6 +42,21 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
 function createsKeys({ body }: Handler): boolean {
   const keys = (body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? effect.cell.keys : []));
   return keys.flatMap((key) => termsWithin(key)).some((one) => one.kind === "opaque" && one.input?.source === "random");
+}
+
+/** Lists the requests that insert into a collection whose entries another request only looks up, and may then throw. */
+function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
+  const requests = handlers.filter(({ trigger }) => "replies" in trigger);
+  const inserts = ({ body }: Handler, field: string): boolean =>
+    body?.effects.some(
+      (one) => one.kind === "write" && one.operation === "set" && one.cell.field === field && one.cell.keys.length === 1,
+    ) === true;
+  const needed = requests.flatMap((handler) =>
+    (handler.body?.throws.length === 0 ? [] : (handler.body?.reads ?? []))
+      .filter(({ cell }) => cell.keys.length === 1 && !inserts(handler, cell.field))
+      .map(({ cell }) => cell.field),
+  );
+  return requests.filter((handler) => needed.some((field) => inserts(handler, field)));
 }
 
 /** Lists the absolute paths of the modules that declare the roles. */

@@ -99,7 +99,13 @@ export function generateDriver(
     const isDue = ({ creates, opens }: Target): boolean =>
       spec.creators === undefined ? opens && state.hasOpened !== true : creates && !hasId;
     const creators = profile.follows === true ? permitted.filter(isDue) : [];
-    const { role, handler, payload: schema, dependencies, opens } = pick(choose, creators.length > 0 ? creators : permitted);
+    const {
+      role,
+      handler,
+      payload: schema,
+      dependencies,
+      opens,
+    } = pick(choose, creators.length > 0 ? creators : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
     const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
     const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
@@ -133,8 +139,10 @@ export function generateDriver(
     if (reply !== undefined) {
       // A reply that is not a record has no property name under which a request would look for it.
       const received = reply.then((value) => {
-        if (opens && profile.follows === true) state.hasOpened = true;
         remember(state, isRecord(value) ? value : { value });
+        if (!opens || profile.follows !== true) return;
+        state.hasOpened = true;
+        remember(state, payload);
       });
       if (profile.waits) return received;
       received.catch(() => undefined);
@@ -204,8 +212,7 @@ function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
 
 function drawProfile(choose: Choose, { creators, openers }: WorkloadSpec): Profile {
   if (creators !== undefined && choose(3) < 2) return { waits: true, keys: 2, variety: 1, memory: 32, follows: true };
-  // The other clients must still reach several partitions.
-  if (openers !== undefined && choose(2) === 1) return { waits: true, keys: 1, variety: 1, memory: 16, follows: true };
+  if (openers !== undefined && choose(2) === 1) return { waits: true, keys: 3, variety: 1, memory: 16, follows: true };
   return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };
 }
 

@@ -49,7 +49,8 @@ function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
   const requests = handlers.filter(({ trigger }) => "replies" in trigger);
   const inserts = ({ body }: Handler, field: string): boolean =>
     body?.effects.some(
-      (one) => one.kind === "write" && one.operation === "set" && one.cell.field === field && one.cell.keys.length === 1,
+      (one) =>
+        one.kind === "write" && one.operation === "set" && one.cell.field === field && one.cell.keys.length === 1,
     ) === true;
   const needed = requests.flatMap((handler) =>
     (handler.body?.throws.length === 0 ? [] : (handler.body?.reads ?? []))

@@ -173,3 +173,30 @@ it.each([
   });
   expect(requests.filter((text) => /[\da-f-]{36}/.test(text)).length).toBeGreaterThan(requests.length / 4);
 });
+
+it("often uses an entry that the client has created under a key of its choice", async () => {
+  const protocol = `import { Ask, Role } from "riven";
+    @Role({ external: true }) export abstract class Client {}
+    @Role() export class Rooms {
+      private readonly all = new Map<string, { seats: number }>();
+      @Ask() open(m: { room: string }): void { this.all.set(m.room, { seats: 0 }); }
+      ${["a", "b", "c", "d", "e"].map((name) => `@Ask() ${name}(m: { room: string }): number { return this.all.get(m.room)!.seats++; }`).join("\n")}
+    }`;
+  const plan = `import { plan } from "riven";
+    import { Rooms } from "./protocol.ts";
+    export default plan(Rooms, { main: { into: 2 } });`;
+  const files = { "protocol.ts": protocol, "riven.plan.ts": plan };
+  const loaded = await loadGenerated({ name: "opened-entries", files }, checkFixture({ files }));
+  const hits = loaded.workloads.slice(0, 1).flatMap(({ system }) => {
+    const deployment = deploy(system, { clients: 1 });
+    return SEEDS.flatMap((seed) => {
+      const { external } = simulate({ deployment, operations: 5, scheduler: randomScheduler(seed) });
+      const sent = external.map(({ event }) => event).filter(({ kind }) => kind === "sent");
+      const rooms = sent.map(({ payload }) => JSON.stringify(payload));
+      const isOpen = (at: number): boolean =>
+        sent.some(({ message }, i) => i < at && message === "open" && rooms[i] === rooms[at]);
+      return sent.flatMap(({ message }, at) => (message === "open" ? [] : [isOpen(at)]));
+    });
+  });
+  expect(hits.filter(Boolean).length).toBeGreaterThan(hits.length / 3);
+});

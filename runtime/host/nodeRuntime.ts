@@ -1,4 +1,5 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
+import { describeError } from "../continuations/asks.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
@@ -340,9 +341,13 @@ export function describeFailure({ instance, handler, error, isRolledBack, isAnsw
   const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
   // The language's own errors are bugs, whose stacks matter. Any other is the handler's way of saying no.
   const isBug = [TypeError, RangeError, ReferenceError, SyntaxError].some((kind) => error instanceof kind);
+  const { name, message } = describeError(error);
+  // An object that only implements `Error` converts to `[object Object]`.
+  const text =
+    error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
   if (isAnswered === true && !isBug)
-    return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${String(error)}`;
-  const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
+  const detail = error instanceof Error ? (error.stack ?? error.message) : text;
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
     : "failed in a continuation, which undid nothing";

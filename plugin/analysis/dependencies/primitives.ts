@@ -65,13 +65,14 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
     case "template":
       return "string";
     case "method":
-      if (form.name === "join" && isTuple(args[0])) return "string";
+      if (form.name === "join" && (isTuple(args[0]) || isTextOfList(handler, term))) return "string";
       return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
       return types[0] === "string" && form.name === "length" ? "number" : "unknown";
     case "language":
       if (form.name === "String") return "string";
-      if (form.name === "JSON.stringify" && args.length === 1 && isTuple(args[0])) return "string";
+      if (form.name === "JSON.stringify" && args.length === 1 && (isTuple(args[0]) || isTextOfList(handler, term)))
+        return "string";
       return form.name.startsWith("Math.") || form.name === "Number" ? "number" : "unknown";
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
@@ -93,6 +94,28 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
     case undefined:
       return "unknown";
   }
+}
+
+/**
+ * Tests for `JSON.stringify(list)` or `list.join("/")`, if every message has that list of strings, numbers or booleans. The
+ * result then depends only on values that serialization preserves.
+ */
+export function isTextOfList(
+  handler: Handler | undefined,
+  { name, args: [list, ...rest] }: Extract<Term, { kind: "pure" }>,
+): boolean {
+  const isConversion =
+    name === ".join" ? rest.every(({ kind }) => kind === "literal") : name === "JSON.stringify" && rest.length === 0;
+  if (!isConversion || list?.kind !== "payload" || mayBeMissing(handler, list.path)) return false;
+  const { collection, isDictionary } = findColumn(handler, list.path) ?? {};
+  // The shape of a tuple is a record.
+  const elements =
+    collection?.kind === "array"
+      ? [collection.value]
+      : collection?.kind === "record" && isDictionary !== true
+        ? Object.values(collection.fields)
+        : undefined;
+  return elements?.every((one) => one.kind === "scalar" && one.gives !== undefined && one.gives !== "bigint") === true;
 }
 
 function isTuple(term: Term | undefined): boolean {

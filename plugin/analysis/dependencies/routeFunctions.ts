@@ -2,7 +2,7 @@
  * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
  * would compute, and it should not fail, because all messages without a key share one partition.
  * These functions are therefore total and printable (printableKey.ts), and take only strings,
- * numbers, bigints and booleans, which serialization preserves. The term of a module function says whether it
+ * numbers, bigints and booleans, or the text of a list of those, which serialization preserves. The term of a module function says whether it
  * may fail for any values of its arguments, because the guards and the `try` of a handler do not protect a sender.
  * Wrapping a function in `pure` or `injective` declares that it does not. These checks miss some failures that a guard
  * hides, so the runtime also tolerates an exception (`partitionOfMessage`).
@@ -13,7 +13,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import { isPrintable } from "./printableKey.ts";
-import { primitiveOfTerm, type Primitive } from "./primitives.ts";
+import { isTextOfList, primitiveOfTerm, type Primitive } from "./primitives.ts";
 
 type Applied = Extract<Term, { readonly kind: "pure" }>;
 
@@ -50,7 +50,7 @@ export function isRouteFunction(handler: Handler, term: Applied): boolean {
 }
 
 function isTotal(handler: Handler, term: Term): boolean {
-  if (term.kind !== "pure") return true;
+  if (term.kind !== "pure" || isTextOfList(handler, term)) return true;
   const form = pureForm(term.name, term.args.length);
   if (form === undefined || !term.args.every((arg) => isTotal(handler, arg))) return false;
   const types = term.args.map((arg) => primitiveOfTerm(handler, arg));

@@ -6,7 +6,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
-import { primitiveOfTerm } from "../dependencies/primitives.ts";
+import { isTextOfList, primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isRouteFunction, thrownByFunctions } from "../dependencies/routeFunctions.ts";
 import { unexportedIn } from "../dependencies/printableKey.ts";
 
@@ -105,7 +105,7 @@ function checkPath(handler: Handler, path: readonly string[]): RoutingProblem | 
 }
 
 function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>): RoutingProblem | undefined {
-  const leaves = leavesOf(key);
+  const leaves = leavesOf(withoutLists(handler, key));
   const replaced = leavesOf(withDefaults(key));
   const reasons = leaves.map((leaf) => {
     if (!isKeyTerm(leaf)) return { kind: "missing" as const };
@@ -122,6 +122,12 @@ function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>
   if (!isRouteFunction(handler, key)) return { kind: "not-computable" };
   const span = thrownByFunctions(key);
   return span === undefined ? undefined : { kind: "throws", span };
+}
+
+/** Omits the lists that a key only converts to text. */
+function withoutLists(handler: Handler, term: Term): Term {
+  if (term.kind !== "pure") return term;
+  return { ...term, args: isTextOfList(handler, term) ? [] : term.args.map((arg) => withoutLists(handler, arg)) };
 }
 
 /**

@@ -104,6 +104,8 @@ function search(
   if (type.isTuple()) return first(type.getTupleElements(), (element) => inside(element, "[]"));
 
   const symbol = type.getSymbol();
+  const element = elementOfListInterface(type, walk.checker);
+  if (element !== undefined) return inside(element, "[]");
   const name = symbol === undefined ? "__type" : declaredName(symbol.compilerSymbol);
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
@@ -136,6 +138,16 @@ function search(
   return inContent(type.getProperties());
 }
 
+/** Returns the `T` of an interface that only renames `Array<T>`, as the recursive types of JSON do. */
+function elementOfListInterface(type: Type, checker: ts.TypeChecker): Type | undefined {
+  const declarations = type.getSymbol()?.getDeclarations() ?? [];
+  const isRenaming = (node: Node): boolean =>
+    Node.isInterfaceDeclaration(node) && node.getMembers().length === 0 && node.getExtends().length === 1;
+  const [base] = (type.getTargetType() ?? type).getBaseTypes();
+  const isList = declarations.every(isRenaming) && base !== undefined && checker.isArrayType(base.compilerType);
+  return isList ? type.getNumberIndexType() : undefined;
+}
+
 /** Tests for an interface without methods that a package exports. It describes records, as one of the author's would. */
 function isRecordOfPackage(type: Type, symbol: MorphSymbol): boolean {
   const isExported = (node: Node): boolean => Node.isInterfaceDeclaration(node) && node.isExported();
@@ -154,7 +166,7 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   if (walk.use === "volatile" && Node.isClassDeclaration(isOfClass) && (isRef(type) || isPeers(type))) return undefined;
   if (name.startsWith("#") && walk.use === "message")
     return { what: "a `#` member", kind: "other", path: here, declaration };
-  if (name.startsWith("__@")) return { what: "named by a symbol", kind: "other", path: here, declaration };
+  if (name.startsWith("__@")) return { what: "a property that is named by a symbol", kind: "other", path, declaration };
   if (property.hasFlags(SymbolFlags.GetAccessor) || property.hasFlags(SymbolFlags.SetAccessor))
     return { what: "an accessor", kind: "other", path: here, declaration };
   return search(type, at, here, declaration, walk);

@@ -32,7 +32,9 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
             ? `${key} has type \`${reason.type}\``
             : `${key} uses a column of type \`${reason.type}\``,
         scenario: [
-          `two messages to \`${name}\` can carry equal but distinct objects, so they have no well-defined partition.`,
+          route.kind === "payload"
+            ? `two messages to \`${name}\` can carry equal but distinct objects, so they have no well-defined partition.`
+            : "the receiver gets a copy of that object, and Riven cannot show that the function has the same result for it. It can for `JSON.stringify` or `join` of a list whose elements have one primitive type.",
         ],
         help: 'partition by a column whose type is string, number, bigint or boolean; a nested column is written `by: "order.id"`, and a type parameter needs a constraint such as `K extends string`.',
       };

@@ -43,8 +43,8 @@ export function explainInitialInput({ handler, span }: StateAccess): Refusal {
     summary: `\`${handler}\` uses an input of the constructor`,
     span,
     label: `this is ${DRAWN}`,
-    scenario: ["each partition would run the constructor and obtain its own value, where the original has one."],
-    help: "pass the value to the constructor as an argument, or keep the handlers that use it in an unpartitioned component.",
+    scenario: ["each partition would run the constructor, and could obtain its own value, where the original has one."],
+    help: "pass the value to the constructor in a parameter without a default, or keep the handlers that use it in an unpartitioned component.",
   };
 }
 

@@ -128,3 +128,29 @@ describe("a sorted column is a number only if its enclosing objects are present"
     expect(codesOf(members, '{ main: { by: "k", into: 3 } }')).toEqual(codes);
   });
 });
+
+describe("the text of a list", () => {
+  it.each([
+    ["readonly [string, ...string[]]", "JSON.stringify(m.path)"],
+    ["[string, number]", '"/" + m.path.join("/")'],
+  ])("routes a message with a `%s` by `%s`", (type, key) =>
+    expectVerified(counting(`{ path: ${type} }`, key), ANY_KEY),
+  );
+
+  it.each([
+    ["may be missing", "{ path?: string[] }", "JSON.stringify(m.path)"],
+    ["may throw", "{ path: bigint[] }", "JSON.stringify(m.path)"],
+    ["depends on the time zone", "{ path: Date[] }", "m.path.join()"],
+    ["depends on the order of properties", "{ path: Record<string, string> }", "JSON.stringify(m.path)"],
+  ])("is no key if it %s", (_, type, key) => {
+    expect(codesOf(counting(type, key), ANY_KEY)).not.toEqual([]);
+  });
+});
+
+it("accepts an interface that renames an array, in a payload and in durable state", () =>
+  expectVerified(
+    `@Durable() private readonly values = new Map<string, Json>();
+    @Ask() put(m: { key: string; value: JsonArray }): void { this.values.set(m.key, m.value); }`,
+    ANY_KEY,
+    "type Json = string | JsonArray; interface JsonArray extends Array<Json> {}",
+  ));

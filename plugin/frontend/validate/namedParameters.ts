@@ -23,7 +23,8 @@ export function checkNamedParameters(entries: readonly Entry[], { report, open }
       report("RVN112", `\`${method.getName()}\` has more parameters than the handler that it overrides`, surplus, {
         help: "give the override a decorator of its own.",
       });
-    } else if (trigger.computed === undefined && listed?.join() !== names.join()) return [{ ...entry, names }];
+    } else if (trigger.computed === undefined && JSON.stringify(listed) !== JSON.stringify(names))
+      return [{ ...entry, names }];
     return [];
   });
   const edits = incomplete.flatMap((entry) => listing(entry, entry.names, open.root) ?? []);

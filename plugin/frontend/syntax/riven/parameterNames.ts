@@ -16,5 +16,7 @@ export function parameterNames(role: ClassDeclaration, handler: string): readonl
 export function listedParameters({ arguments: [options] }: RivenDecorator): readonly string[] | undefined {
   const listed =
     typeof options === "object" && options !== null && "parameters" in options ? options["parameters"] : undefined;
-  return Array.isArray(listed) ? (listed as readonly Literal[]).filter((name) => typeof name === "string") : undefined;
+  if (!Array.isArray(listed)) return undefined;
+  // An entry that is no string keeps its position, as it does at run time, and matches no parameter.
+  return (listed as readonly Literal[]).map((name) => (typeof name === "string" ? name : ""));
 }

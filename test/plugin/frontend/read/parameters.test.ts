@@ -72,6 +72,8 @@ describe("the language", () => {
     ["RVN112", '@On({ parameters: ["b", "a"] }) set(a: string, b: string): void {}'],
     ["RVN112", '@On({ parameters: ["a"] }) set(a: string, b: string): void {}'],
     ["RVN112", '@On({ parameters: ["a", "b"] }) set(a: string): void {}'],
+    ["RVN112", '@On({ parameters: ["a,b"] }) set(a: string, b: string): void {}'],
+    ["RVN112", '@On({ parameters: [null as never, "a"] }) set(a: string): void {}'],
     ["RVN112", '@On({ parameters: ["valueOf"] }) set(valueOf: string): void {}'],
     ["RVN112", '@On({ parameters: ["keys"] }) set(...keys: string[]): void {}'],
     ["RVN121", '@On({ parameters: ["key", "done"] }) set(key: string, done: () => void): void {}'],

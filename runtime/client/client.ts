@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Arguments, Payload } from "../../decorators/references.ts";
+import type { Arguments } from "../../decorators/references.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
@@ -37,8 +37,12 @@ export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: nev
 /** The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class. */
 type Receiver<R> = RoleClass<R> & { readonly name: string };
 
-/** The payload type of a handler, or the list of its arguments if its decorator has `parameters`. */
-export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown ? Payload<P, P> : never;
+/** The payload type of a handler, or the list of its arguments if it takes several. */
+export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown
+  ? OneOrAll<Arguments<P>>
+  : never;
+
+type OneOrAll<P extends readonly unknown[]> = P extends readonly [unknown?] ? P[0] : P;
 
 /** A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise. */
 export type Remote<R> = {
@@ -252,7 +256,13 @@ export class ApplicationClient<C> implements Client<C> {
       .filter(({ internal }) => !internal)
       .map(({ message, ask, parameters }) => {
         const call = (...values: readonly unknown[]): Promise<unknown> =>
-          this[ask === undefined ? "send" : "ask"](role, id, message, parameters ? values : values[0], options);
+          this[ask === undefined ? "send" : "ask"](
+            role,
+            id,
+            message,
+            takesSeveral(parameters) ? values : values[0],
+            options,
+          );
         return [message, call] as const;
       });
     return Object.fromEntries(methods) as Remote<R>;
@@ -306,7 +316,8 @@ export class ApplicationClient<C> implements Client<C> {
     return new Promise((resolve, reject) => {
       const to = { role: roleOf(role).name, id };
       const parameters = this.#deployment.roles.get(to.role)?.handlers.get(handler)?.parameters;
-      const payload = parameters === undefined ? given : payloadOf(parameters, Array.isArray(given) ? given : [given]);
+      const values = takesSeveral(parameters) && Array.isArray(given) ? given : [given];
+      const payload = parameters === undefined ? given : payloadOf(parameters, values);
       const subject = `${handler} to ${printLogical(to)}`;
       const refuse = (reason: string, cause?: unknown): never => {
         throw new NotSent(`${subject} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
@@ -452,4 +463,9 @@ export class ApplicationClient<C> implements Client<C> {
 function keyOf(by: readonly PropertyKey[], payload: unknown): string {
   const values = by.map((name): unknown => Reflect.get(Object(payload) as object, name));
   return Buffer.from(encodePayload(values)).toString("latin1");
+}
+
+/** Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a list. */
+function takesSeveral(parameters: readonly string[] = []): boolean {
+  return parameters.length > 1;
 }

@@ -41,6 +41,10 @@ class Desk {
     this.separator = separator;
   }
 
+  @Ask({ parameters: ["value"] }) print(value: unknown): string {
+    return JSON.stringify(value);
+  }
+
   @Ask() find(m: { text: string }): { text: string } {
     return new Map<string, { text: string }>().get(m.text) as { text: string };
   }
@@ -79,6 +83,7 @@ const schema: ProtocolSchema = {
         submit: { payload: text, reply: text, senders: ["Client"] },
         find: { payload: text, reply: text, senders: ["Client"] },
         repeat: { payload: repetition, reply: { kind: "string" }, senders: ["Client"] },
+        print: { payload: { kind: "unknown" }, reply: { kind: "string" }, senders: ["Client"] },
         separate: { payload: { kind: "unknown" }, senders: ["Client"] },
         never: { reply: { kind: "undefined" }, senders: ["Client"] },
       },
@@ -115,6 +120,13 @@ describe.each([embedded, overTls])("a request (%p)", (open) => {
     await expect(desk.separate()).resolves.toBeUndefined();
     // @ts-expect-error -- the second parameter is a number
     await expect(desk.repeat("a", "3")).rejects.toThrow(/payload\.times/);
+  });
+
+  it("passes an array to a handler with one listed parameter as that argument", async () => {
+    const options = { deadline: 60_000 };
+    expect(await client.at(Desk, "desk", options).print([1, 2])).toBe("[1,2]");
+    expect(await client.ask(Desk, "desk", "print", [1, 2], options)).toBe("[1,2]");
+    await client.send(Desk, "desk", "separate", undefined);
   });
 
   it("resolves with the reply of a handler that asks a role and the application", async () => {

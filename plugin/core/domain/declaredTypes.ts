@@ -11,7 +11,7 @@ import {
   type Schema,
 } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
-import type { Heap, HeapObject, ObjectKind, Origin } from "./heap.ts";
+import { REST, type Heap, type HeapObject, type ObjectKind, type Origin } from "./heap.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
 import { classNamesOf } from "./classes.ts";
@@ -104,7 +104,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "set":
     case "map":
     case "object": {
-      const listed = withoutRest(schema);
+      const listed = withListedRest(schema, declaration);
       const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (origin === "message" && schema.kind !== "typedArray") object.flags.add("frozen");
@@ -144,13 +144,14 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
 }
 
 /**
- * Removes the index signature of a record that has named properties and admits any others, as one of a type parameter does. An open
- * record describes the same values, and keeps the types of the named properties apart from the others.
+ * Replaces the index signature of a record that has named properties and admits any others, as one of a type parameter does. An open
+ * record with {@link REST} describes the same values, and keeps the types of the named properties apart from the others.
  */
-function withoutRest(schema: Schema): Schema {
+function withListedRest(schema: Schema, { isVolatile }: Declaration): Schema {
   if (schema.kind !== "object" || schema.class !== undefined || schema.properties.length === 0) return schema;
-  const isRest = schema.index?.key.kind === "string" && schema.index.value.kind === "unknown";
-  return isRest ? { kind: "object", properties: schema.properties } : schema;
+  if (schema.index?.key.kind !== "string" || schema.index.value.kind !== "unknown") return schema;
+  const rest = isVolatile === true ? [] : [{ name: REST, schema: schema.index.value }];
+  return { kind: "object", properties: [...schema.properties, ...rest] };
 }
 
 /** Lists the values besides records that a type such as `{}`, `ArrayLike<T>` or `Record<string, any>` admits. */

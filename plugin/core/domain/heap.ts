@@ -202,6 +202,12 @@ export function keyPropertiesOf({ keyProperties, elements }: HeapObject): KeyPro
 
 export const EVERY_KEY = Symbol("every key");
 
+/**
+ * The entry of `properties` that holds the further values of an open record whose type admits them. Unlike `elements`, it leaves the
+ * named properties alone. Unlike undeclared values, these are copied, shared and changed like the other parts of the record.
+ */
+export const REST = "[any other property]";
+
 /** A constant property name, or undefined for a computed key. */
 export type Name = string | undefined;
 
@@ -365,6 +371,8 @@ export class Heap {
       !INDEX.test(name) &&
       !hasMember(Array.prototype, name);
     if (!object.flags.has("open") && !isUndescribed) return NOTHING;
+    const rest = object.properties.get(REST);
+    if (rest !== undefined) return present(rest);
     const type = this.anyData("undeclared", "message");
     for (const { flags } of type.objects) flags.add("undeclared");
     return type;

@@ -303,6 +303,9 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const frozen = throwIfFrozen(run, objects);
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp("a change to a received message");
+  // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds it.
+  else if (objects.some(({ flags }) => flags.has("undeclared")))
+    run.giveUp("a change to a value that no type declares, which may be shared; instead, declare its property");
   // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
   const mayBeUndeclared = isReceived && !run.speculates && frozen.some(({ flags }) => flags.has("untyped"));
   for (const object of mayBeUndeclared ? heap.all() : [])

@@ -16,13 +16,54 @@ export interface Conjunct {
   readonly iteration?: Iteration;
 }
 
-export interface Guard {
-  readonly conjuncts: readonly Conjunct[];
-  /** The bits that a term, or the identity of a choice, is narrowed to. */
-  readonly facts: ReadonlyMap<object, number>;
+/** The number of facts that a copy duplicates. It shares all older ones. */
+const MAX_RECENT = 12;
+
+/** The bits that each term, or the identity of a choice, is narrowed to. Every branch makes a copy, which must therefore be cheap. */
+export class Facts {
+  #shared: ReadonlyMap<object, number>;
+  readonly #recent: Map<object, number>;
+
+  constructor(shared: ReadonlyMap<object, number> = new Map(), recent = new Map<object, number>()) {
+    this.#shared = shared;
+    this.#recent = recent;
+  }
+
+  get isEmpty(): boolean {
+    return this.#shared.size + this.#recent.size === 0;
+  }
+
+  get(subject: object): number | undefined {
+    return this.#recent.get(subject) ?? this.#shared.get(subject);
+  }
+
+  all(): ReadonlyMap<object, number> {
+    if (this.#recent.size > 0) {
+      const all = new Map(this.#shared);
+      for (const [subject, bits] of this.#recent) all.set(subject, bits);
+      this.#shared = all;
+      this.#recent.clear();
+    }
+    return this.#shared;
+  }
+
+  copy(): Facts {
+    return this.#recent.size > MAX_RECENT ? new Facts(this.all()) : new Facts(this.#shared, new Map(this.#recent));
+  }
+
+  /** Adds a fact in place, so only the owner of a new copy may call it. */
+  narrow(subject: object, bits: number): this {
+    this.#recent.set(subject, (this.get(subject) ?? ANY) & bits);
+    return this;
+  }
 }
 
-export const ALWAYS: Guard = { conjuncts: [], facts: new Map() };
+export interface Guard {
+  readonly conjuncts: readonly Conjunct[];
+  readonly facts: Omit<Facts, "narrow">;
+}
+
+export const ALWAYS: Guard = { conjuncts: [], facts: new Facts() };
 
 export function conjunct(terms: Terms, test: Term, negated: boolean, span: Span): Conjunct {
   const positive = terms.positive(test);
@@ -30,21 +71,20 @@ export function conjunct(terms: Terms, test: Term, negated: boolean, span: Span)
 }
 
 export function assume(terms: Terms, guard: Guard, ...added: readonly Conjunct[]): Guard {
-  const facts = new Map(guard.facts);
+  const facts = guard.facts.copy();
   addFacts(terms, facts, added);
   return { conjuncts: [...guard.conjuncts, ...added], facts };
 }
 
 /** Adds what conjuncts imply to facts, in place. */
-export function addFacts(terms: Terms, facts: Map<object, number>, added: readonly Conjunct[]): void {
-  const narrow = (subject: object, bits: number): void => void facts.set(subject, (facts.get(subject) ?? ANY) & bits);
+export function addFacts(terms: Terms, facts: Facts, added: readonly Conjunct[]): void {
   const learn = (test: Term, value: boolean): void => {
     const { term, negated } = terms.positive(test);
     const holds = value !== negated;
-    narrow(term, holds ? TRUTHY : FALSY);
+    facts.narrow(term, holds ? TRUTHY : FALSY);
     for (const { subject, whenTrue, whenFalse, given = [] } of terms.implications(term)) {
       const applies = given.every((one) => decide(terms, { conjuncts: [], facts }, one.term) === !one.negated);
-      if (applies) narrow(subject, holds ? whenTrue : whenFalse);
+      if (applies) facts.narrow(subject, holds ? whenTrue : whenFalse);
     }
     if (term.kind === "pure" && term.name === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
     const [on, ...sides] = term.kind === "pure" && term.name === "?:" ? term.args : [];
@@ -59,10 +99,7 @@ export function addFacts(terms: Terms, facts: Map<object, number>, added: readon
 
 /** Narrows a value without adding a conjunct, because every other value has already thrown. */
 export function narrowed(guard: Guard, subject: object, bits: number): Guard {
-  return {
-    conjuncts: guard.conjuncts,
-    facts: new Map(guard.facts).set(subject, (guard.facts.get(subject) ?? ANY) & bits),
-  };
+  return { conjuncts: guard.conjuncts, facts: guard.facts.copy().narrow(subject, bits) };
 }
 
 /** Returns the truth value that a guard implies for a term, if it implies one. */
@@ -119,7 +156,7 @@ export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term 
 export function knowsMore(terms: Terms, guard: Guard, base: Guard, since: number): boolean {
   const isOwn = (leaf: Term): boolean =>
     (leaf.kind === "read" || leaf.kind === "element" || leaf.kind === "opaque") && terms.idOf(leaf) >= since;
-  return [...guard.facts].some(
+  return [...guard.facts.all()].some(
     ([subject, bits]) =>
       bits !== base.facts.get(subject) &&
       !("kind" in subject && terms.leaves([subject as Term], () => false).some(isOwn)),

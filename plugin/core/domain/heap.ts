@@ -435,8 +435,9 @@ export function reachable(
   const found = new Set(start);
   for (const one of found) {
     if (!enters(one)) continue;
-    const { properties, elements, keys } = one;
-    for (const { objects } of [elements, keys, ...properties.values()]) for (const object of objects) found.add(object);
+    for (const object of one.elements.objects) found.add(object);
+    for (const object of one.keys.objects) found.add(object);
+    for (const { objects } of one.properties.values()) for (const object of objects) found.add(object);
   }
   return found;
 }

@@ -62,6 +62,9 @@ interface Facts {
 /** A larger term becomes opaque, so that no consumer has to walk an exponentially large tree. */
 const MAX_SIZE = 200;
 
+/** A map would take -0 for 0. */
+const NEGATIVE_ZERO = Symbol("-0");
+
 const OPPOSITES: ReadonlyMap<string, string> = new Map([
   ["===", "!=="],
   ["!==", "==="],
@@ -92,6 +95,7 @@ export class Terms {
   /** The budget of the running activation. */
   budget: DependenceBudget = { left: Infinity };
   readonly #interned = new Map<string, Term>();
+  readonly #literals = new Map<Constant | typeof NEGATIVE_ZERO, Term>();
   readonly #facts = new Map<Term, Facts>();
   readonly #pending = new Set<Term>();
   readonly #objectReads = new Set<Term>();
@@ -106,8 +110,12 @@ export class Terms {
   }
 
   literal(value: Constant): Term {
-    const key = `${typeof value} ${Object.is(value, -0) ? "-0" : String(value)}`;
-    return this.#intern(key, { kind: "literal", value: typeof value === "bigint" ? { bigint: String(value) } : value });
+    const key = Object.is(value, -0) ? NEGATIVE_ZERO : value;
+    const known = this.#literals.get(key);
+    if (known !== undefined) return known;
+    const term: Term = { kind: "literal", value: typeof value === "bigint" ? { bigint: String(value) } : value };
+    this.#literals.set(key, this.#register(term));
+    return term;
   }
 
   payload(path: readonly string[]): Term {
@@ -135,9 +143,9 @@ export class Terms {
     if (IDEMPOTENT.has(name) && other === undefined && only?.kind === "pure" && only.name === name) return only;
     // The details depend on the types of the arguments, which differ between guards and between handlers.
     const { gives = "", givesOthers, failsAt, partialAt, injective, means } = details;
-    const limits = [givesOthers, failsAt, partialAt, injective].map(Boolean).join();
-    const key = `pure ${this.#ids(args)} ${gives} ${limits} ${means ? JSON.stringify(means) : ""} ${name}`;
-    return this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
+    const limits = (givesOthers ? 1 : 0) | (failsAt ? 2 : 0) | (partialAt ? 4 : 0) | (injective ? 8 : 0);
+    const key = `pure ${this.#ids(args)} ${gives} ${String(limits)} ${means ? JSON.stringify(means) : ""} ${name}`;
+    return this.#interned.get(key) ?? this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
   }
 
   record(spreads: readonly Term[], fields: readonly (readonly [string, Term])[]): Term {

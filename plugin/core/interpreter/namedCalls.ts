@@ -138,7 +138,7 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
  */
 function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Definition {
   const isProtected =
-    mark.guard.facts.size > 0 ||
+    !mark.guard.facts.isEmpty ||
     run.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
     terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
   return isProtected ? { failsAt: run.span } : { partialAt: run.span };
@@ -161,7 +161,7 @@ function sendersCall(
 ): { readonly isPartial: boolean; readonly mayGive: number } {
   // Inside a repetition, the arguments have all their values already.
   const isGeneral =
-    run.isUnguarded || (run.guard.facts.size === 0 && !allArguments(args).some((arg) => isNarrow(run, arg)));
+    run.isUnguarded || (run.guard.facts.isEmpty && !allArguments(args).some((arg) => isNarrow(run, arg)));
   return withoutGuard(run, "spread" in args ? [] : args, (any, mark) => {
     const [given, { endless }] = ["spread" in args ? args : any, run];
     const isDeclared = areDeclared(run, declaredAt, given);
@@ -234,7 +234,7 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
     ...(run.endless > count && partialCall(run, mark, terms)),
     ...definitionOf(run, start, value, terms),
   });
-  const isGuarded = mark.guard.facts.size > 0;
+  const isGuarded = !mark.guard.facts.isEmpty;
   const own = isGuarded ? undefined : describe(mark, result, endless);
   const general: Definition =
     run.isUnguarded || !(isGuarded || args.some((arg) => isNarrow(run, arg)))

@@ -258,11 +258,12 @@ export interface Contents {
 
 export function contentsOf(run: Activation, value: Value): Contents {
   const [locals, enclosing] = [new Set<Local>(), new Set<Local>()];
-  const [data, inner]: [Data[], (Local | HeapObject)[]] = [[], []];
+  const data: Data[] = [];
+  const inner = new Set<Local | HeapObject>();
   let [bits, mayBeCyclic, hasHoles] = [0, false, false];
   const visit = (one: Value, isInner: boolean): void => {
     for (const leaf of leavesOf(run.terms, resolve(run, one))) {
-      if (isInner) inner.push(...(leaf.kind === "data" ? leaf.objects : [leaf.object]));
+      if (isInner) for (const part of leaf.kind === "data" ? leaf.objects : [leaf.object]) inner.add(part);
       if (leaf.kind === "data") {
         data.push(leaf);
         if (isInner) bits |= leaf.bits;
@@ -291,7 +292,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     bits = parts.reduce((all, type) => all | type.bits, bits);
     // The properties that a type does not declare may hold any primitive, such as a bigint that JSON refuses.
     if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
-    inner.push(...parts.flatMap((type) => type.objects));
+    for (const type of parts) for (const part of type.objects) inner.add(part);
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
     // Validated and restored values have no cycle, nor has a clone of such a value, until a store of the program closes one.
     const { flags, origin, written } = object;
@@ -306,7 +307,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     bits: bits & ~ABSENT,
     locals,
     objects,
-    inner,
+    inner: [...inner],
     placed: data.filter(({ place }) => place !== undefined),
     mayBeCyclic,
     hasHoles,
@@ -376,13 +377,16 @@ export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean):
   // A primitive or a collection inherits methods from the library, which may have the name of a record's column.
   const objects = objectsOf(resolve(run, value));
   if ((bitsOf(value) & PRIMITIVE & ~NULLISH) !== 0 || objects.some(({ kind }) => kind !== "record")) return undefined;
-  const names = objects.flatMap((object) => {
-    const prototypes = typeof object.prototype === "object" ? prototypesOf(object, () => true) : [];
-    return prototypes === undefined
-      ? [undefined]
-      : [...[object, ...prototypes].flatMap(own), ...prototypes.flatMap(({ properties }) => [...properties.keys()])];
-  });
-  return names.includes(undefined) ? undefined : [...INHERITED, ...names.filter((name) => name !== undefined)];
+  const names = new Set<Name>(INHERITED);
+  const prototypes = new Set<HeapObject>();
+  for (const object of new Set(objects)) {
+    const chain = typeof object.prototype === "object" ? prototypesOf(object, () => true) : [];
+    if (chain === undefined) return undefined;
+    for (const prototype of chain) prototypes.add(prototype);
+    for (const name of own(object)) names.add(name);
+  }
+  for (const { properties } of prototypes) for (const name of properties.keys()) names.add(name);
+  return names.has(undefined) ? undefined : [...names].filter((name) => name !== undefined);
 }
 
 const INHERITED = Object.getOwnPropertyNames(Object.prototype);

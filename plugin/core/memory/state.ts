@@ -499,7 +499,7 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
   };
   const isExact = (): boolean => !run.events.some(({ kind }) => kind === "inexact");
   // The guard describes paths on which no later write has stored the entry.
-  const guard = { conjuncts: run.guard.conjuncts, facts: new Map(run.guard.facts) };
+  const guard = { conjuncts: run.guard.conjuncts, facts: run.guard.facts.copy() };
   for (let i = run.events.length - 1; i >= 0; i -= 1) {
     const event = run.events[i];
     if (

@@ -171,6 +171,7 @@ function createWorld(
     terms: new Terms(span),
     globals: new Map(),
     sharedVariables: new Map(),
+    counters: new Map(),
     unsettled,
     replyOf: (role, message, site) => {
       const reply = declarations.replyOf(role, message);

@@ -21,7 +21,7 @@ import { instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
-import { repeat } from "../memory/loops.ts";
+import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
@@ -409,7 +409,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         if (!run.frame.isModel) run.endless += 1;
       }
       const { span } = run;
-      return repeat(run, { target: targetOf(frame, instruction.label), span }, () => {
+      return repeatWithCounters(run, { target: targetOf(frame, instruction.label), span }, frame.bindings, () => {
         const mark = run.mark();
         region(run, frame, instruction.region);
         if (

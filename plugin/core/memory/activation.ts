@@ -47,6 +47,8 @@ export interface World {
   readonly globals: Map<Slot, Binding>;
   /** The variables that change while a continuation can reach them. The elements of the object are their values. */
   readonly sharedVariables: Map<Slot, HeapObject>;
+  /** For each loop and call string, the variables that its last execution has widened to any number. */
+  readonly counters: Map<string, readonly Slot[]>;
   /** The top-level code whose objects and variables may change at an unknown point while the modules load. */
   readonly unsettled: Map<Span, Escape>;
   /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */

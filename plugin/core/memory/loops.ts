@@ -9,7 +9,8 @@ import { flatten, leavesOf } from "../domain/choices.ts";
 import { assume, beyond, conjunct, holds, termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER, primitive } from "../domain/types.ts";
-import { isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
+import type { Slot } from "../ir/ir.ts";
 import type { Activation, Exit, Mark } from "./activation.ts";
 import type { Event } from "./events.ts";
 import { conjunction, withGuard } from "./branches.ts";
@@ -32,6 +33,8 @@ export interface Loop {
   };
   /** Conditions for any iteration to happen. */
   readonly leading?: readonly Conjunct[];
+  /** The variables that are widened from the first pass on. Each holds a number. */
+  readonly counters?: readonly Binding[];
 }
 
 /** The values are finite sets, so this bound is only a safeguard. */
@@ -39,12 +42,43 @@ const MAX_PASSES = 24;
 
 const CARRIED = "an earlier iteration";
 
-/** Executes a loop. `body` receives the loop variable's term. */
-export function repeat(run: Activation, loop: Loop, body: (element: Term | undefined) => void): void {
+/**
+ * Executes the loop of the current instruction, and remembers the variables that it has widened to any number. Widening those anew in
+ * each pass of an enclosing loop would double the work at each level. Starting with more values is sound, because the passes still
+ * continue until the values cover all changes.
+ */
+export function repeatWithCounters(
+  run: Activation,
+  loop: Loop,
+  variables: ReadonlyMap<Slot, Binding>,
+  body: () => void,
+): void {
+  if (run.phase !== "handler") return void repeat(run, loop, body);
+  const key = `${run.context} ${String(run.heap.idOf(run.instruction))}`;
+  const bitsIn = (binding: Binding | undefined): number => bitsOf(binding?.value ?? run.never);
+  const counters = (run.world.counters.get(key) ?? []).flatMap((slot) => {
+    const binding = variables.get(slot);
+    const isNumber = bitsIn(binding) !== 0 && (bitsIn(binding) & ~NUMBER) === 0;
+    return binding !== undefined && binding.settled !== true && isNumber ? [binding] : [];
+  });
+  const widened = repeat(run, { ...loop, counters }, body);
+  run.world.counters.set(
+    key,
+    [...variables].flatMap(([slot, binding]) => (widened.has(binding) && bitsIn(binding) === NUMBER ? [slot] : [])),
+  );
+}
+
+/** Executes a loop, and returns what it has widened. `body` receives the loop variable's term. */
+export function repeat(
+  run: Activation,
+  loop: Loop,
+  body: (element: Term | undefined) => void,
+): ReadonlySet<Binding | Local> {
   const { terms } = run;
   const [start, outer] = [run.mark(), run.scope];
   const carried = new Carried();
-  const widened = new Set<Binding | Local>();
+  const widened = new Set<Binding | Local>(loop.counters);
+  for (const binding of loop.counters ?? []) carried.addCounter(binding);
   for (let passes = 1; ; passes += 1) {
     const pass = beginPass(run, loop);
     const { iteration, unknown } = pass;
@@ -71,7 +105,10 @@ export function repeat(run: Activation, loop: Loop, body: (element: Term | undef
       (one) => one.born < start.born && isRead(one) && (grown.includes(one) || !widened.has(one)),
     );
     if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
-    if (stale.length === 0 || passes === MAX_PASSES) return finish(run, loop, start, pass, carried, events);
+    if (stale.length === 0 || passes === MAX_PASSES) {
+      finish(run, loop, start, pass, carried, events);
+      return widened;
+    }
     for (const one of stale) widened.add(one);
     terms.scope = outer;
     run.rewind(start);

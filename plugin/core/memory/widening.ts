@@ -35,9 +35,13 @@ export interface Boundary {
 
 /** An increasing set of values. It has no terms, so that it stops growing. */
 export class Widened {
-  #untracked: Type = NOTHING;
+  #untracked: Type;
   readonly #locals = new Map<Local, Reference>();
   readonly #placed = new Map<string, { readonly path: readonly (Term | undefined)[]; type: Type; after: number }>();
+
+  constructor(initial = NOTHING) {
+    this.#untracked = initial;
+  }
 
   /** Adds a value, and returns whether the set has grown. */
   add(run: Activation, value: Value, boundary: Boundary): boolean {
@@ -103,6 +107,11 @@ interface Changes {
 export class Carried {
   readonly variables = new Map<Binding, Widened>();
   readonly #objects = new Map<Local, Changes>();
+
+  /** Lets a variable be any number, before a change to it is known. Its current value must be a number. */
+  addCounter(binding: Binding): void {
+    this.variables.set(binding, new Widened(primitive(NUMBER)));
+  }
 
   /** Adds the changes among `events`. Returns the variables and objects whose sets of values have grown. */
   absorb(run: Activation, events: readonly Event[], boundary: Boundary): readonly (Binding | Local)[] {

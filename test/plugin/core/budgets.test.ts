@@ -1,9 +1,9 @@
 /** Code that is too long for an exact analysis must still be summarised, and must hide no access. */
 import { choose, refine } from "../../../plugin/core/domain/choices.ts";
-import { ALWAYS } from "../../../plugin/core/domain/guard.ts";
+import { ALWAYS, narrowed, type Guard } from "../../../plugin/core/domain/guard.ts";
 import { Heap } from "../../../plugin/core/domain/heap.ts";
 import { Terms } from "../../../plugin/core/domain/terms.ts";
-import { pointerTo } from "../../../plugin/core/domain/types.ts";
+import { NULL, NULLISH, pointerTo } from "../../../plugin/core/domain/types.ts";
 import type { Value } from "../../../plugin/core/domain/values.ts";
 import type { Term } from "../../../plugin/model/term.ts";
 import { checkFixture } from "../../support/fixtures.ts";
@@ -106,6 +106,40 @@ it("refines a choice whose alternatives share their parts without visiting each 
   for (let level = 0; level < 50; level += 1)
     value = choose(terms, unknown(), choose(terms, unknown(), object(), value), value);
   expect(refine(terms, ALWAYS, value) === value).toBe(true);
+});
+
+it("keeps the facts of a long guard apart from those of its extensions", () => {
+  const subjects = Array.from({ length: 40 }, () => ({}));
+  const guards = [ALWAYS];
+  for (const subject of subjects) guards.push(narrowed(guards.at(-1) ?? ALWAYS, subject, NULLISH));
+  guards.forEach((guard, length) => {
+    const extended = subjects.reduce<Guard>((one, subject) => narrowed(one, subject, NULL), guard);
+    expect(subjects.map((one) => extended.facts.get(one))).toEqual(subjects.map(() => NULL));
+    expect(subjects.map((one) => guard.facts.get(one))).toEqual(
+      subjects.map((_, i) => (i < length ? NULLISH : undefined)),
+    );
+  });
+});
+
+describe("nested loops", () => {
+  const codesFor = (statements: string): readonly string[] =>
+    codesOf(
+      `private seen = new Map<string, number>(); @On() put(m: { key: string; other: string; n: number }): void { ${statements} }`,
+      BY_KEY,
+    );
+
+  it("do not double the work at each level", () => {
+    const loops = repeat(16, (i) => `for (let i${String(i)} = 0; i${String(i)} < m.n; i${String(i)}++)`);
+    expect(codesFor(`let sum = 0; ${loops} sum += 2; this.seen.set(m.key, sum);`)).toEqual([]);
+  });
+
+  it.each([
+    ["starts as a string", 'let x: any = i > 0 ? "a" : 0; for (let j = 0; j < m.n; j++) x = x + 1;'],
+    ["becomes a string", 'let x: any = 0; for (let j = 0; j < m.n; j++) x = i > 0 && x > 3 ? "a" : x + 1;'],
+  ])("notice a counter that %s in a later iteration of the outer loop", (_, inner) => {
+    const write = 'this.seen.set(typeof x === "string" ? m.other : m.key, 1);';
+    expect(codesFor(`for (let i = 0; i < m.n; i++) { ${inner} ${write} }`)).toEqual([expect.stringMatching(/^RVN30/)]);
+  });
 });
 
 it("stops following a long recursion that is opaque, and reports only its cause", () => {

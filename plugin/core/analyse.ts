@@ -5,9 +5,10 @@
 import { omitting, type Omitted, type Schema } from "../../decorators/schema.ts";
 import type { Span } from "../model/span.ts";
 import { declaredType } from "./domain/declaredTypes.ts";
-import { Heap, reachable } from "./domain/heap.ts";
+import { Heap, reachable, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
 import type { Type } from "./domain/types.ts";
+import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
@@ -16,7 +17,7 @@ import { callExports, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { conforms } from "./operations/conformance.ts";
-import type { Declarations, RoleDeclaration, Analysis } from "./declarations.ts";
+import type { Declarations, RoleDeclaration, AnalysedRole, Analysis } from "./declarations.ts";
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
 
 /**
@@ -27,24 +28,26 @@ export function analyse(program: Program, declarations: Declarations, span: Span
   const unsettled: World["unsettled"] = new Map();
   const create = (): LoadedWorld => createWorld(program, declarations, unsettled, span);
   const chosen = declarations.roles.map((role) => chooseArguments(create, role, declarations));
-  const together = (): Analysis => {
-    const shared = create();
-    const before = new Set(escapedIn(shared));
-    const analysis = analyseTogether(shared, { ...declarations, roles: chosen.map(({ role }) => role) });
-    const changed = escapedIn(shared).filter((one) => !before.has(one));
-    return distrustLateChanges(shared, shared.loading, changed) ? together() : analysis;
+  const roles = chosen.map(({ role }) => role);
+  const together = (execution = execute(create(), roles, declarations)): Analysis => {
+    const { world, escaped } = execution;
+    const analysis = analyseTogether(execution, declarations);
+    const changed = escapedIn(world).filter((one) => !escaped.has(one));
+    return distrustLateChanges(world, world.loading, changed) ? together() : analysis;
   };
   const separate = chosen.flatMap(({ result }) => result ?? []);
-  if (separate.length < chosen.length) return together();
+  if (separate.length < chosen.length) return together(chosen[0]?.execution);
   const alone = separate.map((result) => result.alone);
   const world = create();
   const known = moduleChanges(world);
+  const hasChanged = (): boolean => moduleChanges(world) !== known;
   runExports(
     world,
     declarations,
     alone.flatMap(({ called }) => called),
+    hasChanged,
   );
-  if (moduleChanges(world) !== known) return together();
+  if (hasChanged()) return together(chosen[0]?.execution);
   const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
   return {
     roles: separate.map(({ role }) => role),
@@ -58,18 +61,11 @@ export function analyse(program: Program, declarations: Declarations, span: Span
  * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults. The
  * compiler cannot see the code that an application passes, but it can follow a default.
  */
-function chooseArguments(
-  create: () => World,
-  declared: RoleDeclaration,
-  declarations: Declarations,
-): { readonly role: RoleDeclaration; readonly result: RoleDeclaration["known"] } {
+function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
   const { known, parameters } = declared;
   if (known !== undefined) return { role: { ...declared, omitted: known.role.omitted }, result: known };
-  const attempt = (role: RoleDeclaration): ReturnType<typeof chooseArguments> => ({
-    role,
-    result: analyseAlone(create(), role, declarations),
-  });
-  const isFollowed = ({ result }: ReturnType<typeof attempt>): boolean =>
+  const attempt = (role: RoleDeclaration): Attempt => analyseAlone(create(), role, declarations);
+  const isFollowed = ({ result }: Attempt): boolean =>
     result !== undefined && [result.role, ...result.role.handlers.values()].every(({ opaque }) => opaque.length === 0);
   const textOf = (omitted?: Omitted): string =>
     JSON.stringify(omitting(omitted, parameters, declarations.definitions()));
@@ -81,31 +77,55 @@ function chooseArguments(
   return isFollowed(last) ? last : best;
 }
 
-/** Returns undefined if the role changes the modules. */
-function analyseAlone(
-  world: World,
-  declaration: RoleDeclaration,
-  { definitions }: Declarations,
-): RoleDeclaration["known"] {
-  const known = moduleChanges(world);
-  const role = prepare(world, declaration, declaration.name, definitions)();
-  if (moduleChanges(world) !== known) return undefined;
-  const frozenWrites = [...world.violations.frozenWrites.values()];
-  return { role, alone: { frozenWrites, called: [...world.called], executed: [...world.executed] } };
+/** Roles whose handlers have run in one world, and that can run again if the modules change. */
+interface Execution {
+  readonly world: LoadedWorld;
+  readonly results: readonly AnalysedRole[];
+  readonly converge: () => readonly AnalysedRole[];
+  /** What had escaped when the modules had loaded. */
+  readonly escaped: ReadonlySet<HeapObject | Binding>;
+  /** The result of `moduleChanges` before the handlers ran. */
+  readonly changes: number;
 }
 
-function analyseTogether(world: LoadedWorld, declarations: Declarations): Analysis {
-  const roles = declarations.roles.map((role, i) =>
-    prepare(world, role, `${String(i)} ${role.name}`, declarations.definitions),
-  );
-  let known = moduleChanges(world);
-  let results = roles.map((converge) => converge());
+function execute(world: LoadedWorld, roles: readonly RoleDeclaration[], { definitions }: Declarations): Execution {
+  const escaped = new Set(escapedIn(world));
+  const prepared = roles.map((role, i) => prepare(world, role, `${String(i)} ${role.name}`, definitions));
+  const converge = (): readonly AnalysedRole[] => prepared.map((one) => one());
+  const changes = moduleChanges(world);
+  return { world, results: converge(), converge, escaped, changes };
+}
+
+interface Attempt {
+  readonly role: RoleDeclaration;
+  /** Undefined if the role changes the modules. */
+  readonly result: RoleDeclaration["known"];
+  /** Set for the only role of a program, whose joint analysis would begin by repeating it. */
+  readonly execution?: Execution;
+}
+
+function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarations: Declarations): Attempt {
+  const known = moduleChanges(world);
+  const execution = execute(world, [declaration], declarations);
+  const [role] = execution.results;
+  const frozenWrites = [...world.violations.frozenWrites.values()];
+  const alone = { frozenWrites, called: [...world.called], executed: [...world.executed] };
+  return {
+    role: declaration,
+    result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
+    ...(declarations.roles.length === 1 && { execution }),
+  };
+}
+
+function analyseTogether(execution: Execution, declarations: Declarations): Analysis {
+  const { world, converge } = execution;
+  let { results, changes } = execution;
   const frozenWrites = [...world.violations.frozenWrites.values()];
   runExports(world, declarations, [...world.called]);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
-  while (known !== moduleChanges(world)) {
-    known = moduleChanges(world);
-    results = roles.map((converge) => converge());
+  while (changes !== moduleChanges(world)) {
+    changes = moduleChanges(world);
+    results = converge();
   }
   return { roles: results, alone: undefined, frozenWrites, ...queriesOf(world, declarations) };
 }
@@ -116,7 +136,12 @@ function moduleChanges(world: World): number {
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
 }
 
-function runExports(world: World, declarations: Declarations, called: readonly Span[]): void {
+function runExports(
+  world: World,
+  declarations: Declarations,
+  called: readonly Span[],
+  isAbandoned?: () => boolean,
+): void {
   const keys = new Set(called.map(keyOf));
   callExports(
     world,
@@ -126,6 +151,7 @@ function runExports(world: World, declarations: Declarations, called: readonly S
         .parametersOf(code)
         ?.map((schema, i) => typeOf(world.heap, declarations, schema, `parameter ${String(i)}`, code.span)),
     (code) => keys.has(keyOf(code.span)),
+    isAbandoned,
   );
 }
 

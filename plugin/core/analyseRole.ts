@@ -127,12 +127,17 @@ export function prepare(
 
   let isPeriodic = role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS);
 
+  const explored = new Set<string>();
+
   function converge(): AnalysedRole {
     const timers = timerHandlers(instance, isPeriodic).filter(({ name }) => role.runs?.includes(name) ?? true);
     const all = [...declared, ...timers.map(declareTimer)];
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
-    // The first round mostly discovers which fields are state, so it records no trace.
-    for (const handler of all) activate(world, instance, role, stored, handler, definitions, false);
+    // A handler's first run mostly discovers which fields are state, so it records no trace.
+    for (const handler of all.filter(({ name }) => !explored.has(name))) {
+      explored.add(handler.name);
+      activate(world, instance, role, stored, handler, definitions, false);
+    }
     for (let stale: readonly HandlerDeclaration[] = all, round = 0; stale.length > 0; round += 1) {
       for (const handler of stale) {
         const { version } = heap;

@@ -31,17 +31,23 @@ function objectsOf({ globals }: World, slot: Slot): readonly HeapObject[] {
 /** Below this number of steps, running every function is cheaper than the second analysis that an escape causes. */
 const FEW_STEPS = 10_000;
 
-/** Executes the functions and methods that the application can reach, and marks the module objects that they change. */
+/**
+ * Executes the functions and methods that the application can reach, and marks the module objects that they change.
+ *
+ * @param isAbandoned Tells that the caller will discard the world, so that the remaining functions need not run.
+ */
 export function callExports(
   world: World,
   exports: readonly Slot[],
   parametersOf: Parameters,
   isCalledByRoles: (code: Code) => boolean,
+  isAbandoned = (): boolean => false,
 ): void {
   const decorated = [...world.heap.all()].filter(({ escape: cause }) => cause?.isAfterLoading === true);
   const objects = new Set([...exports.flatMap((slot) => objectsOf(world, slot)), ...decorated]);
   const coverage: Coverage = { reached: new Set(), calls: [], steps: 0 };
   let isUnrelated: ReturnType<typeof unrelatedToRoles> | undefined;
+  let checked = world.heap.version;
   const costly = new Set<HeapObject>();
   for (let [version, size] = [-1, 0]; version !== world.heap.version || size !== objects.size;) {
     coverage.calls.length = 0;
@@ -71,6 +77,8 @@ export function callExports(
       const constructs = isClass && coverage.lendsData === true;
       const parameters = constructs || code.mentions.length + owners.length > 0 ? parametersOf(code) : undefined;
       if (parameters === undefined) continue;
+      if (world.heap.version !== checked && isAbandoned()) return;
+      checked = world.heap.version;
       const receivers = constructs ? "new" : owners;
       if (
         coverage.steps > FEW_STEPS &&

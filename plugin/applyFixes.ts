@@ -1,8 +1,8 @@
 import type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
-import { edited, textsOf, typeErrorsOf } from "./frontend/project/withEdits.ts";
+import { edited, textsOf } from "./frontend/project/withEdits.ts";
 import { compileProject, type CompileResult } from "./pipeline.ts";
-import { checkFix, type Baseline } from "./fixes/checkFix.ts";
+import { fixChecker } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
 const MAX_APPLIED = 50;
@@ -49,12 +49,12 @@ function findValidFix(
 ): { readonly diagnostic: Diagnostic; readonly fix: Fix } | undefined {
   const compile = (changed: OpenProject): readonly Diagnostic[] => compileProject(changed).diagnostics;
   if (diagnostics.every(({ fixes }) => fixes.length === 0)) return undefined;
-  const before: Baseline = { diagnostics, typeErrors: new Set(typeErrorsOf(open)) };
+  const works = fixChecker(open, diagnostics, compile);
   for (const diagnostic of diagnostics) {
     const fixes = diagnostic.fixes.filter(
       ({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true,
     );
-    const fix = fixes.find((one) => checkFix(open, diagnostic, one, before, compile));
+    const fix = fixes.find((one) => works(diagnostic, one));
     if (fix !== undefined) return { diagnostic, fix };
   }
   return undefined;

@@ -27,6 +27,7 @@ import { unreadableCode } from "./frontend/unreadableCode.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/read/readPlans.ts";
+import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
@@ -175,6 +176,7 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
   if (options.fixes !== true || result.diagnostics.length === 0) return result;
   const again = (edited: OpenProject): readonly Diagnostic[] => {
     options.beforeFix?.();
+    reuseAnalysis(edited);
     return compileProject(edited).diagnostics;
   };
   const diagnostics = withoutBrokenFixes(open, result.diagnostics, options.hasTime);

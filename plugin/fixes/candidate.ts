@@ -1,5 +1,5 @@
 /**
- * Helpers for proposing candidate fixes. A candidate need not be correct, because `checkFix` compiles it before it is
+ * Helpers for proposing candidate fixes. A candidate need not be correct, because `fixChecker` compiles it before it is
  * offered.
  */
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";

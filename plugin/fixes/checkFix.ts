@@ -8,30 +8,34 @@ import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.
 /** Compiles a project and returns its diagnostics, without searching for fixes. */
 export type Compile = (open: OpenProject) => readonly Diagnostic[];
 
-/** The diagnostics and type errors of the unedited protocol. */
-export interface Baseline {
-  readonly diagnostics: readonly Diagnostic[];
-  /** The result of {@link typeErrorsOf}, computed once because it costs as much as a compilation. */
-  readonly typeErrors: ReadonlySet<string>;
-}
-
-/** Tests whether a fix removes the diagnostic without adding a Riven error or a type error. */
-export function checkFix(
+/**
+ * Returns a test of whether a fix removes a diagnostic without adding a Riven error or a type error. It compiles each set of edits
+ * once, because several diagnostics often have the same fix.
+ *
+ * @param before The diagnostics of the unedited protocol.
+ */
+export function fixChecker(
   open: OpenProject,
-  diagnostic: Diagnostic,
-  { edits }: Fix,
-  before: Baseline,
+  before: readonly Diagnostic[],
   compile: Compile,
-): boolean {
-  if (overlap(edits) || !changesSomething(open, edits)) return false;
-  return withEdits(open, edits, (edited) => {
-    if (typeErrorsOf(edited).some((error) => !before.typeErrors.has(error))) return false;
-    const after = compile(edited);
-    if (after.some((one) => isSame(diagnostic, one, edits))) return false;
+): (diagnostic: Diagnostic, fix: Fix) => boolean {
+  const typeErrors = new Set(typeErrorsOf(open));
+  const outcomes = new Map<string, readonly Diagnostic[] | undefined>();
+  const outcomeOf = (edits: readonly Edit[]): readonly Diagnostic[] | undefined =>
+    overlap(edits) || !changesSomething(open, edits)
+      ? undefined
+      : withEdits(open, edits, (edited) =>
+          typeErrorsOf(edited).every((error) => typeErrors.has(error)) ? compile(edited) : undefined,
+        );
+  return (diagnostic, { edits }) => {
+    const key = JSON.stringify(edits);
+    if (!outcomes.has(key)) outcomes.set(key, outcomeOf(edits));
+    const after = outcomes.get(key);
+    if (after === undefined || after.some((one) => isSame(diagnostic, one, edits))) return false;
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
     const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
-    return addsNoError(before.diagnostics, relevant, edits);
-  });
+    return addsNoError(before, relevant, edits);
+  };
 }
 
 /** Tests whether every error after the edits existed before them, with the same code and position. */

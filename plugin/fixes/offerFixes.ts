@@ -5,7 +5,7 @@ import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 import { localsAt } from "../frontend/localsAt.ts";
 import type { FixContext } from "./candidate.ts";
-import { checkFix, type Baseline, type Compile } from "./checkFix.ts";
+import { fixChecker, type Compile } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";
 
 /** The number of candidates compiled per run. Later diagnostics get only their help text. */
@@ -36,7 +36,7 @@ export function withoutBrokenFixes(
 }
 
 /**
- * Returns the diagnostics with the candidate fixes that passed `checkFix`.
+ * Returns the diagnostics with the candidate fixes that passed `fixChecker`.
  *
  * @param open The project. Its syntax trees are rebuilt, which invalidates nodes obtained earlier.
  * @param isSelected Limits the search to some diagnostics, such as the one at an editor's cursor.
@@ -55,7 +55,7 @@ export function offerFixes(
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],
   );
   if (proposed.every((fixes) => fixes.length === 0) || !hasTime()) return diagnostics;
-  const before: Baseline = { diagnostics, typeErrors: new Set(typeErrorsOf(open)) };
+  const works = fixChecker(open, diagnostics, compile);
   let budget = MAX_CHECKED;
   return diagnostics.map((diagnostic, i) => {
     const fixes: Fix[] = [];
@@ -67,7 +67,7 @@ export function offerFixes(
     ])) {
       if (budget === 0 || fixes.length === MAX_OFFERED || !hasTime()) break;
       budget -= 1;
-      if (checkFix(open, diagnostic, fix, before, compile)) fixes.push(fix);
+      if (works(diagnostic, fix)) fixes.push(fix);
     }
     return fixes.length === 0 ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, ...fixes] };
   });

@@ -23,7 +23,7 @@ export function storeUnderKey(
   if (uses === undefined || declared.includes(":")) return undefined;
   const edits = uses.map(({ pattern, match, span, handler }): Edit | undefined => {
     const name = handler?.payload?.name;
-    // `checkFix` rejects the fix if this handler's message lacks the column.
+    // `fixChecker` rejects the fix if this handler's message lacks the column.
     if (name === undefined) return undefined;
     const key = name.startsWith("{") ? column.name : `${name}.${column.name}`;
     return { span, newText: pattern.nested(match, key) };

@@ -63,6 +63,8 @@ export interface ProjectAnalysis {
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
   readonly loading: Loading;
+  /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
+  readonly dependsOnPlan: boolean;
   identitiesOf(node: ts.Node): Identities | undefined;
   /** Returns a place where a function changes a module variable or a static field, or an object in it. */
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
@@ -72,7 +74,13 @@ export interface ProjectAnalysis {
   key(node: ts.ArrowFunction | ts.FunctionExpression): AnalysedKey;
 }
 
-const analyses = new WeakMap<OpenProject, { readonly program: ts.Program; readonly analysis: ProjectAnalysis }>();
+interface KnownAnalysis {
+  readonly program: ts.Program;
+  readonly sources: readonly ts.SourceFile[];
+  readonly analysis: ProjectAnalysis;
+}
+
+const analyses = new WeakMap<OpenProject, KnownAnalysis>();
 
 /** Analyses the internal roles of a project. The result is cached until the project's program changes. */
 export function analyseProject(open: OpenProject): ProjectAnalysis {
@@ -83,8 +91,23 @@ export function analyseProject(open: OpenProject): ProjectAnalysis {
     .filter(({ external }) => !external)
     .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache });
-  analyses.set(open, { program, analysis });
+  analyses.set(open, { program, sources: open.sources.map(({ compilerNode }) => compilerNode), analysis });
   return analysis;
+}
+
+/**
+ * Carries the last analysis over to the current program, if a fix has changed nothing but the options in the plan. This is only
+ * for testing that fix: an arbitrary edit could add a statement that changes the modules.
+ */
+export function reuseAnalysis(open: OpenProject): void {
+  const known = analyses.get(open);
+  if (known === undefined || known.analysis.dependsOnPlan || hasFunctions(open.plan)) return;
+  if (open.sources.every(({ compilerNode }, i) => compilerNode === known.sources[i]))
+    analyses.set(open, { ...known, program: open.project.getProgram().compilerObject });
+}
+
+function hasFunctions(plan: OpenProject["plan"]): boolean {
+  return plan?.getDescendants().some(({ compilerNode }) => ts.isFunctionLike(compilerNode)) === true;
 }
 
 interface AnalysisOptions {
@@ -164,6 +187,8 @@ export function analyseClasses(
     };
   }
 
+  let hasVariants = false;
+
   function withVariants(whole: HandlerDeclaration, only: Subject["variants"]): readonly HandlerDeclaration[] {
     const found =
       typeof whole.input === "object" && whole.parameters === undefined
@@ -172,6 +197,7 @@ export function analyseClasses(
     const variants = found.filter(({ name }) => only?.includes(name) ?? true).map((one) => ({ ...whole, ...one }));
     if (variants.length === 0) return [whole];
     if (only !== undefined) return variants;
+    hasVariants = true;
     // A statement that several variants run can be sliced only from the whole handler.
     const isPlanned = (prefix: string): boolean => planned.some((text) => text.startsWith(prefix));
     if (isPlanned(`${whole.name}:`)) return [{ ...whole, variants }];
@@ -400,6 +426,7 @@ export function analyseClasses(
     },
     frozenWrites: analysis.frozenWrites,
     loading: analysis.loading,
+    dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());

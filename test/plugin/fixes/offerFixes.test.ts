@@ -2,6 +2,8 @@ import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { MAX_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { textsOf } from "../../../plugin/frontend/project/withEdits.ts";
+import { analyseProject, reuseAnalysis } from "../../../plugin/frontend/read/analyseRoles.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import {
   removeScratchFolder,
@@ -11,6 +13,7 @@ import {
   readFixture,
   type Fixture,
 } from "../../support/fixtures.ts";
+import { serverFixture } from "../../support/serverFixture.ts";
 
 const SEEDS = 40;
 /** Enough runs for the voters to violate the assumption. */
@@ -210,13 +213,41 @@ test("searches for fixes only on request, and within a budget", () => {
   const result = compileProject(open);
   expect(result.diagnostics.flatMap(({ fixes }) => fixes)).toEqual([]);
   const many = Array.from({ length: 40 }, () => result.diagnostics).flat();
-  let compiled = 0;
-  const offered = offerFixes(open, many, result, () => {
-    compiled += 1;
+  const offered = offerFixes(open, many, result, () => []);
+  expect(offered.flatMap(({ fixes }) => fixes)).toHaveLength(MAX_CHECKED);
+});
+
+test("compiles a fix once for all the diagnostics that share it", () => {
+  const open = openInMemory(sourcesOf(readFixture("balance-query-decoupled")));
+  const result = compileProject(open);
+  const compiled: string[] = [];
+  const offered = offerFixes(open, [...result.diagnostics, ...result.diagnostics], result, (edited) => {
+    compiled.push([...textsOf(edited).values()].join());
     return result.diagnostics;
   });
-  expect(compiled).toBe(MAX_CHECKED);
+  expect(compiled).not.toEqual([]);
+  expect(compiled).toEqual([...new Set(compiled)]);
   expect(offered.flatMap(({ fixes }) => fixes)).toEqual([]);
+});
+
+it.each([
+  ['"other"', "{ key: string; other: string }", true],
+  ["(m) => m.other", "{ key: string; other: string }", false],
+  ['"other"', '{ kind: "a"; key: string; other: string } | { kind: "b"; key: string; other: string }', false],
+])("replaces the key %s of a handler for %s, and keeps the analysis: %s", (key, message, isKept) => {
+  const members = `private seen = new Set<string>(); @On() put(m: ${message}): void { this.seen.add(m.key); }`;
+  const open = openInMemory(serverFixture(members, `{ main: { by: ${key}, into: 3 } }`).files);
+  const result = compileProject(open);
+  const original = analyseProject(open);
+  const kept = new Set<boolean>();
+  const offered = offerFixes(open, result.diagnostics, result, (edited) => {
+    reuseAnalysis(edited);
+    kept.add(analyseProject(edited) === original);
+    return compileProject(edited).diagnostics;
+  });
+  expect([...kept]).toEqual([isKept]);
+  expect(offered.flatMap(({ fixes }) => fixes.map(({ title }) => title))).toContain('Partition with `by: "key"`');
+  expect(analyseProject(open) === original).toBe(false);
 });
 
 it.each([

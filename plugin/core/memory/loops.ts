@@ -105,7 +105,9 @@ export function repeat(
       (one) => one.born < start.born && isRead(one) && (grown.includes(one) || !widened.has(one)),
     );
     if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
-    if (stale.length === 0 || passes === MAX_PASSES) {
+    // The counters alone would have caused a second pass, in which the variables that the loop only writes are widened too.
+    const isEarly = passes === 1 && widened.size > 0 && carried.variables.size > widened.size;
+    if ((stale.length === 0 && !isEarly) || passes === MAX_PASSES) {
       finish(run, loop, start, pass, carried, events);
       return widened;
     }

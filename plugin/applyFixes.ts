@@ -1,8 +1,9 @@
 import type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { edited, textsOf } from "./frontend/project/withEdits.ts";
+import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
 import { compileProject, type CompileResult } from "./pipeline.ts";
-import { fixChecker } from "./fixes/checkFix.ts";
+import { fixChecker, type Compile } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
 const MAX_APPLIED = 50;
@@ -24,14 +25,18 @@ export function applyFixes(project: OpenProject): FixResult {
   let open = project;
   const before = textsOf(open);
   const applied: { readonly diagnostic: Diagnostic; readonly fix: Fix }[] = [];
-  let result = compileProject(open, { fixes: true });
-  while (applied.length < MAX_APPLIED) {
-    const next = findValidFix(open, result.diagnostics);
-    if (next === undefined) break;
+  const applyOne = (diagnostics: readonly Diagnostic[], compile: Compile): boolean => {
+    const next = applied.length < MAX_APPLIED ? findValidFix(open, diagnostics, compile) : undefined;
+    if (next === undefined) return false;
     open = edited(open, next.fix.edits);
     applied.push(next);
+    return true;
+  };
+  // The analysis is the same with and without these lists, so their fixes need none.
+  while (applyOne(validateParameterLists(open), validateParameterLists));
+  let result = compileProject(open, { fixes: true });
+  while (applyOne(result.diagnostics, (changed) => compileProject(changed).diagnostics))
     result = compileProject(open, { fixes: true });
-  }
   const changed = [...textsOf(open)].flatMap(([path, text]) => {
     const old = before.get(path);
     return old === undefined || old === text ? [] : [{ path, before: old, text }];
@@ -46,8 +51,8 @@ export function applyFixes(project: OpenProject): FixResult {
 function findValidFix(
   open: OpenProject,
   diagnostics: readonly Diagnostic[],
+  compile: Compile,
 ): { readonly diagnostic: Diagnostic; readonly fix: Fix } | undefined {
-  const compile = (changed: OpenProject): readonly Diagnostic[] => compileProject(changed).diagnostics;
   if (diagnostics.every(({ fixes }) => fixes.length === 0)) return undefined;
   const works = fixChecker(open, diagnostics, compile);
   for (const diagnostic of diagnostics) {

@@ -25,14 +25,24 @@ export function withoutBrokenFixes(
   const texts = textsOf(open);
   const isTested = ({ suppresses, edits }: Fix): boolean =>
     suppresses !== true && edits.every(({ span }) => texts.has(span.file));
-  const all = diagnostics.flatMap(({ fixes }) => fixes.filter(isTested));
+  // Several diagnostics may share one fix.
+  const keyOf = ({ edits }: Fix): string => JSON.stringify(edits);
+  const all = [
+    ...new Map(diagnostics.flatMap(({ fixes }) => fixes.filter(isTested)).map((fix) => [keyOf(fix), fix])).values(),
+  ];
   if (all.length === 0) return diagnostics;
   const known = new Set(typeErrorsOf(open));
   const compiles = (edits: Fix["edits"]): boolean =>
     !overlap(edits) && withEdits(open, edits, (edited) => typeErrorsOf(edited).every((error) => known.has(error)));
   if (compiles(all.flatMap(({ edits }) => edits))) return diagnostics;
-  const kept = all.slice(0, MAX_CHECKED).filter(({ edits }) => hasTime() && compiles(edits));
-  return diagnostics.map((one) => ({ ...one, fixes: one.fixes.filter((fix) => !isTested(fix) || kept.includes(fix)) }));
+  const kept = all
+    .slice(0, MAX_CHECKED)
+    .filter(({ edits }) => hasTime() && compiles(edits))
+    .map(keyOf);
+  return diagnostics.map((one) => ({
+    ...one,
+    fixes: one.fixes.filter((fix) => !isTested(fix) || kept.includes(keyOf(fix))),
+  }));
 }
 
 /**

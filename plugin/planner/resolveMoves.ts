@@ -155,7 +155,8 @@ function resolveSend(
   if (found !== undefined) return { targets: [{ kind: "send", handler: from, effect: found.id, move }] };
   const known = sendsOf(handler).map((send) => printSend(handler.name, send));
   const suggestion = nearestName(move.text.trim(), known);
-  const [unknown] = inferFootprint(role, handler).opaque;
+  // The cause of opaque code is reported in only one of the handlers that reach it.
+  const [unknown] = [handler, ...role.handlers].flatMap((one) => inferFootprint(role, one).opaque);
   const help =
     suggestion !== undefined
       ? `did you mean \`${suggestion}\`?`
@@ -165,15 +166,20 @@ function resolveSend(
           ? `remove this entry, because \`${from}\` sends nothing.`
           : `name one of its sends: ${names(known, "or")}.`;
   return {
-    diagnostic: createDiagnostic("RVN450", `\`${from}\` has no such send`, move.span, {
-      help,
-      scenario:
-        unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
-      related: [
-        { message: `\`${from}\` is declared here`, span: handler.nameSpan },
-        ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),
-      ],
-    }),
+    diagnostic: createDiagnostic(
+      "RVN450",
+      unknown === undefined ? `\`${from}\` has no such send` : `Riven finds no such send in \`${from}\``,
+      move.span,
+      {
+        help,
+        scenario:
+          unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
+        related: [
+          { message: `\`${from}\` is declared here`, span: handler.nameSpan },
+          ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),
+        ],
+      },
+    ),
   };
 }
 

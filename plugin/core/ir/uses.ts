@@ -9,9 +9,9 @@ export function regionsOf(instruction: Instruction): readonly Region[] {
   return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
 }
 
-export function instructionsOf({ body }: Region): readonly Instruction[] {
-  return body.flatMap((one) => [one, ...regionsOf(one).flatMap(instructionsOf)]);
-}
+export const instructionsOf = memoise(({ body }: Region): readonly Instruction[] =>
+  body.flatMap((one) => [one, ...regionsOf(one).flatMap((region) => instructionsOf(region))]),
+);
 
 /** Lists the members of the library that a region names, also in its functions. */
 export function librariesOf(region: Region): readonly string[] {

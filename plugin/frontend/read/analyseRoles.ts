@@ -28,7 +28,7 @@ import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk, replyType } from "../syntax/riven/asks.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
-import { parameterNames } from "../syntax/riven/parameterNames.ts";
+import { parameterNames } from "../types/parameterNames.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";

@@ -15,7 +15,7 @@ import type { OpenProject } from "../project/project.ts";
 import { askNamesAnew } from "../syntax/ask.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
-import { parameterNames } from "../syntax/riven/parameterNames.ts";
+import { parameterNames } from "../types/parameterNames.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { createTypeDescriber } from "../types/describeType.ts";

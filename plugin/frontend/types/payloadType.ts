@@ -1,7 +1,7 @@
 /** The type of a handler's payload. It is that of the role's member, which has the type arguments of the base classes. */
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
-import { parameterNames } from "../syntax/riven/parameterNames.ts";
+import { parameterNames } from "./parameterNames.ts";
 import { named } from "./describeType.ts";
 
 /** Describes the payload of a handler, or returns undefined if it takes none. */

@@ -1,18 +1,22 @@
 /** Checks the handlers that take their payload as separate arguments (RVN112). */
-import { Node, type MethodDeclaration, type ParameterDeclaration } from "ts-morph";
-import { isParameterName } from "../../../decorators/markers.ts";
+import { Node, type ClassDeclaration } from "ts-morph";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
-import { listedParameters } from "../syntax/riven/parameterNames.ts";
+import { listedParameters, parameterNames, parametersOf } from "../types/parameterNames.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
-import type { Entry } from "./roleCode.ts";
+import { isMessage, type Entry } from "./roleCode.ts";
 
-/** Checks that the decorator of each of these handlers lists its parameters. One fix completes all the lists. */
-export function checkNamedParameters(entries: readonly Entry[], { report, open }: Check): void {
+/** Checks that the decorator of each handler lists its parameters, if it must. One fix completes all the lists. */
+export function checkNamedParameters(
+  role: ClassDeclaration,
+  entries: readonly Entry[],
+  { report, open }: Pick<Check, "report" | "open">,
+): void {
   const incomplete = entries.flatMap((entry) => {
     const { method, trigger } = entry;
     const listed = listedParameters(trigger);
-    const names = namesFor(decoratedBy(entry), listed ?? []);
+    const names = isMessage(trigger.name) ? parameterNames(role, method.getName()) : undefined;
+    if (names === undefined) return [];
     const rest = method.getParameters().find((one) => one.isRestParameter());
     const surplus = parametersOf(method)[names.length];
     if (rest !== undefined) {
@@ -35,27 +39,6 @@ export function checkNamedParameters(entries: readonly Entry[], { report, open }
       fixes: edits.length === 0 ? [] : [{ title: "List the parameters of each handler that needs it", edits }],
     });
   }
-}
-
-/** Returns the declaration whose decorator an override inherits, or else the method itself. */
-function decoratedBy({ method, trigger }: Entry): MethodDeclaration {
-  const parent = trigger.node.getParent();
-  return Node.isMethodDeclaration(parent) ? parent : method;
-}
-
-export function parametersOf(method: MethodDeclaration): readonly ParameterDeclaration[] {
-  return method.getParameters().filter((one) => one.getName() !== "this");
-}
-
-/** A parameter whose own name cannot be a column, such as a pattern, may be listed under any unused name. */
-function namesFor(method: MethodDeclaration, listed: readonly string[]): readonly string[] {
-  const own = parametersOf(method).map((one) => one.getName());
-  return own.map((name, i) => {
-    if (isParameterName(name)) return name;
-    const chosen = listed[i] ?? "";
-    const isFree = isParameterName(chosen) && !own.includes(chosen) && listed.indexOf(chosen) === i;
-    return isFree ? chosen : `argument${String(i + 1)}`;
-  });
 }
 
 function printOption(names: readonly string[]): string {

@@ -46,7 +46,7 @@ export function roleCode(role: RoleDeclaration, code: SearchedCode): RoleCode {
   return { role, classes, foreignBase, units: reachable(classes, code), entries: entriesOf(classes) };
 }
 
-function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[] {
+export function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[] {
   const methods = new Map<string, MethodDeclaration>();
   const triggers = new Map<string, RivenDecorator>();
   for (const method of classes.flatMap((node) => node.getMethods()).filter((method) => !isInvariant(method))) {

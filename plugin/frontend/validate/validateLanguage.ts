@@ -6,7 +6,7 @@ import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, Validator } from "./check.ts";
-import { roleCode } from "./roleCode.ts";
+import { entriesOf, roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
 import { validateDecorators } from "./checks/validateDecorators.ts";
@@ -23,6 +23,8 @@ import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateReferences } from "./checks/validateReferences.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
+import { checkNamedParameters } from "./namedParameters.ts";
+import { lineageOf } from "../syntax/lineage.ts";
 import { validateTimers } from "./checks/validateTimers.ts";
 import { validateTypes } from "./checks/validateTypes.ts";
 import { validateValues } from "./checks/validateValues.ts";
@@ -66,6 +68,14 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
   for (const validate of validators) validate(check);
   return diagnostics.toSorted(byPlace);
+}
+
+/** Returns the diagnostics about lists of parameters, which need no analysis of the code. */
+export function validateParameterLists(open: OpenProject): readonly Diagnostic[] {
+  const { report, diagnostics } = new Reporter(open.root);
+  for (const role of roleDeclarations(open.sources).filter(({ external }) => !external))
+    checkNamedParameters(role.node, entriesOf(lineageOf(role.node).classes), { report, open });
+  return diagnostics;
 }
 
 function byPlace(a: Diagnostic, b: Diagnostic): number {

@@ -128,3 +128,22 @@ it("blames the loop of a constructor that groups its argument into a record", ()
   const { errors } = checkFixture(serverFixture(members, BY_ID));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("outside any loop")]);
 });
+
+it("does not claim that a handler sends nothing if it calls a function that opaque code has stored", () => {
+  const members = `private readonly listeners: ((to: string) => void)[] = [];
+    @On() listen(m: { texts: string[] }): void {
+      for (const text of m.texts) this.listeners.push((to) => this.clients.at(to).got({ text }));
+    }
+    @On() ping(m: { to: string }): void { for (const listener of this.listeners) listener(m.to); }`;
+  const { errors } = checkFixture(serverFixture(members, '{ out: { moves: ["ping -> Client.got"] } }'));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("outside the opaque code")]);
+});
+
+it("does not recommend moving a volatile field that a handler uses together with a durable one", () => {
+  const members = `@Durable() private readonly records = new Map<string, number>();
+    private readonly busy = new Set<string>();
+    @Ask() put(m: { id: string }): void { if (!this.busy.has(m.id)) this.records.set(m.id, 1); this.busy.add(m.id); }
+    @Ask() purge(): void { this.records.clear(); }`;
+  const { errors } = checkFixture(serverFixture(members, BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("remove either `busy` or `purge`")]);
+});

@@ -2,7 +2,7 @@ import { SyntaxKind, type ClassDeclaration, type Node, type MethodDeclaration } 
 import { nearestName } from "../../../diagnostics/nearestName.ts";
 import { columnsOf, columnsOfParameters } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
-import { parameterNames } from "../../syntax/riven/parameterNames.ts";
+import { parameterNames } from "../../types/parameterNames.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage } from "../roleCode.ts";
 import { readDependency } from "../../read/readDependency.ts";

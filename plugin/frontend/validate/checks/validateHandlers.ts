@@ -8,11 +8,9 @@ import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDe
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
-import { listedParameters } from "../../syntax/riven/parameterNames.ts";
-import { isScalar } from "../../types/shapes.ts";
-import { checkNamedParameters, parametersOf } from "../namedParameters.ts";
-import { isMessage, type Entry } from "../roleCode.ts";
-import { isObjectLike } from "../../syntax/plainData.ts";
+import { isObjectType, parameterNames } from "../../types/parameterNames.ts";
+import { checkNamedParameters } from "../namedParameters.ts";
+import { isMessage } from "../roleCode.ts";
 
 /** Checks the signatures of handlers (RVN112 to RVN118, RVN139). */
 export const validateHandlers: Validator = (check) => {
@@ -25,26 +23,16 @@ export const validateHandlers: Validator = (check) => {
       checkPayloadAndSender(method, check);
     }
     const own = role.external ? [] : entries;
-    const named = own.filter((entry) => isMessage(entry.trigger.name) && takesArguments(entry));
-    for (const entry of own) {
-      const { method, trigger } = entry;
+    for (const { method, trigger } of own) {
       checkModifiers(method, trigger.node.getFullName(), check);
       if (isMessage(trigger.name)) checkHandler(method, role, check);
       else checkTimer(method, trigger.name, check);
-      if (isMessage(trigger.name) && !named.includes(entry)) checkPayloadAndSender(method, check);
+      if (isMessage(trigger.name) && parameterNames(role.node, method.getName()) === undefined)
+        checkPayloadAndSender(method, check);
     }
-    checkNamedParameters(named, check);
+    checkNamedParameters(role.node, own, check);
   }
 };
-
-/** Tests whether a handler lists its parameters, or could be a handler only by doing so. */
-function takesArguments({ method, trigger }: Entry): boolean {
-  if (listedParameters(trigger) !== undefined) return true;
-  const parameters = parametersOf(method);
-  const [first, second] = parameters;
-  if (first === undefined || parameters.some((one) => isRef(one.getType()))) return false;
-  return second !== undefined || first.isOptional() || first.hasInitializer() || !isObjectType(first.getType());
-}
 
 function checkModifiers(method: MethodDeclaration, decorator: string, { report, open }: Check): void {
   for (const modifier of ["private", "protected", "static", "abstract"]) {
@@ -124,21 +112,6 @@ function checkPayload(parameter: ParameterDeclaration, handler: string, { report
   } else if (!isObjectType(type)) {
     report("RVN113", `the payload of \`${handler}\` must be an object`, place, { label: describe(type) });
   }
-}
-
-function isObjectType(type: Type): boolean {
-  if (type.isAny() || type.isUnknown()) return true;
-  if (type.isUnion()) return type.getUnionTypes().every(isObjectType);
-  if (type.isIntersection()) return !isScalar(type) && type.getIntersectionTypes().some(isObjectType);
-  if (type.isTypeParameter())
-    return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
-  return (
-    isObjectLike(type) &&
-    !type.isArray() &&
-    !type.isReadonlyArray() &&
-    !type.isTuple() &&
-    type.getCallSignatures().length === 0
-  );
 }
 
 function describe(type: Type): string {

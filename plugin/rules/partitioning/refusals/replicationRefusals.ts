@@ -304,6 +304,13 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
     case "mixed-durability": {
       const shape = shapeOf(step.role, blocker.volatile);
       const mayHoldTimers = (shape?.kind === "map" ? shape.value : shape)?.kind === "opaque";
+      const usesBoth = [...division.replicated, ...division.others].some((handler) => {
+        const fields = inferFootprint(step.role, handler).accesses.map(({ cell }) => cell.field);
+        return fields.includes(blocker.volatile) && fields.includes(blocker.durable);
+      });
+      const otherwise = usesBoth
+        ? `remove either \`${blocker.volatile}\` or ${replicated}`
+        : "move it and its handlers to a separate component";
       return {
         code: "RVN336",
         summary: "it mixes durable and volatile state",
@@ -312,8 +319,8 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
           `${replicated} must run on all partitions. If the node crashes midway, the remaining partitions catch up after the restart, when \`${blocker.volatile}\` is already lost.`,
         ],
         help: mayHoldTimers
-          ? `if \`${blocker.volatile}\` holds the results of \`setTimeout\`, replace it by \`timers()\` and an \`@After\` handler. Otherwise, move it and its handlers to a separate component.`
-          : `mark \`${blocker.volatile}\` as \`@Durable()\`, or move it and its handlers to a separate component.`,
+          ? `if \`${blocker.volatile}\` holds the results of \`setTimeout\`, replace it by \`timers()\` and an \`@After\` handler. Otherwise, ${otherwise}.`
+          : `mark \`${blocker.volatile}\` as \`@Durable()\`, or ${otherwise}.`,
       };
     }
     case "observed-restart":

@@ -67,7 +67,7 @@ describe("a plan", () => {
 
 describe("the language", () => {
   it.each([
-    ["RVN112", "@On() set(key: string): void {}"],
+    ["RVN112", "@On() set(key: string, count: number): void { this.counts.set(key, count); }"],
     ["RVN112", "@On() set(m?: { key: string }): void {}"],
     ["RVN112", '@On({ parameters: ["b", "a"] }) set(a: string, b: string): void {}'],
     ["RVN112", '@On({ parameters: ["a"] }) set(a: string, b: string): void {}'],

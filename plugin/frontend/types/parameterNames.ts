@@ -1,0 +1,68 @@
+/** The handlers that take their payload as separate arguments, whose names the option `parameters` of `@On` and `@Ask` lists. */
+import type { ClassDeclaration, MethodDeclaration, ParameterDeclaration, Type } from "ts-morph";
+import { isParameterName } from "../../../decorators/markers.ts";
+import { lineageOf } from "../syntax/lineage.ts";
+import type { Literal } from "../syntax/literalOf.ts";
+import { isObjectLike } from "../syntax/plainData.ts";
+import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
+import { isRef } from "../syntax/riven/rivenTypes.ts";
+import { isScalar } from "./shapes.ts";
+
+/**
+ * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole payload. These are
+ * the names that its decorator must list. RVN112 reports any other list, so that mistake causes no further diagnostics.
+ */
+export function parameterNames(role: ClassDeclaration, handler: string): readonly string[] | undefined {
+  const methods = lineageOf(role).classes.flatMap((node) => node.getInstanceMethod(handler) ?? []);
+  for (const method of methods) {
+    const trigger = rivenDecorators(method).find(({ name }) => name === "On" || name === "Ask");
+    if (trigger === undefined) continue;
+    const listed = listedParameters(trigger);
+    return listed !== undefined || needsList(methods[0] ?? method) ? namesFor(method, listed ?? []) : undefined;
+  }
+  return undefined;
+}
+
+export function listedParameters({ arguments: [options] }: RivenDecorator): readonly Literal[] | undefined {
+  const listed =
+    typeof options === "object" && options !== null && "parameters" in options ? options["parameters"] : undefined;
+  return Array.isArray(listed) ? (listed as readonly Literal[]) : undefined;
+}
+
+/** Tests whether a method takes no sender, and anything other than one required object. */
+function needsList(method: MethodDeclaration): boolean {
+  const parameters = parametersOf(method);
+  const [first, second] = parameters;
+  if (first === undefined || parameters.some((one) => isRef(one.getType()))) return false;
+  return second !== undefined || first.isOptional() || first.hasInitializer() || !isObjectType(first.getType());
+}
+
+export function isObjectType(type: Type): boolean {
+  if (type.isAny() || type.isUnknown()) return true;
+  if (type.isUnion()) return type.getUnionTypes().every(isObjectType);
+  if (type.isIntersection()) return !isScalar(type) && type.getIntersectionTypes().some(isObjectType);
+  if (type.isTypeParameter())
+    return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
+  return (
+    isObjectLike(type) &&
+    !type.isArray() &&
+    !type.isReadonlyArray() &&
+    !type.isTuple() &&
+    type.getCallSignatures().length === 0
+  );
+}
+
+export function parametersOf(method: MethodDeclaration): readonly ParameterDeclaration[] {
+  return method.getParameters().filter((one) => one.getName() !== "this");
+}
+
+/** A parameter whose own name cannot be a column, such as a pattern, may be listed under any unused name. */
+function namesFor(method: MethodDeclaration, listed: readonly Literal[]): readonly string[] {
+  const own = parametersOf(method).map((one) => one.getName());
+  return own.map((name, i) => {
+    if (isParameterName(name)) return name;
+    const chosen = typeof listed[i] === "string" ? listed[i] : "";
+    const isFree = isParameterName(chosen) && !own.includes(chosen) && listed.indexOf(chosen) === i;
+    return isFree ? chosen : `argument${String(i + 1)}`;
+  });
+}

@@ -10,7 +10,7 @@ import { isScalar } from "./shapes.ts";
 
 /**
  * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole payload. These are
- * the names that its decorator must list. RVN112 reports any other list, so that mistake causes no further diagnostics.
+ * the names that its decorator must list. RVN112 reports any other list, so a wrong one causes no further diagnostics.
  */
 export function parameterNames(role: ClassDeclaration, handler: string): readonly string[] | undefined {
   const methods = lineageOf(role).classes.flatMap((node) => node.getInstanceMethod(handler) ?? []);

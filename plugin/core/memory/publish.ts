@@ -9,6 +9,7 @@ import {
   holdsCode,
   INDEX,
   reachable,
+  REST,
   type Escape,
   type HeapObject,
   type Name,
@@ -278,7 +279,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     if (name === undefined) return heap.add(site, undefined, type);
     const latest = when === undefined ? [] : [{ when, type }, ...(cases.get(name) ?? [])].slice(0, MAX_CASES);
     const covering = when?.length === 0 ? latest.slice(0, 1) : latest;
-    const isCovered = isExhaustive(covering.map((one) => one.when));
+    const isCovered = name !== REST && isExhaustive(covering.map((one) => one.when));
     cases.set(name, isCovered ? [] : latest);
     properties.set(
       name,
@@ -305,12 +306,14 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     if (walk.mode === "copy" && run.phase !== "handler") share(run, type);
     return type;
   };
+  const namesIn = (entry: Entry): readonly string[] => {
+    if (entry.kind === "spread") return entry.source.objects.flatMap((source) => [...source.properties.keys()]);
+    return entry.kind === "put" ? [nameOf(entry.key) ?? []].flat() : [];
+  };
   // An open source may also supply any property that the copy lists for another reason.
   const namesFrom = (source: HeapObject): readonly string[] => [
     ...source.properties.keys(),
-    ...(source.flags.has("open")
-      ? [...site.properties.keys(), ...entries.flatMap((one) => (one.kind === "put" ? (nameOf(one.key) ?? []) : []))]
-      : []),
+    ...(source.flags.has("open") ? [...site.properties.keys(), ...entries.flatMap(namesIn)] : []),
   ];
   entries.forEach((entry, i) => {
     const name = (entry.kind === "put" || entry.kind === "remove") && !isKeyed ? nameOf(entry.key) : undefined;
@@ -342,7 +345,8 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
         break;
       case "spread":
         for (const own of new Set(entry.source.objects.flatMap(namesFrom))) {
-          if (entry.except.includes(own) || isOverwritten(entries, i, own)) continue;
+          // A property that the program happens to name like `REST` replaces none of those for which that entry stands.
+          if (own !== REST && (entry.except.includes(own) || isOverwritten(entries, i, own))) continue;
           const type = entry.source.objects.map((source) => heap.lookup(source, own)).reduce(union);
           const key = run.constant(own);
           put(

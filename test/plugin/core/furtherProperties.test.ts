@@ -1,4 +1,5 @@
 /** The properties that a type does not name are frozen in a message, but not in its clone or in an argument of the constructor. */
+import { REST } from "../../../plugin/core/domain/heap.ts";
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { codesOf, expectVerified } from "../../support/serverFixture.ts";
 
@@ -31,6 +32,20 @@ describe.each(["Item", "Closed"])("a further property of the type %s", (type) =>
       constructor(given: ${type}) { this.a = (given as Item).list; this.b = (given as Item).list; }
       @Ask() push(): void { if (Array.isArray(this.a)) this.a.push(1); }
       @Ask() size(): number { return Array.isArray(this.b) ? this.b.length : 0; }`;
+    expect(codesOf(members, '{ reader: { moves: ["size"] } }', TYPES).join()).toMatch(/^RVN2/);
+  });
+
+  it.each([
+    ["replaces a property of an earlier source", "{ list: number }", "{ ...other, ...given }"],
+    ["survives an optional property of a later source", "{ list?: number }", "{ ...given, ...other }"],
+    ["survives the further properties of a later source", "Item", "{ ...given, ...other }"],
+    ["has the name of another alternative's property", "{ list: number }", "{ ...(other.list ? other : given) }"],
+    ["survives a property with the reserved name", "number", `{ ...given, "${REST}": other }`],
+  ])("%s in a constructor's copy", (_, other, copy) => {
+    const members = `private readonly a: object; private readonly b: object;
+      constructor(given: ${type}, other: ${other}) { this.a = ${copy}; this.b = given; }
+      @Ask() push(): void { const { list } = this.a as Item; if (Array.isArray(list)) list.push(1); }
+      @Ask() size(): number { const { list } = this.b as Item; return Array.isArray(list) ? list.length : 0; }`;
     expect(codesOf(members, '{ reader: { moves: ["size"] } }', TYPES).join()).toMatch(/^RVN2/);
   });
 });

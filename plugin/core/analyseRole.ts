@@ -1,11 +1,11 @@
 /** Constructs one role, and repeats its handlers until the heap stops changing. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { causeOf } from "../model/effect.ts";
-import type { Field } from "../model/protocol.ts";
+import { memberOfField, type Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
-import { isOfModule, reachable, type HeapObject } from "./domain/heap.ts";
+import { isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
@@ -129,6 +129,20 @@ export function prepare(
 
   const explored = new Set<string>();
 
+  /**
+   * Makes a durable field that no handler writes the home of its restored objects that change. An earlier version may have stored
+   * them, and no cell would list a write through an alias. Returns true if that is new.
+   */
+  function locateRestored(): boolean {
+    const homeless = [...own, ...parts]
+      .filter(([name]) => !instance.state.has(name) && instance.helpers?.has(name) !== true)
+      .filter(([name]) => role.fields.some((field) => field.isDurable && field.name === memberOfField(name)))
+      .flatMap(([name, { objects }]) => [...reachable(objects)].map((object) => ({ name, object })))
+      .filter(({ name, object }) => object.origin === "restored" && isWritten(object) && !object.homes.includes(name));
+    for (const { name, object } of homeless) object.homes.push(name);
+    return homeless.length > 0;
+  }
+
   function converge(): AnalysedRole {
     const timers = timerHandlers(instance, isPeriodic).filter(({ name }) => role.runs?.includes(name) ?? true);
     const all = [...declared, ...timers.map(declareTimer)];
@@ -149,7 +163,7 @@ export function prepare(
       }
       stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
-    if (dropUnestablished(heap, instance, assumed)) return converge();
+    if (dropUnestablished(heap, instance, assumed) || locateRestored()) return converge();
     // A generated component keeps the branches that only other components take.
     if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
     const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));

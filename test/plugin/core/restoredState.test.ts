@@ -301,3 +301,15 @@ describe("a `#` member, which neither a view nor a restored copy has", () => {
     expect(codesOf(members, MOVED, top.replaceAll("#", ""))).toEqual([]);
   });
 });
+
+it.each([
+  ["this.picked.n++", ["RVN216"]],
+  ["this.picked = { n: this.picked.n + 1 }", []],
+])("knows whether `%s` changes entries that only an earlier version has stored", (change, codes) => {
+  const members = `@Durable() private readonly all = new Map<string, { n: number }>();
+    private picked = { n: 0 };
+    @Ask() pick(m: { k: string }): void { this.picked = this.all.get(m.k) ?? { n: 0 }; }
+    @Ask() bump(): void { ${change}; }
+    @Ask() read(m: { k: string }): number { return this.all.get(m.k)?.n ?? 0; }`;
+  expect(codesOf(members, '{ reader: { moves: ["read"] } }')).toEqual(codes);
+});

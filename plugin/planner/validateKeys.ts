@@ -8,6 +8,7 @@ import type { Forward } from "../model/component.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import { headline } from "../rules/wording.ts";
 import { withForwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
+import { typeSoleParameter } from "../rules/wording.ts";
 
 export function validateKeys(
   role: Role,
@@ -83,7 +84,9 @@ function validateColumns(
           message: `the message of \`${handler.name}\``,
           span: handler.payload?.span ?? handler.nameSpan,
         })),
-        help: suggest(column, [...columns, "from.id"], columns) ?? "add the column to the messages; they have none.",
+        help: handlers.some(({ payload }) => payload?.name === column && payload.columns.length === 0)
+          ? typeSoleParameter(column)
+          : (suggest(column, [...columns, "from.id"], columns) ?? "add the column to the messages; they have none."),
       }),
     ];
   });

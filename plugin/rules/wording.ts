@@ -34,6 +34,11 @@ export function addHold(component: string): string {
   return `add \`hold: true\` to \`${component}\` in the plan`;
 }
 
+/** The help for a key that is the only parameter of its handler, and whose type also admits objects. */
+export function typeSoleParameter(name: string): string {
+  return `give \`${name}\` a primitive type, or a constraint such as \`K extends string\`, and then run \`riven check --fix\`.`;
+}
+
 export function verbOf(access: StateAccess): "reads" | "writes" | "uses" {
   if (access.isDrawn === true) return "uses";
   return access.write === undefined ? "reads" : "writes";

@@ -44,6 +44,7 @@ export function createTypeDescriber(
 ): TypeDescriber {
   const definitions = new Map<string, Schema>();
   const [exact, bound] = [createReading(), createReading()];
+  const readings = [exact, bound];
   let reading = exact;
   const admitted = new Set<ts.Type>();
 
@@ -80,7 +81,7 @@ export function createTypeDescriber(
     const known = reading.names.get(type);
     if (known !== undefined) return known;
     const stem = (type.aliasSymbol ?? type.getSymbol())?.name.replace(/^_+/, "") ?? "type";
-    const taken = new Set([...exact.names.values(), ...bound.names.values()]);
+    const taken = new Set(readings.flatMap(({ names }) => [...names.values()]));
     let name = stem;
     for (let n = 2; taken.has(name); n++) name = `${stem}${String(n)}`;
     reading.names.set(type, name);
@@ -179,15 +180,45 @@ export function createTypeDescriber(
     if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
     if (isClass && isData(type)) return objectOf(type);
     // An instance has exactly the properties of its class.
-    if (reading === bound) return readAs(exact, () => describe(type));
+    if (reading !== exact) {
+      const { written = [], given = type } = reading.implemented ?? {};
+      const isSame = given.symbol === type.symbol && argumentsOf(type).every((one, i) => one === written[i]);
+      const meant = isSame ? given : type;
+      return readAs(exact, () => describe(meant));
+    }
     const instances = [...classes.values()].flatMap((node) => {
       const own = checker.getTypeAtLocation(node);
       if (isAbstract(node) || own.symbol === type.symbol) return isAbstract(node) ? [] : [instanceOf(type)];
       const isAdmitted =
         ancestry(own.symbol, checker).has(type.symbol) || (!isClass && checker.isTypeAssignableTo(own, type));
-      return isAdmitted ? [instanceOf(own)] : [];
+      return isAdmitted ? [readAs(readingOfImplementer(node, type), () => instanceOf(own))] : [];
     });
     return instances.length === 0 ? opaque(type) : unionOf(instances);
+  }
+
+  function argumentsOf(type: ts.Type): readonly ts.Type[] {
+    return (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference
+      ? checker.getTypeArguments(type as ts.TypeReference)
+      : [];
+  }
+
+  /** Gives the `V` of `class Store<V> implements Cache<V>` the type argument of `Cache`, as the argument that it admits has. */
+  function readingOfImplementer({ heritageClauses, typeParameters }: ts.ClassDeclaration, type: ts.Type): Reading {
+    const parameters = typeParameters?.map((one) => checker.getTypeAtLocation(one)) ?? [];
+    const clause = heritageClauses
+      ?.flatMap(({ types }) => types.map((one) => checker.getTypeAtLocation(one)))
+      .find(({ symbol }) => symbol === type.symbol);
+    const written = clause === undefined ? [] : argumentsOf(clause);
+    const given = written.flatMap((parameter, i) => {
+      const argument = argumentsOf(type)[i];
+      const isKnown =
+        argument !== undefined && (argument.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown | GENERIC)) === 0;
+      return isKnown && parameters.includes(parameter) ? [[parameter, describe(argument)] as const] : [];
+    });
+    if (given.length === 0) return exact;
+    const own = { ...createReading(), described: new Map(given), implemented: { written, given: type } };
+    readings.push(own);
+    return own;
   }
 
   /**
@@ -297,16 +328,18 @@ export function createTypeDescriber(
 
   return {
     describe,
-    types: () => [...new Set([...exact.described.keys(), ...bound.described.keys(), ...admitted])],
+    types: () => [...new Set([...readings.flatMap(({ described }) => [...described.keys()]), ...admitted])],
     definitions: () => Object.fromEntries(definitions),
   };
 }
 
-/** The descriptions of types either as they are declared, or as the constraints of type parameters. */
+/** The descriptions of types as they are declared, as the constraints of type parameters, or for known type arguments. */
 interface Reading {
   readonly names: Map<ts.Type, string>;
   readonly described: Map<ts.Type, Schema>;
   readonly enclosing: ts.Type[];
+  /** The type that a generic class implements, with the arguments that its declaration writes. A wrapper holds such a type. */
+  readonly implemented?: { readonly written: readonly ts.Type[]; readonly given: ts.Type };
 }
 
 function createReading(): Reading {

@@ -147,3 +147,20 @@ it("does not recommend moving a volatile field that a handler uses together with
   const { errors } = checkFixture(serverFixture(members, BY_ID));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("remove either `busy` or `purge`")]);
 });
+
+it("recommends a field of its own for a collection in a record that a handler sweeps, and accepts that", () => {
+  const members = (field: string, all: string): string => `private readonly ${field};
+    @Ask() put(m: { id: string }): void { ${all}.add(m.id); }
+    @Every(100) sweep(): void { for (const id of ${all}) if (id === "") ${all}.delete(id); }`;
+  const { errors } = checkFixture(
+    serverFixture(members("state = { all: new Set<string>() }", "this.state.all"), BY_ID),
+  );
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("`state.all` a field of its own")]);
+  expect(codesOf(members("all = new Set<string>()", "this.all"), BY_ID)).toEqual([]);
+});
+
+it.each([BY_ID, "{ main: { into: 3 } }"])("asks for the type of a sole parameter that is the key, in `%s`", (plan) => {
+  const members = `private readonly all = new Set<string>(); @Ask() add(id: any): void { this.all.add(id); }`;
+  const { errors } = checkFixture(serverFixture(members, plan));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("give `id` a primitive type")]);
+});

@@ -8,7 +8,7 @@ import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { verbOf } from "../../wording.ts";
+import { typeSoleParameter, verbOf } from "../../wording.ts";
 import { quoteKey, type Refusal } from "./refusal.ts";
 
 type ColumnBlocker = Extract<KeyBlocker, { kind: "column" }>;
@@ -133,7 +133,10 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
     scenario: [
       `without ${key}, a sender must guess the partition, and \`${name}\` may run where its entry does not exist.`,
     ],
-    help: `${rename}add ${key} to the message${sentBy} and key ${state} by it.`,
+    help:
+      columns.length === 0 && handler?.payload?.name === printKey(route)
+        ? typeSoleParameter(printKey(route))
+        : `${rename}add ${key} to the message${sentBy} and key ${state} by it.`,
   };
 }
 

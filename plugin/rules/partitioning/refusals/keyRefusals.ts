@@ -5,15 +5,16 @@ import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
 import { findHandler, findTimer, startsEmpty, type Handler } from "../../../model/protocol.ts";
-import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
+import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { requestedAt, columnsBehind, verbOf } from "../../wording.ts";
+import { requestedAt, columnsBehind, typeSoleParameter, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
 import { explainColumn } from "./columnRefusals.ts";
 import {
@@ -91,7 +92,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "column":
       return explainColumn(step, blocker);
     case "timer":
-      return explainMessageless(blocker);
+      return explainNested(step, blocker.access) ?? explainMessageless(blocker);
     case "keyless":
       return (
         explainUnkeyedTimer(step, blocker.access) ??
@@ -111,9 +112,10 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "derived":
     case "from-state":
     case "per-element":
-    case "constant":
     case "unknown":
-      return explainComputed(step, blocker);
+      return explainWholePayload(step, blocker.access) ?? explainComputed(step, blocker);
+    case "constant":
+      return explainNested(step, blocker.access) ?? explainComputed(step, blocker);
     case "composite":
       return explainComposite(step, blocker);
     case "other-function":
@@ -346,6 +348,42 @@ function explainOtherKey(
       `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
     help: `key \`${field}\` by ${routed}${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
+  };
+}
+
+/** Only a collection that is a field of its own can be swept, counted or listed on all partitions. */
+function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal | undefined {
+  const { field, keys } = access.cell;
+  const path = keys.flatMap((key) => writtenKey(key) ?? []);
+  const kind = shapeOf(role, field)?.kind === "record" ? shapeAt(role, access.cell)?.kind : undefined;
+  if (path.length === 0 || path.length < keys.length || (kind !== "map" && kind !== "set")) return undefined;
+  const collection = `\`${[field, ...path].join(".")}\``;
+  return {
+    code: "RVN302",
+    summary: `\`${access.handler}\` ${verbOf(access)} all of ${collection}`,
+    span: access.span,
+    label: "this involves the entries of every partition",
+    scenario: [
+      `a handler can run on every partition only if the collection is a field of the role, or of an instance of a class with methods. Riven treats \`${field}\` as a record.`,
+    ],
+    help: `make ${collection} a field of its own, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+  };
+}
+
+/** A sole parameter of an unknown type counts as the payload, although the author may mean it as the key. */
+function explainWholePayload({ role }: PartitioningStep, { cell, handler, span }: StateAccess): Refusal | undefined {
+  const { payload } = findHandler(role, handler) ?? {};
+  const isWhole = (term: Term): boolean => term.kind === "payload" && term.path.length === 0;
+  if (payload?.columns.length !== 0 || !cell.keys.flatMap((key) => termsWithin(key)).some(isWhole)) return undefined;
+  return {
+    code: "RVN310",
+    summary: "a routing key must be a primitive",
+    span,
+    label: `\`${payload.name}\` has type \`${payload.type}\``,
+    scenario: [
+      `two messages to \`${handler}\` can carry equal but distinct objects, so they have no well-defined partition.`,
+    ],
+    help: typeSoleParameter(payload.name),
   };
 }
 

@@ -71,7 +71,7 @@ const TYPES: readonly (readonly [string, readonly unknown[], readonly unknown[]]
 ];
 
 describe("deriveSchema", () => {
-  const handlers = TYPES.map(([type], i) => `@On() h${String(i)}(m: ${type}): void {}`).join("\n");
+  const handlers = TYPES.map(([type], i) => `@On() h${String(i)}(m: ${type}, _: Ref<Hub>): void {}`).join("\n");
   const derived = schemaOf(`${DECLARATIONS}\n@Role() export class Hub {\n${handlers}\n}`);
   const { roles, definitions } = JSON.parse(JSON.stringify(derived)) as ProtocolSchema;
 

@@ -6,7 +6,7 @@ import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
 import { withoutUndeclared } from "../../../../runtime/schema/withoutUndeclared.ts";
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
-import { serverFixture } from "../../../support/serverFixture.ts";
+import { codesOf, serverFixture } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -68,4 +68,27 @@ it.each(["", "@Durable()"])("partitions a generic store %s", async (decorator) =
   expect(checked.errors).toEqual([]);
   const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 1500);
   expect(counterexample ?? brokenOutput).toBeUndefined();
+});
+
+it.each([
+  ["alone", ""],
+  [
+    "beside a wrapper",
+    `export class Logged<V> implements Cache<V> {
+      constructor(private readonly inner: Cache<V>) {}
+      set(key: string, value: V): void { this.inner.set(key, value); }
+      sweep(isOld: (value: V) => boolean): void { this.inner.sweep(isOld); }
+    }`,
+  ],
+])("gives an injected store the type argument of its interface, %s", (_, wrapper) => {
+  const top = `export interface Cache<V> { set(key: string, value: V): void; sweep(isOld: (value: V) => boolean): void }
+    export class Memory<V> implements Cache<V> {
+      private readonly all = new Map<string, V>();
+      set(key: string, value: V): void { this.all.set(key, value); }
+      sweep(isOld: (value: V) => boolean): void { for (const [key, value] of this.all) if (isOld(value)) this.all.delete(key); }
+    } ${wrapper}`;
+  const members = `constructor(private readonly cache: Cache<{ until: number }>) {}
+    @Ask() put(m: { key: string; until: number }): void { this.cache.set(m.key, { until: m.until }); }
+    @Every(1000) sweep(): void { this.cache.sweep(({ until }) => new Date(until) < new Date()); }`;
+  expect(codesOf(members, "{ main: { into: 3 } }", top)).toEqual([]);
 });

@@ -45,7 +45,13 @@ export function awaitValue(run: Activation, value: Value): Value {
     if (one.kind === "data" && kind === "promise") return outcomeOf(run, one);
     const mayBeThenable =
       (kind === "record" || kind === "function") && (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
-    return mayBeThenable ? unanalysed(run, "`await` on an object that may have a `then` method", [one]) : one;
+    return mayBeThenable
+      ? unanalysed(
+          run,
+          "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call",
+          [one],
+        )
+      : one;
   });
 }
 

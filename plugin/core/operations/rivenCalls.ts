@@ -84,8 +84,13 @@ function targetOf(
 export function encoded(run: Activation, value: Value): Term {
   if (isPrimitive(value)) return observe(run, value);
   const contents = contentsOf(run, value);
-  if ([...contents.locals, ...contents.objects].some(({ kind }) => kind === "accessor"))
-    return unanalysed(run, "a getter in a message or a journal, which the codec would run", [value]).term;
+  const accessors = [...contents.locals, ...contents.objects].filter(({ kind }) => kind === "accessor");
+  if (accessors.length > 0) {
+    // The heap describes a function in a property of an instance as an accessor too.
+    const isGetter = accessors.some((one) => "log" in one || one.callee === undefined);
+    const what = isGetter ? "a getter, which the codec would run" : "an instance with a function in a property";
+    return unanalysed(run, `a message, a reply or a journal entry that may contain ${what}`, [value]).term;
+  }
   const failure = encodingFailure(contents);
   if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
   else {

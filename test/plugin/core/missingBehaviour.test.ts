@@ -66,6 +66,7 @@ it.each<[reason: string, statements: string, top?: string]>([
   ],
   ["several classes", 'let e; for (const _ of m.all) { e?.name; e = new (m.yes ? TypeError : RangeError)("x"); }'],
   ["applied to a primitive", 'Array.prototype.concat.call("ab", 1);'],
+  ["the reply of an `@Ask` handler would call", "void (async () => await { then() {} })();"],
   ["a conversion to an object", "Object.assign(1, {});"],
   ["a pattern that runs code", "const s = new Set<unknown>([undefined]); const [a = s.add(2), b] = s;"],
 ])("gives up because of %s: %s", (...[reason, statements, top]) => {

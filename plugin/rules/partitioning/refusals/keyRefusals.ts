@@ -357,6 +357,8 @@ function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal
   const path = keys.flatMap((key) => writtenKey(key) ?? []);
   const kind = shapeOf(role, field)?.kind === "record" ? shapeAt(role, access.cell)?.kind : undefined;
   if (path.length === 0 || path.length < keys.length || (kind !== "map" && kind !== "set")) return undefined;
+  // A read of the property alone, or an assignment to it, does not visit the entries.
+  if (access.cell.aspect === "value" && access.write !== "clear") return undefined;
   const collection = `\`${[field, ...path].join(".")}\``;
   return {
     code: "RVN302",

@@ -49,12 +49,16 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
-  const isReturned =
-    unclear.why === CONTINUATION && handler.trigger.kind === "message" && handler.trigger.replies === true;
+  const isRequest = handler.trigger.kind === "message" && handler.trigger.replies === true;
+  const hint = isRequest
+    ? "; if it returns the promise of an `async` method, write `return await`"
+    : handler.trigger.kind === "every"
+      ? "; if it calls an `async` method that waits for nothing, remove that `async`"
+      : "";
   const general =
     unclear.why === ALIASED
       ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
-      : `rewrite the marked part of \`${handler.name}\`${isReturned ? "; if it returns the promise of an `async` method, write `return await`" : ""}`;
+      : `rewrite the marked part of \`${handler.name}\`${unclear.why === CONTINUATION ? hint : ""}`;
   const [why, fix = general] = unclear.why.split("; instead, ");
   const isReplica = division.replicas.has(field);
   return refuse(step, {

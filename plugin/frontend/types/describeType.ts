@@ -213,7 +213,11 @@ export function createTypeDescriber(
       const argument = argumentsOf(type)[i];
       const isKnown =
         argument !== undefined && (argument.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown | GENERIC)) === 0;
-      return isKnown && parameters.includes(parameter) ? [[parameter, describe(argument)] as const] : [];
+      // The `V` of `implements Table<V, V>` may be either of two different arguments.
+      const isUnambiguous = written.every((other, j) => other !== parameter || argumentsOf(type)[j] === argument);
+      return isKnown && isUnambiguous && parameters.includes(parameter)
+        ? [[parameter, describe(argument)] as const]
+        : [];
     });
     if (given.length === 0) return exact;
     const own = { ...createReading(), described: new Map(given), implemented: { written, given: type } };

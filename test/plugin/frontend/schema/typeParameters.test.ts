@@ -92,3 +92,18 @@ it.each([
     @Every(1000) sweep(): void { this.cache.sweep(({ until }) => new Date(until) < new Date()); }`;
   expect(codesOf(members, "{ main: { into: 3 } }", top)).toEqual([]);
 });
+
+it.each([
+  ["string | number, string", ["RVN301"]],
+  ["string, string", []],
+])("gives one parameter the arguments of `Table<%s>` only if they agree", (given, codes) => {
+  const top = `export interface Table<K, V> { hasNumber(key?: K): boolean }
+    export class Same<V> implements Table<V, V> {
+      constructor(private readonly first: V) {}
+      hasNumber(): boolean { return typeof this.first === "number"; }
+    }`;
+  const members = `private n = 0; private readonly ids = new Set<string>();
+    constructor(private readonly table: Table<${given}>) {}
+    @Ask() put(m: { id: string }): number { this.ids.add(m.id); return this.table.hasNumber() ? this.n++ : 0; }`;
+  expect(codesOf(members, '{ main: { by: "id", into: 3 } }', top)).toEqual(codes);
+});

@@ -193,7 +193,7 @@ it.each([
   @On() wait(m: { slot: number }): void { this.ballot += 1; this.timers.due.set(5); }
   @After("due") due(): void {}`,
     ),
-    "RVN301 this.ballot = m.ball",
+    "RVN301 this.ballot",
   ],
   [
     "only a timer writes the keyless state",

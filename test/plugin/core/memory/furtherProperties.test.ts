@@ -1,7 +1,7 @@
 /** The properties that a type does not name are frozen in a message, but not in its clone or in an argument of the constructor. */
-import { REST } from "../../../plugin/core/domain/heap.ts";
-import { removeScratchFolder } from "../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+import { REST } from "../../../../plugin/core/domain/heap.ts";
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 

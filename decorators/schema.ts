@@ -109,8 +109,6 @@ export interface WorkloadSpec {
   readonly creators?: readonly string[];
   /** The requests, as `Role.handler`, that create an entry which other requests may fail without. */
   readonly openers?: readonly string[];
-  /** The roles that list a collection which their constructor receives. Their partitions start only if it is empty. */
-  readonly startEmpty?: readonly string[];
 }
 
 /** Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process that set it. */

@@ -274,7 +274,7 @@ export function prepare(
         (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
         initial.get(member),
       ) ?? world.terms.unknown("an initial value that is not written out");
-    const isInjected = type.objects.some(({ flags }) => flags.has("given"));
+    const isInjected = parts.length > 0 && type.objects.some(({ flags }) => flags.has("given"));
     return {
       is,
       ...(isInjected && { isInjected }),

@@ -1,7 +1,7 @@
 /** Builds a runnable system from a protocol's classes alone, so that no command needs a `run.ts`. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole } from "../../decorators/markers.ts";
-import type { NamedSchema, Schema, WorkloadSpec } from "../../decorators/schema.ts";
+import type { NamedSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import {
   type ClientStyle,
   defaultIds,
@@ -106,8 +106,7 @@ function defaultArgument(
     number: () => 2 + (node % 2),
   };
   try {
-    const value = generateValue(parameter.schema, source);
-    return spec.startEmpty?.includes(role) === true ? withoutEntries(value, parameter.schema) : value;
+    return generateValue(parameter.schema, source);
   } catch (error) {
     if (!(error instanceof UninhabitedError)) throw error;
     if (optional) return undefined;
@@ -116,15 +115,4 @@ function defaultArgument(
         `Give the parameter a default value, or pass one in run.ts: instances(${role}, 1, ${parameter.name}).`,
     );
   }
-}
-
-/** Empties a map, a set or a dictionary. */
-function withoutEntries(value: unknown, schema: Schema): unknown {
-  if (value instanceof Map) return new Map();
-  if (value instanceof Set) return new Set();
-  const members = schema.kind === "union" ? schema.members.filter(({ kind }) => kind !== "undefined") : [schema];
-  const isDictionary = members.every(
-    (one) => one.kind === "object" && one.index !== undefined && one.properties.length === 0,
-  );
-  return isDictionary ? {} : value;
 }

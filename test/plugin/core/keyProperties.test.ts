@@ -138,32 +138,6 @@ describe("entries that no handler has stored", () => {
     expect((await startersOf(injected(list)))({ id: "a", name: "a", n: 1 })).toThrow("repository.rows has entries");
   });
 
-  it.each(["", "@Durable()"])(
-    "keep a system from starting if they fill a listed %s map of the role",
-    async (decorator) => {
-      const fixture = serverFixture(
-        `${decorator} private readonly counts: Map<string, number>;
-      constructor(counts: Map<string, number> = new Map()) { this.counts = counts; }
-      @Ask() put(m: { id: string }): void { this.counts.set(m.id, 1); }
-      @Ask() size(): number { return this.counts.size; }`,
-        BY_ID,
-      );
-      const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
-      const start = (counts: Map<string, number>) => () => {
-        for (const { system } of workloads.slice(0, 1)) {
-          const roles = system.roles.map((one) => ({ ...one, configuration: [counts] }));
-          simulate({
-            deployment: deploy({ ...system, roles }, { rewritten }),
-            operations: 2,
-            scheduler: randomScheduler(1),
-          });
-        }
-      };
-      expect(start(new Map())).not.toThrow();
-      expect(start(new Map([["a", 1]]))).toThrow("counts has entries");
-    },
-  );
-
   it("are not assumed to hold a key that no store establishes", () => {
     const updating = `@Durable() ${TABLE} @On() count(m: { id: string }): void { const entry = this.table.get(m.id); if (entry) { ${SAVE} } }`;
     expect(codesOf(updating, BY_ID)).toEqual(["RVN307"]);

@@ -43,7 +43,7 @@ const UNKNOWN: readonly string[] = [
   "m.s.startsWith('a')",
   "m.list.slice(1)",
   "m.list.length",
-  "m.list.join('/')",
+  "m.list.join(m.list[0])",
   "m.big + m.big",
   "m.big * m.big",
   "m.big - BigInt(m.k)",

@@ -82,7 +82,7 @@ interface Execution {
   readonly world: LoadedWorld;
   readonly results: readonly AnalysedRole[];
   readonly converge: () => readonly AnalysedRole[];
-  /** What had escaped when the modules had loaded. */
+  /** The objects and variables that had escaped when the modules had loaded. */
   readonly escaped: ReadonlySet<HeapObject | Binding>;
   /** The result of `moduleChanges` before the handlers ran. */
   readonly changes: number;

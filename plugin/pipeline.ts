@@ -69,6 +69,8 @@ export interface CompileOptions {
   readonly trace?: Trace;
   /** Runs before each pass. An editor throws from it to cancel a compilation that an edit has made obsolete. */
   readonly beforePass?: (pass: Pass) => void;
+  /** Runs each time the analysis starts on a handler, with a name such as `Leader.vote`. It visits most handlers several times. */
+  readonly beforeHandler?: (name: string) => void;
   /** Runs before each compilation that tests a candidate fix. */
   readonly beforeFix?: () => void;
   /**
@@ -185,7 +187,7 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
 
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const timed = timer(options);
-  const read = timed("readProtocol", () => readProtocol(open));
+  const read = timed("readProtocol", () => readProtocol(open, options.beforeHandler));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
   const protocol = dropSinks(read, requested.plans);

@@ -337,6 +337,7 @@ function activate(
   definitions: Definitions,
   traces: boolean,
 ): Activation {
+  role.beforeHandler?.(`${role.name}.${handler.name}`);
   const run = new Activation(world, instance, "handler", handler.name, handler.span);
   const { root } = instance;
   if (root === undefined) {

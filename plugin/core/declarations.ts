@@ -41,6 +41,8 @@ export interface Declarations {
 
 export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly name: string;
+  /** Receives the name of a handler before each of its abstract executions. */
+  readonly beforeHandler?: ((name: string) => void) | undefined;
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
   readonly forgets: readonly Forget[];

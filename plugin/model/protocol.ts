@@ -256,6 +256,12 @@ export function startsEmpty(role: Role, cellField: string): boolean {
   return initial?.kind === "record" && Object.keys(initial.fields).length === 0;
 }
 
+/** Tests whether the entries with which a field starts are written out. Those of an argument, for example, are not. */
+export function hasInitialEntries(role: Role, cellField: string): boolean {
+  const initial = findStateField(role, cellField)?.initial;
+  return initial?.kind === "record" && Object.keys(initial.fields).length > 0;
+}
+
 export function findHandler(role: Role, name: string): Handler | undefined {
   return role.handlers.find((handler) => handler.name === name);
 }

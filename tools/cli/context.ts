@@ -53,6 +53,7 @@ export function compilerProgress(progress: Context["progress"]): CompileOptions 
   let fixes = 0;
   return {
     beforePass: (pass) => progress(`${ACTIVITIES[pass]} ...`),
+    beforeHandler: (name) => progress(`analyzing ${name} ...`),
     beforeFix: () => progress(`testing fix ${String((fixes += 1))} ...`),
   };
 }

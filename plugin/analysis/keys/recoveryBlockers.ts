@@ -40,8 +40,8 @@ export type RecoveryProblem =
   | { readonly kind: "pairs"; readonly effect: Effect }
   /** The effect is durable, and a crash could leave it applied on some partitions only. */
   | { readonly kind: "writes"; readonly effect: Effect }
-  /** The field has initial entries, which every partition would have. */
-  | { readonly kind: "initial-entries"; readonly field: string }
+  /** The field may have initial entries, which every partition would have. */
+  | { readonly kind: "initial-entries"; readonly field: string; readonly isKnown: boolean }
   /** The effect depends on other iterations of the loop. */
   | { readonly kind: "cross-iteration"; readonly why: string };
 

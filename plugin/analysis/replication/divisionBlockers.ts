@@ -2,7 +2,7 @@
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
-import { findStateField, findTimer, startsEmpty, type Handler } from "../../model/protocol.ts";
+import { findStateField, findTimer, hasInitialEntries, startsEmpty, type Handler } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
@@ -19,7 +19,7 @@ export type DivisionBlocker =
   | { readonly kind: "deeper-key"; readonly access: StateAccess; readonly span: Span }
   /** One handler uses two fields under the same key, but they have different ownerships. */
   | { readonly kind: "two-ways"; readonly access: StateAccess; readonly other: string; readonly span: Span }
-  | { readonly kind: "initial-entries"; readonly field: string; readonly span: Span }
+  | { readonly kind: "initial-entries"; readonly field: string; readonly isKnown: boolean; readonly span: Span }
   /** A recovery handler writes a replica, or has an effect that belongs to no entry. */
   | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
   | {
@@ -134,6 +134,7 @@ export function findStartingEntries({ state, replicated, others }: Division): {
     .map((field): DivisionBlocker => ({
       kind: "initial-entries",
       field,
+      isKnown: hasInitialEntries(state.role, field),
       span: (findStateField(state.role, field) ?? state.role).nameSpan,
     }));
   return { blockers, injected };

@@ -83,14 +83,14 @@ interface KnownAnalysis {
 const analyses = new WeakMap<OpenProject, KnownAnalysis>();
 
 /** Analyses the internal roles of a project. The result is cached until the project's program changes. */
-export function analyseProject(open: OpenProject): ProjectAnalysis {
+export function analyseProject(open: OpenProject, beforeHandler?: AnalysisOptions["beforeHandler"]): ProjectAnalysis {
   const program = open.project.getProgram().compilerObject;
   const known = analyses.get(open);
   if (known?.program === program) return known.analysis;
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
     .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
-  const analysis = analyseClasses(open, subjects, { cache: open.cache });
+  const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
   analyses.set(open, { program, sources: open.sources.map(({ compilerNode }) => compilerNode), analysis });
   return analysis;
 }
@@ -112,6 +112,7 @@ function hasFunctions(plan: OpenProject["plan"]): boolean {
 
 interface AnalysisOptions {
   readonly cache?: CachedReadings | undefined;
+  readonly beforeHandler?: RoleDeclaration["beforeHandler"];
   /** If false, the result ignores what the application does to the modules, so no rule may use it. @defaultValue true */
   readonly callsExports?: boolean;
 }
@@ -120,7 +121,7 @@ interface AnalysisOptions {
 export function analyseClasses(
   open: OpenProject,
   subjects: readonly Subject[],
-  { cache, callsExports = true }: AnalysisOptions = {},
+  { cache, beforeHandler, callsExports = true }: AnalysisOptions = {},
 ): ProjectAnalysis {
   const { root } = open;
   const program = open.project.getProgram().compilerObject;
@@ -272,7 +273,7 @@ export function analyseClasses(
   const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
   const declared = subjects.map((subject) => {
     const known = cache?.role(placeOf(subject));
-    return { ...declareRole(subject), ...(known && { known }) };
+    return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
   const analysis = analyse(
     desugared,

@@ -22,7 +22,7 @@ import { createTypeDescriber } from "../types/describeType.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { typeText } from "../types/typeText.ts";
 import { variantsOf } from "../types/unions.ts";
-import { analyseProject, rolesOf } from "./analyseRoles.ts";
+import { analyseProject, rolesOf, type ProjectAnalysis } from "./analyseRoles.ts";
 import { classesOf } from "./classesOf.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
@@ -35,23 +35,22 @@ import { readDependency } from "./readDependency.ts";
 import { validatedColumns } from "./validatedColumns.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
-export function readProtocol(open: OpenProject): Protocol {
+export function readProtocol(open: OpenProject, beforeHandler?: (name: string) => void): Protocol {
   open.cache?.look(open.project.getProgram().compilerObject);
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   return {
-    roles: declarations.map((declaration) => readRole(declaration, open)),
+    roles: declarations.map((declaration) => readRole(declaration, open, analyseProject(open, beforeHandler))),
     modules: [...files].map((file) => readModule(file, open.root)),
   };
 }
 
-function readRole(declaration: RoleDeclaration, open: OpenProject): Role {
+function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: ProjectAnalysis): Role {
   const { root, cache } = open;
   const owner = declaration.node;
   const span = (node: Node): Span => spanOf(node, root);
   const members = readMembers(owner, cache?.askNames ?? askNamesAnew);
-  const analysis = analyseProject(open);
   const analysed = analysis.role(owner);
   const durable = durableFields(owner);
   const foreign = foreignDecorators(owner).map(span);

@@ -32,6 +32,7 @@ import {
   type Handler,
   type Protocol,
   type Role,
+  hasInitialEntries,
   startsEmpty,
 } from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
@@ -170,7 +171,11 @@ function findInitialEntries(protocol: Protocol, role: Role, handler: Handler): R
         kind: "recovery",
         handler: handler.name,
         span: access.span,
-        reason: { kind: "initial-entries", field: access.cell.field },
+        reason: {
+          kind: "initial-entries",
+          field: access.cell.field,
+          isKnown: hasInitialEntries(role, access.cell.field),
+        },
       };
 }
 

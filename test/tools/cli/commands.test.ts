@@ -82,7 +82,9 @@ test("builds, verifies and runs a protocol", async () => {
   expect(built.out).toContain("wrote   rewritten/server.main.ts\n");
   expect((await inFolder("build", "--check")).exitCode).toBe(0);
 
-  expect((await inFolder("check", "--verbose")).err).toMatch(/^loading the project.*\nanalyzing the roles/);
+  expect((await inFolder("check", "--verbose")).err).toMatch(
+    /^loading the project.*\nanalyzing the roles.*\nanalyzing Server\.\w+ /,
+  );
 
   const verified = await inFolder("verify", "--seeds", "20", "--verbose");
   expect(verified).toMatchObject({

@@ -1,7 +1,7 @@
 /** Refusals for a recovery handler that cannot run separately on each partition. */
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/keys/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
-import { labelThrow, type Refusal } from "./refusal.ts";
+import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
 
 export function explainRecovery({ handler, span, reason }: RecoveryBlocker): Refusal {
   const { label, consequence, help } = describe(reason);
@@ -68,7 +68,7 @@ function describe(reason: RecoveryProblem): {
       };
     case "initial-entries":
       return {
-        label: `\`${reason.field}\` does not start empty`,
+        label: describeInitialEntries(reason),
         consequence: "Every partition has the initial entries, so each of them would be processed several times.",
         help: `initialise \`${reason.field}\` as an empty collection`,
       };

@@ -103,3 +103,8 @@ export function isQuotable(key: Term): boolean {
 export function labelThrow(why: string): string {
   return why.startsWith("this throws") ? "this throws" : `this may throw: ${why}`;
 }
+
+/** Claims that a field has initial entries only if the compiler has seen them. */
+export function describeInitialEntries({ field, isKnown }: { field: string; isKnown: boolean }): string {
+  return isKnown ? `\`${field}\` does not start empty` : `the compiler cannot see whether \`${field}\` starts empty`;
+}

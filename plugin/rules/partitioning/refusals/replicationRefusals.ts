@@ -20,7 +20,7 @@ import type { SealBlocker } from "../sealing.ts";
 import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { labelThrow, refuse, type Refusal } from "./refusal.ts";
+import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
 import { ALIASED, CONTINUATION } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { verbOf } from "../../wording.ts";
@@ -364,12 +364,14 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
     case "initial-entries": {
       return {
         code: "RVN340",
-        summary: `\`${blocker.field}\` does not start empty`,
-        label: "every partition would start with these entries",
+        summary: describeInitialEntries(blocker),
+        label: `every partition would start with ${blocker.isKnown ? "these entries" : "whatever this receives"}`,
         scenario: [
           `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,
         ],
-        help: `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`,
+        help: blocker.isKnown
+          ? `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`
+          : `create \`${blocker.field}\` in the role as an empty collection, instead of receiving or computing it. Add any entries through messages.`,
       };
     }
     case "recovery": {

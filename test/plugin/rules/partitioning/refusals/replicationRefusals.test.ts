@@ -54,9 +54,9 @@ it.each<[string, ReplicationProblem, string, string]>([
 });
 
 it.each<[DivisionBlocker, Division, string, string]>([
-  [{ kind: "initial-entries", field: "rows", span }, division(trim), "RVN340", "`trim` must run on all"],
+  [{ kind: "initial-entries", field: "rows", isKnown: true, span }, division(trim), "RVN340", "`trim` must run on all"],
   [
-    { kind: "initial-entries", field: "rows", span },
+    { kind: "initial-entries", field: "rows", isKnown: false, span },
     division(raise, trim),
     "RVN340",
     "`raise` and `trim` must run on all",

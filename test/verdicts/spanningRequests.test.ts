@@ -141,6 +141,13 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     private async size(): Promise<number> { return this.rooms.size; }`,
   ],
   [
+    "returns the promises of its own code",
+    `@Ask() reset(): Promise<number> { return this.empty(); }
+    @Ask() async count(m: { all: boolean }): Promise<number> { return m.all ? this.size() : 0; }
+    private async empty(): Promise<number> { const size = await this.size(); this.rooms.clear(); return size; }
+    private async size(): Promise<number> { return this.rooms.size; }`,
+  ],
+  [
     "changes a setting",
     `private limit = 1;
     @Ask() setLimit(m: { limit: number }): number { const old = this.limit; this.limit = m.limit; return old; }
@@ -290,6 +297,13 @@ it.each([
   [
     "throws after an await",
     `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,
+    "RVN337",
+    "throw",
+  ],
+  [
+    "returns a promise that fails",
+    `async reset(m: { fail: boolean }): Promise<void> { return this.empty(m.fail); }
+    private async empty(fail: boolean): Promise<void> { this.rooms.clear(); if (fail) throw new Error("late"); }`,
     "RVN337",
     "throw",
   ],

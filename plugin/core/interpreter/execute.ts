@@ -17,7 +17,7 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
+import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
@@ -355,7 +355,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         : undefined;
       if (settled !== undefined) return settled;
       run.discards = isUnused(frame, instruction.to);
-      run.awaits = instruction.awaited === true;
+      run.awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
       const result = call(
         run,
         inline,
@@ -462,6 +462,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (run.traces) run.record({ kind: "leave" });
     }
   }
+}
+
+/**
+ * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. A `catch` would miss its rejection, and a
+ * `finally` would run before it settles. The term of a named function must describe its real result.
+ */
+function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: Frame): boolean {
+  return phase === "handler" && !inFunction && !speculates && !hasTry(code);
 }
 
 /** Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name, or is none. */

@@ -13,6 +13,8 @@ export const instructionsOf = memoise(({ body }: Region): readonly Instruction[]
   body.flatMap((one) => [one, ...regionsOf(one).flatMap((region) => instructionsOf(region))]),
 );
 
+export const hasTry = memoise(({ region }: Code): boolean => instructionsOf(region).some(({ op }) => op === "try"));
+
 /** Lists the members of the library that a region names, also in its functions. */
 export function librariesOf(region: Region): readonly string[] {
   return instructionsOf(region).flatMap((one) => {

@@ -251,6 +251,12 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN173",
   ],
   [
+    "a throw in an awaited function",
+    { body: `const fail = async () => { ${COUNT} throw new Error("no"); }; await fail(); return 0;` },
+    { body: `const fail = () => { ${COUNT} throw new Error("no"); }; fail(); return 0;` },
+    "RVN173",
+  ],
+  [
     "a throw in a loop that waits",
     { body: `for (;;) { ${COUNT} if (Date.now() > m.n) throw new Error("no"); await 0; }` },
     { body: `for (;;) { ${COUNT} if (Date.now() > m.n) throw new Error("no"); }` },

@@ -30,6 +30,8 @@ export function findUndoneWrite({ events, exits, rejections, terms }: Activation
     const before = events.slice(start, after).filter(isInBody);
     // Only the synchronous start of a handler is rolled back. A later iteration may reach the failure after an `await`.
     if (before.some(isAwait) || (waits && guard.conjuncts.some(({ iteration }) => iteration !== undefined))) continue;
+    // The rejection of one `async` function reaches another only after the synchronous start.
+    if (events.slice(0, after).filter(isAsyncCall).length > 1) continue;
     const writes = before.flatMap((earlier) => {
       if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
       const open = beyond(terms, earlier.guard, guard);
@@ -57,6 +59,10 @@ function evaluate(terms: Terms, guard: Guard, test: Term): boolean | undefined {
 
 function isAwait(event: Event): boolean {
   return event.kind === "inexact" && event.sequential === "await";
+}
+
+function isAsyncCall(event: Event): boolean {
+  return event.kind === "inexact" && event.sequential === "async";
 }
 
 /** Tests whether a guard implies one of several conjunctions, by distinguishing a bounded number of cases. */

@@ -49,12 +49,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
-  const isRequest = handler.trigger.kind === "message" && handler.trigger.replies === true;
-  const hint = isRequest
-    ? "; if it returns the promise of an `async` method, write `return await`"
-    : handler.trigger.kind === "every"
-      ? "; if it calls an `async` method that waits for nothing, remove that `async`"
-      : "";
+  const hint = "; if it calls `async` methods that wait for nothing, `await` each call at once";
   const general =
     unclear.why === ALIASED
       ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"

@@ -32,7 +32,9 @@ const MAX_DEPTH = 100;
  * The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one,
  * so pass the method's result instead.
  *
- * Call it at the top of a module or in a field initialiser. Keep the unwrapped object for code outside the handlers.
+ * Call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument, because the
+ * verifier runs each constructor many times and denies it I/O. Without an object, the sink discards all calls, so an optional
+ * logger needs no test. Keep the unwrapped object for code outside the handlers.
  *
  * @example
  * ```ts
@@ -44,7 +46,7 @@ const MAX_DEPTH = 100;
  * admitted.inc();
  * ```
  */
-export function sink<T extends object>(target: T): Sink<T> {
+export function sink<T extends object>(target: T | null | undefined): Sink<T> {
   return wrap(target, undefined) as Sink<T>;
 }
 

@@ -163,7 +163,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "the runtime cannot track this field",
-    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`.",
+    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`.",
   },
   RVN123: {
     name: "payload-changed",
@@ -1087,7 +1087,7 @@ const entries = {
     severity: "warning",
     group: "plan",
     label: "this plan is not fully verified",
-    help: "give constructor parameters defaults or supply them in `run.ts`, and wrap loggers in `sink`.",
+    help: "give constructor parameters defaults or supply them in `run.ts`, and wrap loggers in `sink`. Create a logger of a package at the top of a module, or in `run.ts`, and not in a constructor.",
   },
   RVN436: {
     name: "verifier-failed",

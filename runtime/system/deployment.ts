@@ -318,7 +318,7 @@ function checkAnalysedArguments(
         ? "The rewrite relies on the parameter's type, so declare this part in the type, or omit it."
         : omitted === "wrappers"
           ? "The rewrite relies on the parameter's type, with at most one wrapper around a store. Create further wrappers in the role."
-          : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default.";
+          : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default. For a logger, store `sink(logger)` in the constructor without testing it first; `sink` accepts `undefined`.";
     fail(`${role} ${id} cannot be constructed: ${problem}. ${help}`);
   }
 }

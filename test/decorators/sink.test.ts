@@ -4,6 +4,10 @@ import { sink } from "riven";
 import { withMutedSinks } from "../../decorators/sink.ts";
 
 describe("sink", () => {
+  it("discards the calls of an absent logger", () => {
+    expect(() => sink<Console>(undefined).info("lost")).not.toThrow();
+  });
+
   it("passes records, errors and child bindings to pino", () => {
     const lines: unknown[] = [];
     const log = sink(pino({ base: null, timestamp: false }, { write: (line) => void lines.push(JSON.parse(line)) }));

@@ -4,6 +4,7 @@ import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { findStateField, findTimer, hasInitialEntries, startsEmpty, type Handler } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
+import { findCombinedAccess } from "../footprints/combinedAccesses.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
@@ -86,11 +87,8 @@ function deeperKeys(
       ({ cell }) => lookUp(positions, cell.field)?.every((position) => position === 0) !== true,
     );
     if (deep !== undefined) return [{ kind: "deeper-key", access: deep, span: deep.span }];
-    const [first] = accesses;
-    const other = accesses.find(({ cell }) => first !== undefined && !areTogether(cell.field, first.cell.field));
-    return first === undefined || other === undefined
-      ? []
-      : [{ kind: "two-ways", access: other, other: first.cell.field, span: other.span }];
+    const combined = findCombinedAccess(state.role, handler, (field) => state.fields.has(field), areTogether);
+    return combined === undefined ? [] : [{ kind: "two-ways", ...combined, span: combined.access.span }];
   });
 }
 

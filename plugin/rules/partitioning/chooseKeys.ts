@@ -21,6 +21,7 @@ import {
 import { IDENTITY, isSameOwnership } from "../../analysis/dependencies/ownership.ts";
 import { inAnyHandler } from "../../analysis/dependencies/routeFunctions.ts";
 import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
+import { findCombinedAccess } from "../../analysis/footprints/combinedAccesses.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -196,11 +197,13 @@ function findOwnershipMismatch(
   handler: Handler,
   policies: readonly (readonly KeyPolicy[])[],
 ): RecoveryBlocker | undefined {
-  const { accesses } = inferFootprint(role, handler);
-  const [first] = accesses;
-  const access = accesses.find(
-    ({ cell }) => first !== undefined && !haveSameOwners(policies, cell.field, first.cell.field),
-  );
+  const { access } =
+    findCombinedAccess(
+      role,
+      handler,
+      () => true,
+      (a, b) => haveSameOwners(policies, a, b),
+    ) ?? {};
   return access === undefined
     ? undefined
     : { kind: "recovery", handler: handler.name, span: access.span, reason: { kind: "other-entry", access } };

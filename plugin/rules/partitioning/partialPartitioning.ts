@@ -15,8 +15,9 @@
  *   iterations change. It may also clear a field of K, or list one in a message (sealing.ts).
  * - Each of its other sends is either independent of K, so that one partition sends it, or inside such a loop, so that
  *   each partition sends its own.
- * - Fields that are iterated or listed are partitioned by their first key and start empty. Those of one replicated
- *   handler have the same φ (dependencies.ts), so that their entries under one key are on one partition.
+ * - Fields that are iterated or listed are partitioned by their first key and start empty. Those that one key, effect
+ *   or reply of a replicated handler combines have the same φ (dependencies.ts), so that their entries under one key are on one
+ *   partition. The sizes of fields add up wherever their entries are.
  * - Keyed handlers satisfy co-hashing or dependencies when R is treated as configuration. They do not write R.
  * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
  *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a

@@ -24,7 +24,7 @@ export class HostCallError extends Error {
 
   constructor(readonly call: string) {
     super(
-      `${call} was called by a handler. Handlers must be deterministic: only Riven's loaders make the clock, timers and randomness available.`,
+      `${call} was called by a handler or a constructor. Both must be deterministic: only Riven's loaders make the clock, timers and randomness available.`,
     );
   }
 }

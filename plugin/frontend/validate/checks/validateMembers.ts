@@ -99,20 +99,26 @@ export function checkHashNames(node: ClassDeclaration, subject: string, { report
   for (const member of node.getMembers()) {
     if (!Node.hasName(member) || !isHashNamed(member)) continue;
     const message = `${subject} cannot have the \`#\` member \`${member.getName()}\``;
-    report("RVN109", message, member.getNameNode(), { fixes: hashFix(node, member, open.root) });
+    const bare = member.getName().slice(1);
+    const isTaken = node.getMembers().some((other) => Node.hasName(other) && other.getName() === bare);
+    const details = isTaken
+      ? {
+          help: `use the \`private\` modifier instead of \`#\`, and choose another name, because the class has a member \`${bare}\`.`,
+        }
+      : { fixes: hashFix(node, member, open.root) };
+    report("RVN109", message, member.getNameNode(), details);
   }
 }
 
-/** Renames `#name` to `name` throughout its class, unless that name is taken or the class tests `#name in object`. */
+/** Renames `#name` to `name` throughout its class, unless the class tests `#name in object`. */
 function hashFix(node: ClassDeclaration, member: ClassMemberTypes & Node, root: string): readonly Fix[] {
   if (!Node.hasName(member) || Node.isConstructorDeclaration(member) || Node.isClassStaticBlockDeclaration(member))
     return [];
   const name = member.getName();
   const bare = name.slice(1);
-  const taken = node.getMembers().some((other) => Node.hasName(other) && other.getName() === bare);
   const uses = hashUses(node, name);
   const isProbed = uses.some((use) => Node.isBinaryExpression(use.getParent()));
-  if (taken || isProbed) return [];
+  if (isProbed) return [];
   const modifier = addModifier(member, "private", root);
   const edits = uses.map((use) => {
     const span = spanOf(use, root);

@@ -20,6 +20,25 @@ it.each([
   "queue.sum = all[0]?.sum ?? 0;",
 ])("refuses a sweep that runs `%s`", (statements) => expect(codesOf(sweep(statements), BY_KEY)).toEqual(["RVN334"]));
 
+describe("collections whose keys have different prefixes", () => {
+  const PREFIXED = `private a = new Map<string, number>(); private b = new Map<string, number>();
+    @On() putA(m: { key: string; n: number }): void { this.a.set("a:" + m.key, m.n + Math.random()); }
+    @On() putB(m: { key: string; n: number }): void { this.b.set("b:" + m.key, m.n + Math.random()); }
+    @Ask() has(m: { key: string }) { return [this.a.has("a:" + m.key), this.b.has("b:" + m.key)]; }`;
+
+  it.each([
+    "@On() sweep(): void { for (const [k, n] of this.a) if (n > 1) this.a.delete(k); for (const [k, n] of this.b) if (n < 1) this.b.delete(k); }",
+    "@On() reset(): void { this.a.clear(); this.b.clear(); }",
+    "@Ask() size() { return this.a.size + this.b.size; }",
+  ])("replicates `%s`", (handler) => expectVerified(PREFIXED + handler, BY_KEY));
+
+  it.each([
+    "@On() sweep(): void { for (const k of this.a.keys()) this.b.delete(k); }",
+    "@On() sweep(): void { for (const k of [...this.a.keys()]) if (this.b.has(k)) this.a.delete(k); }",
+    "@Ask() both() { return [...this.a.keys()].filter((k) => this.b.has(k)).length; }",
+  ])("refuses `%s`", (handler) => expect(codesOf(PREFIXED + handler, BY_KEY)).toEqual(["RVN334"]));
+});
+
 it("does not assume that a record keeps the order of a sort", () => {
   const list =
     "@Ask() keys() { return Object.keys(Object.fromEntries([...this.queues].sort((a, b) => (a[0] < b[0] ? -1 : 1)))); }";

@@ -5,7 +5,7 @@ import { isPrimitive, type Closure, type Data, type Value } from "../domain/valu
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
 import { argumentAt, type Given } from "../operations/arguments.ts";
-import { awaitValue, changeCell, promise, settle, suspend } from "../operations/continuations.ts";
+import { awaitValue, changeCell, checkResolution, promise, settle, suspend } from "../operations/continuations.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { load } from "../operations/properties.ts";
 import { encoded } from "../operations/rivenCalls.ts";
@@ -25,7 +25,7 @@ export function callAsync(
 ): Value {
   const isSequential = run.phase === "handler" && isAwaited;
   run.inexact(CONTINUATION, run.span, isSequential ? "async" : undefined);
-  if (isSequential) return body();
+  if (isSequential) return resolveOmitted(run, body());
   const callee = run.local("function", run.site("function", "async"));
   callee.object.closure = closure;
   if (run.phase !== "handler") {
@@ -35,6 +35,13 @@ export function callAsync(
   detach(run, [callee, ...operands]);
   const result = promise(run);
   for (const target of result.objects) resolveWith(run, target, body);
+  return result;
+}
+
+/** Accounts for the resolution of a promise that the analysis omits. It happens even if nothing awaits the result, as for an `@On` handler. */
+function resolveOmitted(run: Activation, result: Value): Value {
+  if (!run.reachable) return result;
+  checkResolution(run, result);
   return result;
 }
 

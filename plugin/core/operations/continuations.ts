@@ -10,7 +10,7 @@ import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts"
 import type { ContinuationPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
-import { dispatch } from "../memory/dispatch.ts";
+import { dispatch, type Case } from "../memory/dispatch.ts";
 import { peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { held } from "../memory/sharing.ts";
@@ -38,21 +38,31 @@ export function suspend(run: Activation): void {
 /** Implements `await`. */
 export function awaitValue(run: Activation, value: Value): Value {
   run.inexact(CONTINUATION, run.span, "await");
-  return dispatch(run, value, (one) => {
-    const kind = kindOf(one);
-    const [first] = one.kind === "data" ? one.objects : [];
-    if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
-    if (one.kind === "data" && kind === "promise") return outcomeOf(run, one);
-    const mayBeThenable =
-      (kind === "record" || kind === "function") && (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
-    return mayBeThenable
-      ? unanalysed(
-          run,
-          "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call",
-          [one],
-        )
-      : one;
-  });
+  return dispatch(run, value, (one) =>
+    one.kind === "data" && kindOf(one) === "promise" ? outcomeOf(run, one) : unlessThenable(run, one),
+  );
+}
+
+/** Looks for the `then` method that resolving a promise with a value would call. */
+export function checkResolution(run: Activation, value: Value): void {
+  if (!isPrimitive(value)) dispatch(run, value, (one) => unlessThenable(run, one));
+}
+
+function unlessThenable(run: Activation, one: Case): Value {
+  const kind = kindOf(one);
+  const [first] = one.kind === "data" ? one.objects : [];
+  if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
+  if (kind !== "record" && kind !== "function") return one;
+  const { steps } = run;
+  const mayBeMethod = (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
+  // A getter runs once for each promise that passes the value on, and the analysis does not count those.
+  return mayBeMethod || run.steps > steps
+    ? unanalysed(
+        run,
+        "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call",
+        [one],
+      )
+    : one;
 }
 
 function outcomeOf(run: Activation, one: Data): Value {

@@ -41,6 +41,8 @@ export function callAsync(
 /** Accounts for the resolution of a promise that the analysis omits. It happens even if nothing awaits the result, as for an `@On` handler. */
 function resolveOmitted(run: Activation, result: Value): Value {
   if (!run.reachable) return result;
+  // The omitted promise follows a rejected one only after the synchronous start, so nothing is rolled back.
+  run.rejections = run.rejections.filter((one) => !objectsOf(run, result).includes(one.promise));
   checkResolution(run, result);
   return result;
 }

@@ -31,6 +31,11 @@ const missing = (argument: string, result: string): Service => ({
     throw new NotFoundException();`,
 });
 
+const synchronous = (body: string): Service => ({
+  fields: `@Ask() other(m: { k: string; n: number }): Promise<number> | number { ${body} }`,
+  body: `${COUNT} return 0;`,
+});
+
 const child = (logger: string): Service => ({
   top: `import { pino } from "pino"; export const log = ${logger};`,
   fields: "private readonly log = log.child({ role: 1 });",
@@ -234,8 +239,20 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
   ],
   [
     "a rejection before a write",
-    { body: `if (m.n < 0) return Promise.reject(new Error("no")); ${COUNT} return 0;` },
-    { body: `${COUNT} if (m.n < 0) return Promise.reject(new Error("no")); return 0;` },
+    synchronous(`if (m.n < 0) return Promise.reject(new Error("no")); ${COUNT} return 0;`),
+    synchronous(`${COUNT} if (m.n < 0) return Promise.reject(new Error("no")); return 0;`),
+    "RVN173",
+  ],
+  [
+    "a rejection that an `async` handler returns",
+    { body: `${COUNT} return Promise.reject(new Error("no"));` },
+    synchronous(`${COUNT} return Promise.reject(new Error("no"));`),
+    "RVN173",
+  ],
+  [
+    "a rejection that an `async` function passes on",
+    synchronous(`${COUNT} return (async () => Promise.reject(new Error("no")))();`),
+    synchronous(`${COUNT} return (async () => { throw new Error("no"); })();`),
     "RVN173",
   ],
   [

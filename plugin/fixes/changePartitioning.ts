@@ -33,7 +33,8 @@ export function separateField(diagnostic: Diagnostic, context: FixContext): read
   const accesses = role.handlers.flatMap((handler) => inferFootprint(role, handler).accesses);
   const field = accesses.find(({ span }) => contains(diagnostic.span, span))?.cell.field;
   const users = [...new Set(accesses.filter(({ cell }) => cell.field === field).map(({ handler }) => handler))];
-  if (field === undefined || users.length === role.handlers.length) return [];
+  // Moving all state would defeat the plan, which `dropPartitioning` does openly.
+  if (field === undefined || accesses.every(({ handler }) => users.includes(handler))) return [];
   const name = freshName("unpartitioned", new Set(plan.components.map((one) => one.name)));
   const text = `, ${name}: { moves: [${users.map((user) => JSON.stringify(user)).join(", ")}] }`;
   const edit = insertAt(context, component.span.file, component.span.end, text);

@@ -109,6 +109,8 @@ export interface Column {
   readonly collection?: Shape;
   /** The collection is a `Record<string, T>`, so each of its properties has been validated. */
   readonly isDictionary?: true;
+  /** For a tuple, the types of its required elements. Null stands for one that is not always the same kind of primitive. */
+  readonly positions?: readonly (Primitive | null)[];
 }
 
 /**
@@ -278,7 +280,9 @@ export function findColumn(handler: Handler | undefined, path: readonly string[]
   );
   const name = path.at(-1);
   if (declared !== undefined || name === undefined) return declared;
-  const { collection, isDictionary } = findColumn(handler, path.slice(0, -1)) ?? {};
+  const { collection, isDictionary, positions = [] } = findColumn(handler, path.slice(0, -1)) ?? {};
+  const required = positions.find((_, i) => String(i) === name);
+  if (required) return { path, type: required, keyable: true, gives: required, optional: false };
   const isIndex = collection?.kind === "array" && /^(0|[1-9]\d*)$/.test(name);
   const isEntry = collection?.kind === "map" && isDictionary === true && name !== "__proto__" && !(name in {});
   const element = isIndex || isEntry ? collection.value : undefined;

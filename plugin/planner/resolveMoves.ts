@@ -1,4 +1,5 @@
 /** Resolves the names in a plan's `moves` to handlers, sends and fields. */
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/schema.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
@@ -63,7 +64,9 @@ function resolveMove(
 ): { readonly targets: readonly Target[] } | { readonly diagnostic: Diagnostic } {
   const text = move.text.trim();
   if (text.includes("->")) return resolveSend(role, move);
-  const handlers = handlersNamed(role, text);
+  // Whether the intervals have numbers depends on the other handlers, so this name always stands for all of them.
+  const handlers =
+    text === ALL_INITIAL_TIMERS ? role.handlers.filter(({ name }) => isInitialTimer(name)) : handlersNamed(role, text);
   if (handlers.length > 0) return { targets: handlers.map(({ name }) => ({ kind: "handler", handler: name, move })) };
   const field = role.fields.find(({ name }) => name === text);
   if (field === undefined) return { diagnostic: unknownMove(role, move, text) };

@@ -1,6 +1,6 @@
 /** A place locates the routing key in a field's cells: a key position, and the function applied to the key there. */
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
-import { findStateField, type Handler } from "../../model/protocol.ts";
+import { findColumn, findStateField, type Handler } from "../../model/protocol.ts";
 import { formsOf, type Equation } from "../dependencies/equations.ts";
 import {
   applyOwnership,
@@ -72,7 +72,10 @@ export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPl
   return [...routes.filter(isColumn), ...routes.filter((route) => !isColumn(route))];
 }
 
-/** Returns the functions of columns that occur in a handler's state keys and that its senders can evaluate. */
+/**
+ * Returns the functions of columns that occur in a handler's state keys and that its senders can evaluate, and the elements of
+ * lists and dictionaries that occur there. An element that may be missing is no key, but its refusal is the relevant one.
+ */
 export function functionKeys(problem: KeyProblem, handler: Handler): readonly KeyTerm[] {
   if (problem.scope === undefined || handler.trigger.kind !== "message") return [];
   const accesses = problem.footprints.get(handler.name)?.accesses ?? [];
@@ -80,10 +83,15 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
     .flatMap(({ cell }) => cell.keys)
     .flatMap((key) => recoverableSegments(handler, key, equationsOf(problem, handler.name)))
     .map(({ term }) => term);
+  const isElement = (path: readonly string[]): boolean => {
+    const column = findColumn(handler, path);
+    return column !== undefined && handler.payload?.columns.includes(column) !== true;
+  };
   const keys = terms
-    .filter((term) => term.kind === "pure")
     .filter(isKeyTerm)
-    .filter((term) => findRoutingProblem(handler, term) === undefined);
+    .filter((term) =>
+      term.kind === "payload" ? isElement(term.path) : term.kind === "pure" && !findRoutingProblem(handler, term),
+    );
   return keys.filter((key, i) => keys.findIndex((other) => sameTerm(key, other)) === i);
 }
 

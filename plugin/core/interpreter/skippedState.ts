@@ -12,7 +12,8 @@ import { instructionsOf, regionsOf, slotsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
-const SKIPPED = "a use of the state in code that seems unreachable; instead, remove that code";
+const SKIPPED =
+  "a use of the state in code that seems unreachable, as code does that needs a method of an `any` value, which counts as plain data; instead, declare the class of such a value, or remove the code if it is dead";
 
 /** @param runs The last activation of each handler of one role. */
 export function distrustSkippedState(runs: readonly Activation[]): void {

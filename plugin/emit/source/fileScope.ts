@@ -214,7 +214,7 @@ export class FileScope {
         { ...at, text: name },
       ];
     });
-    const specifiers = findNodes([range], isImportTypeSpecifier).map((literal) => ({
+    const specifiers = findNodes([range], isSpecifier).map((literal) => ({
       ...rangeOf(literal),
       text: JSON.stringify(rebaseSpecifier(literal.text, sources.pathOf(range.file), folder)),
     }));
@@ -328,6 +328,10 @@ function isShorthand(identifier: ts.Identifier): boolean {
   if (ts.isShorthandPropertyAssignment(parent)) return parent.name === identifier;
   if (!ts.isBindingElement(parent) || !ts.isObjectBindingPattern(parent.parent)) return false;
   return parent.name === identifier && parent.propertyName === undefined && parent.dotDotDotToken === undefined;
+}
+
+function isSpecifier(node: ts.Node): node is ts.StringLiteral {
+  return isImportTypeSpecifier(node) || (ts.isStringLiteral(node) && ts.isExternalModuleReference(node.parent));
 }
 
 function isImportTypeSpecifier(node: ts.Node): node is ts.StringLiteral {

@@ -84,10 +84,8 @@ function isType(item: Item): boolean {
 }
 
 export function isImport({ flags, declarations = [] }: ts.Symbol): boolean {
-  // `import Timeout = NodeJS.Timeout` loads no module, and is copied like any other declaration.
-  const isLocal = (node: ts.Node): boolean =>
-    ts.isImportEqualsDeclaration(node) && ts.isEntityName(node.moduleReference);
-  return (flags & ts.SymbolFlags.Alias) !== 0 && !declarations.some(isLocal);
+  // `import Timeout = NodeJS.Timeout` and `import ws = require("ws")` are copied like any other declaration.
+  return (flags & ts.SymbolFlags.Alias) !== 0 && !declarations.some(ts.isImportEqualsDeclaration);
 }
 
 /** Lists the items that must be copied because others are. */

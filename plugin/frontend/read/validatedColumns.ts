@@ -46,12 +46,26 @@ export function validatedColumns(
     }
   }
 
+  function positionsOf(values: Values): Column["positions"] {
+    const lengths = present(values).map((one) => (one.kind === "tuple" ? one.required : 0));
+    const length = Math.min(...lengths);
+    if (lengths.length === 0 || length === 0) return undefined;
+    return Array.from({ length }, (_, i) => {
+      const elements = at(values, String(i));
+      return (
+        PRIMITIVES.find((kind) => elements.length > 0 && elements.every((one) => primitiveOf(one) === kind)) ?? null
+      );
+    });
+  }
+
   return columns.map(({ gives, listed, collection, ...column }) => {
     const values = column.path.reduce(at, root);
     const parents = present(column.path.slice(0, -1).reduce(at, root));
     const isPartial = parents.length > 1 || parents.some((one) => one.kind === "object" && one.index !== undefined);
+    const positions = positionsOf(values);
     return {
       ...column,
+      ...(positions && { positions }),
       keyable: column.keyable && present(values).every((one) => primitiveOf(one) !== undefined),
       ...(gives && allGive(values, gives) && { gives }),
       ...(listed && present(values).every(({ kind }) => LISTED.includes(kind)) && { listed }),
@@ -62,6 +76,7 @@ export function validatedColumns(
   });
 }
 
+const PRIMITIVES = ["string", "number", "bigint", "boolean"] as const;
 const LISTED: readonly Schema["kind"][] = ["literal", "bigintLiteral", "boolean"];
 
 function present(values: Values): Values {
@@ -81,7 +96,7 @@ function primitiveOf(schema: Schema): string | undefined {
   if (schema.kind === "literal") return typeof schema.value;
   if (schema.kind === "template") return "string";
   if (schema.kind === "bigintLiteral") return "bigint";
-  return ["string", "number", "bigint", "boolean"].find((kind) => kind === schema.kind);
+  return PRIMITIVES.find((kind) => kind === schema.kind);
 }
 
 function propertyOf(schema: Schema, name: string): Values {

@@ -184,3 +184,8 @@ describe("with a base class in another module", () => {
     expect(await outcomeOf("(Size as Size)", top, `${baseSaying("1")} export const Size = 2;`)).toBeUndefined();
   });
 });
+
+it("copies an import that uses `require`", () => {
+  const members = asking('hashing.createHash("sha256").digest("hex")');
+  expect(codesOf(members, MOVE, 'import hashing = require("node:crypto");')).toEqual([]);
+});

@@ -277,3 +277,22 @@ describe("a key function that behaves otherwise for the empty string", () => {
   it("routes both handlers if the function is total", () =>
     expectVerified(twoHandlers(NAMES, "total(m.user)"), PLAN, TOP));
 });
+
+describe("an element of a list as a key", () => {
+  const counting = (type: string, position: number): string => `private counts = new Map<string, number>();
+    @Ask() add(m: { pair: ${type} }): number {
+      const key = m.pair[${String(position)}] as string;
+      this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+      return this.counts.get(key) ?? 0;
+    }`;
+
+  it.each([
+    ["[string, unknown]", 0],
+    ["[unknown, string, ...number[]]", 1],
+  ])("is found in `%s`", (type, position) => expectVerified(counting(type, position), "{ main: { into: 3 } }"));
+
+  it.each([
+    ["string[]", "RVN311"],
+    ["[string, number] | [string[], number]", "RVN306"],
+  ])("is refused in `%s`", (type, code) => expect(codesOf(counting(type, 0), "{ main: { into: 3 } }")).toEqual([code]));
+});

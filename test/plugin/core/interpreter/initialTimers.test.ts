@@ -190,6 +190,15 @@ describe("a decoupled role", () => {
   it("lets the plan name an interval", () =>
     expectVerified(TWO_CACHES, '{ rest: { moves: ["other", "constructor#2"] } }', CACHE));
 
+  it("moves all intervals under the name of all timers", () =>
+    expectVerified(
+      `private seen = new Map<string, number>(); private n = 0;
+      constructor() { setInterval(() => this.seen.clear(), 10); }
+      @On() see(m: { key: string }): void { this.seen.set(m.key, 1); }
+      @Ask() count(): number { return ++this.n; }`,
+      '{ rest: { moves: ["see", "constructor#timers"] } }',
+    ));
+
   it.each(['["hits"]', '["timer", "term"]'])("runs an election timer once if %s moves", (moves) =>
     expectVerified(ELECTION, `{ rest: { moves: ${moves} } }`),
   );

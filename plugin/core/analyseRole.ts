@@ -420,7 +420,7 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
         ? []
         : [
             {
-              why: "the result may be an object, but a key is a string, a number, a bigint or a boolean",
+              why: "the compiler cannot show that the result is a string, a number, a bigint or a boolean; instead, use only columns of primitive types, and convert the result with `String`",
               span: code.span,
             },
           ]),

@@ -101,13 +101,15 @@ function warnOfFrequentRounds({
   request,
   component: { name: component, partitioning },
 }: Step): readonly Diagnostic[] {
-  const columns = Object.values(partitioning?.keys ?? {}).flatMap((key) => key.flatMap(columnsOf));
+  const keys = Object.values(partitioning?.keys ?? {}).map((key) => key.flatMap(columnsOf));
   return Object.keys(partitioning?.replication?.handlers ?? {}).flatMap((name) => {
     const handler = findHandler(role, name);
-    const column = columns.find((path) => findColumn(handler, path) !== undefined && !isBound(handler, path));
+    const isNamed = (path: readonly string[]): boolean =>
+      findColumn(handler, path) !== undefined && !isBound(handler, path);
+    const columns = keys.find((key) => key.length > 0 && key.every(isNamed))?.map((path) => path.join("."));
     const period = (handler?.trigger.kind === "every" ? handler.trigger.milliseconds : undefined) ?? Infinity;
     const isGivenKey = request.by?.kind === "perHandler" && Object.hasOwn(request.by.keys, name);
-    if (handler === undefined || (column === undefined && !isGivenKey && period >= MIN_PERIOD_MS)) return [];
+    if (handler === undefined || (columns === undefined && !isGivenKey && period >= MIN_PERIOD_MS)) return [];
     const message = headline(
       `each \`${name}\` pauses all partitions of \`${component}\``,
       "a frequent handler pauses all partitions",
@@ -115,9 +117,9 @@ function warnOfFrequentRounds({
     return createDiagnostic("RVN350", message, handler.nameSpan, {
       label: isGivenKey
         ? "the plan gives this handler a key, but no key can route it"
-        : column === undefined
+        : columns === undefined
           ? `this runs every ${String(period)} ms`
-          : `this message has the routing key \`${column.join(".")}\`, so it may be as frequent as the others`,
+          : `this message has the routing key ${names([...new Set(columns)])}, so it may be as frequent as the others`,
       related: requestedAt(request.into?.span, "the partitioning"),
       scenario: [
         `\`${name}\` runs on every partition, in a round that holds back all other messages. More partitions make each round slower.`,

@@ -84,8 +84,10 @@ function readFunction(
   if (problem !== undefined) {
     const isInKey = contains(spanOf(key, open.root), problem.span);
     const related = isInKey ? [] : [{ message: "the plan's key runs that code", at: key }];
+    const [label = "", fix] = problem.why.split("; instead, ");
     report("RVN420", "senders cannot evaluate this key", problem.span, {
-      label: problem.why,
+      label,
+      ...(fix !== undefined && { help: `${fix}.` }),
       related,
       scenario: [SENDER_NOTE],
     });

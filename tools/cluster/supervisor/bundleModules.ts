@@ -161,9 +161,10 @@ const installedPackages = (inputs: Set<string>, { withPackages = false, standalo
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
           return existsSync(source) ? { ...found, path: source } : found;
         }
-        if (standaloneRoot !== undefined) return found;
+        // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a default import means.
+        if (standaloneRoot !== undefined) return undefined;
         if (withPackages && !found.path.startsWith(RIVEN) && path !== "riven" && !path.startsWith("riven/"))
-          return found;
+          return undefined;
         const manifest = manifestIn(dirname(found.path));
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
         if (kind === "require-call") return { path: found.path, external: true };

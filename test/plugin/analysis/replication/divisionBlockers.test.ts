@@ -21,6 +21,7 @@ export class Store {
   @On() raise(m: { value: number }): void { this.epoch = m.value; }
   @On() wipeRows(): void { this.rows.clear(); }
   @On() wipeBoth(): void { this.rows.clear(); this.tags.clear(); }
+  @On() join(): void { for (const key of this.rows.keys()) this.tags.delete(key); }
   @On() wipeFull(): void { this.full.clear(); }
   @On() drainFull(): void { for (const key of this.full) this.full.delete(key); }
   @After("due") due(key: string): void { this.rows.delete(key); }
@@ -53,9 +54,10 @@ describe("fields that are used together must be partitioned by their first key",
     ["not at all", ["wipeRows"], [], {}, undefined, ["deeper-key"]],
     ["by second keys, but one by one", ["raise"], ["put"], { rows: [1] }, undefined, []],
     ["by second keys, in recovery", ["raise"], ["back"], { rows: [1] }, undefined, ["deeper-key"]],
-    ["in two ways", ["wipeBoth"], [], FIRST, { tags: part }, ["two-ways"]],
-    ["in two ways, neither of them by keys", ["wipeBoth"], [], FIRST, { tags: part, rows: shard }, ["two-ways"]],
-    ["in one way, which is not by keys", ["wipeBoth"], [], FIRST, { tags: part, rows: part }, []],
+    ["in two ways, one after the other", ["wipeBoth"], [], FIRST, { tags: part }, []],
+    ["in two ways", ["join"], [], FIRST, { tags: part }, ["two-ways"]],
+    ["in two ways, neither of them by keys", ["join"], [], FIRST, { tags: part, rows: shard }, ["two-ways"]],
+    ["in one way, which is not by keys", ["join"], [], FIRST, { tags: part, rows: part }, []],
     ["in two ways, one by one", ["wipeRows"], ["put"], FIRST, { tags: part }, []],
   ])("%s", (_what, replicated, others, positions, owners, expected) => {
     const division = divisionOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);

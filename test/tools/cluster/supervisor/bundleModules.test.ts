@@ -11,6 +11,10 @@ beforeAll(() => {
   writeFiles(folder, {
     "node_modules/lazy/index.js": 'exports.answer = 42; exports.validate = () => require("optional-peer");',
     "usesPackage.ts": 'import { answer } from "lazy"; console.log(answer);',
+    "node_modules/dual/package.json": '{ "type": "module", "exports": "./index.js" }',
+    "node_modules/dual/index.js": 'import all from "./all.cjs"; export const { answer } = all;',
+    "node_modules/dual/all.cjs": "exports.__esModule = true; exports.answer = 42;",
+    "usesDual.ts": 'import { answer } from "dual"; console.log(answer);',
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
@@ -23,6 +27,11 @@ function bundle(file: string): Promise<unknown> {
 
 it("bundles a package whose optional peer is not installed", async () => {
   await bundle("usesPackage.ts");
+  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42\n");
+});
+
+it("gives an ES module of a package the default import that Node would", async () => {
+  await bundle("usesDual.ts");
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42\n");
 });
 

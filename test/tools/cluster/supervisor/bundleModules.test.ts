@@ -9,6 +9,7 @@ const outfile = join(folder, "bundle.mjs");
 
 beforeAll(() => {
   writeFiles(folder, {
+    "node_modules/lazy/package.json": "{}",
     "node_modules/lazy/index.js": 'exports.answer = 42; exports.validate = () => require("optional-peer");',
     "usesPackage.ts": 'import { answer } from "lazy"; console.log(answer);',
     "node_modules/dual/package.json": '{ "type": "module", "exports": "./index.js" }',

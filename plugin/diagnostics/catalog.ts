@@ -1087,7 +1087,7 @@ const entries = {
     severity: "warning",
     group: "plan",
     label: "this plan is not fully verified",
-    help: "give constructor parameters defaults or supply them in `run.ts`, and wrap loggers in `sink`. Create a logger of a package at the top of a module, or in `run.ts`, and not in a constructor.",
+    help: "correct what the note reports. If a constructor lacks arguments, supply them in `run.ts`. If a logger made a call, wrap it in `sink`, and create it in a module or in `run.ts`, not in a constructor.",
   },
   RVN436: {
     name: "verifier-failed",

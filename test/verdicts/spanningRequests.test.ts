@@ -436,3 +436,19 @@ it("marks the access to one entry that keeps a loop from running on every partit
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("split `purge`")]);
 });
+
+it.each(["this.rooms.clear();", "this.rooms = new Map();"])(
+  "marks the entry that a request stores after `%s`",
+  (empty) => {
+    const reset = `@Ask() reset(): void { ${empty} this.rooms.set("lobby", { id: "lobby", seats: 0 }); }`;
+    const { errors } = checkFixture(service(empty, reset));
+    expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("split `reset`")]);
+  },
+);
+
+it("reports the type error behind a key function that cannot be evaluated", () => {
+  const members = `private readonly n = new Map<string, number>();
+    @On() put(m: { id: string }): void { this.n.set(m.id, 1); }`;
+  const { errors } = checkFixture(serverFixture(members, "{ main: { by: (m) => m.user.id, into: 3 } }"));
+  expect(errors.map(({ code }) => code)).toEqual(["RVN100"]);
+});

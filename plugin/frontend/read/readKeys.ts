@@ -12,9 +12,10 @@ import {
 import { contains } from "../../model/span.ts";
 import { subterms, type Term } from "../../model/term.ts";
 import { propertiesOf } from "./planProperties.ts";
-import type { Report } from "../reporter.ts";
+import { typeErrorsIn } from "../incremental/cachedErrors.ts";
+import { describeTypeError, type Report } from "../reporter.ts";
 import { literalOf, withoutAssertions, type Literal } from "../syntax/literalOf.ts";
-import { spanOf } from "../syntax/source/spanOf.ts";
+import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 
 /** `id`, `order.sku`, `from.id`. */
 const COLUMN = /^[\w$]+(\.[\w$]+)*$/;
@@ -73,6 +74,18 @@ function readKey(value: Expression, open: OpenProject, report: Report): Requeste
   return parts;
 }
 
+/** Reports a type error in a key function, such as a missing column, because the analysis sees only its consequences. */
+function reportsTypeError(key: Node, open: OpenProject, report: Report): boolean {
+  const file = key.getSourceFile();
+  const error = typeErrorsIn(file.compilerNode, open.project.getProgram().compilerObject).find(({ start, end }) =>
+    key.containsRange(start, end),
+  );
+  if (error === undefined) return false;
+  const { message, scenario } = describeTypeError(error.text);
+  report("RVN100", message, spanBetween(file, error.start, error.end, open.root), { scenario });
+  return true;
+}
+
 /** `(m) => hash(m.value)`, `({ shop, sku }, from) => [shop, sku, from.id]` */
 function readFunction(
   key: ArrowFunction | FunctionExpression,
@@ -82,6 +95,7 @@ function readFunction(
   const { parts, problems } = analyseProject(open).key(key.compilerNode);
   const [problem] = problems;
   if (problem !== undefined) {
+    if (reportsTypeError(key, open, report)) return undefined;
     const isInKey = contains(spanOf(key, open.root), problem.span);
     const related = isInKey ? [] : [{ message: "the plan's key runs that code", at: key }];
     const [label = "", fix] = problem.why.split("; instead, ");

@@ -189,3 +189,11 @@ it("copies an import that uses `require`", () => {
   const members = asking('hashing.createHash("sha256").digest("hex")');
   expect(codesOf(members, MOVE, 'import hashing = require("node:crypto");')).toEqual([]);
 });
+
+it("accepts a role whose decorator is a computed expression", () => {
+  const protocol = `import { Ask, Role } from "riven";
+    export const all = [(..._: unknown[]): void => undefined];
+    @Role({ external: true }) export abstract class Client {}
+    @(all[0]!) @Role() export class Server { @Ask() echo(m: { text: string }): string { return m.text; } }`;
+  expect(checkFixture({ name: "computed-decorator", files: { "protocol.ts": protocol } }).errors).toEqual([]);
+});

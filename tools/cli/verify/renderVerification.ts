@@ -79,6 +79,9 @@ function renderCoverage(coverage: Coverage): readonly string[] {
   } = coverage;
   return [
     `${completedOperations} of ${count(issuedOperations, "operation")} completed`,
+    ...(completedOperations < issuedOperations
+      ? ["the others got no reply, or their clients did not wait for one"]
+      : []),
     `${count(activations, "activation")}, ${conflictingActivations} of them conflicting`,
     `${count(forwards, "forward")} between components`,
     ...renderChannels(coverage),

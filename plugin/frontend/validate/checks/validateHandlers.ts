@@ -52,7 +52,12 @@ function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: C
   const { report } = check;
   const name = method.getName();
   checkHandlerName(method, role.name, check);
-  const overload = method.getOverloads().find((declaration) => declaration !== method);
+  // `getOverloads` asks each decorator of the class for its name, and throws if one is a computed expression.
+  const overload = method
+    .getParent()
+    .forEachChildAsArray()
+    .filter(Node.isMethodDeclaration)
+    .find((other) => other !== method && other.getName() === name && other.isStatic() === method.isStatic());
   if (overload !== undefined) {
     report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
   }

@@ -7,7 +7,7 @@ import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { list, names } from "../../../analysis/quote.ts";
-import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
@@ -276,18 +276,21 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
   // Such a handler could run on every partition, but for its access to one entry.
   const handler = findHandler(role, access.handler);
   const single = (handler && inferFootprint(role, handler).accesses)?.find(
-    ({ cell }) => cell.field !== field && cell.keys[0]?.kind === "payload",
+    ({ cell }) => cell.keys[0]?.kind === "payload" || cell.keys[0]?.kind === "literal",
   );
-  const isLoop =
-    handler?.body?.effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0) === true;
-  const tie = isLoop ? single : undefined;
+  const effects = handler?.body?.effects ?? [];
+  const isLoop = effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0);
+  const empties = effects.some(
+    (one) => one.kind === "write" && one.cell === access.cell && (one.value === undefined || isEmpty(one.value)),
+  );
+  const tie = isLoop || empties ? single : undefined;
   const isQuery =
     handler?.trigger.kind === "message" &&
     handler.trigger.replies === true &&
     single === undefined &&
     access.write === undefined;
   const fix = tie
-    ? `split \`${access.handler}\` into one handler for the loop and one for the single entry`
+    ? `split \`${access.handler}\` into one handler for ${isLoop ? "the loop" : "the whole collection"} and one for the single entry`
     : access.write === "set"
       ? `change single entries instead of assigning \`${field}\``
       : `access one entry of \`${field}\` by its key${isQuery ? ", or only return a count or a sorted list of its entries" : ""}`;

@@ -394,7 +394,7 @@ const entries = {
     severity: "hint",
     group: "language",
     label: "this rolls the handler back",
-    help: "if the write must remain, return the failure as a result instead of throwing it.",
+    help: "if the write must remain, return the failure as a result, or make the method `async` and let it `await null` before it fails.",
   },
   RVN180: {
     name: "state-in-a-closure",

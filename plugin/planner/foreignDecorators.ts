@@ -13,7 +13,7 @@ export function refuseForeignDecorators(role: Role, plan: RequestedPlan): readon
     createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
       related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
       scenario: [
-        `the compiler cannot analyse ${why.split("; instead, ")[0] ?? why}.`,
+        `the compiler cannot analyse ${why}.`,
         "a decorator can hold state, such as a call counter, that each component would then have separately.",
       ],
     }),

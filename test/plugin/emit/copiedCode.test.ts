@@ -195,5 +195,5 @@ it("accepts a role whose decorator is a computed expression", () => {
     export const all = [(..._: unknown[]): void => undefined];
     @Role({ external: true }) export abstract class Client {}
     @(all[0]!) @Role() export class Server { @Ask() echo(m: { text: string }): string { return m.text; } }`;
-  expect(checkFixture({ name: "computed-decorator", files: { "protocol.ts": protocol } }).errors).toEqual([]);
+  expect(checkFixture({ files: { "protocol.ts": protocol } }).errors).toEqual([]);
 });

@@ -275,15 +275,22 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
   }
   // Such a handler could run on every partition, but for its access to one entry.
   const handler = findHandler(role, access.handler);
-  const single = (handler && inferFootprint(role, handler).accesses)?.find(
-    ({ cell }) => cell.keys[0]?.kind === "payload" || cell.keys[0]?.kind === "literal",
-  );
   const effects = handler?.body?.effects ?? [];
   const isLoop = effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0);
-  const empties = effects.some(
-    (one) => one.kind === "write" && one.cell === access.cell && (one.value === undefined || isEmpty(one.value)),
+  // An eviction depends on the size, so a handler of its own could not run on every partition either.
+  const isReset = effects.some(
+    (one) =>
+      one.kind === "write" &&
+      one.cell === access.cell &&
+      one.guard.length === 0 &&
+      (one.value === undefined || isEmpty(one.value)),
   );
-  const tie = isLoop || empties ? single : undefined;
+  const single = (handler && inferFootprint(role, handler).accesses)?.find(({ cell }) =>
+    isReset
+      ? ["payload", "literal"].includes(cell.keys[0]?.kind ?? "")
+      : cell.field !== field && cell.keys[0]?.kind === "payload",
+  );
+  const tie = isLoop || isReset ? single : undefined;
   const isQuery =
     handler?.trigger.kind === "message" &&
     handler.trigger.replies === true &&

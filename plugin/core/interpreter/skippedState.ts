@@ -117,7 +117,11 @@ function isOwnFunction(value: Value | undefined): boolean {
 
 /** Tests for a constant, or a part of the message or of a field. The source or a declared type states their values. */
 function isStated(value: Value | undefined): boolean {
-  const states = (term: Term): boolean =>
-    term.kind === "element" ? states(term.of) : ["literal", "payload", "configuration", "read"].includes(term.kind);
+  const states = (term: Term): boolean => {
+    if (term.kind === "element") return states(term.of);
+    // An entry of a map that no handler writes has its type from the heap, like one of the state.
+    if (term.kind === "pure") return term.name === ".get" && term.args[0]?.kind === "configuration";
+    return ["literal", "payload", "configuration", "read"].includes(term.kind);
+  };
   return value === undefined || (value.kind === "data" && states(value.term));
 }

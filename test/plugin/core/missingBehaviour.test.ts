@@ -125,6 +125,14 @@ describe("a use of the state that no activation reaches", () => {
   ])("is harmless in %s", (statements) => {
     expect(reasons(statements, "const DEBUG: boolean = false; function create() { return { n: 0 }; }")).toBe("");
   });
+
+  it("does not merge the fields of a helper if an empty map of functions disables it", () => {
+    const store = `export class Store { private counts = new Map<string, number>(); private step = 1;
+      add(key: string): void { this.counts.set(key, (this.counts.get(key) ?? 0) + this.step); } }`;
+    const engine = `private readonly hooks = new Map<string, () => void>(); private readonly store = new Store();
+      @On() run(m: { key: string; type: string }): void { this.store.add(m.key); if (this.hooks.get(m.type)) this.store.add(m.key); }`;
+    expect(codesOf(engine, '{ main: { by: "key", into: 3 } }', store)).toEqual([]);
+  });
 });
 
 it.each([

@@ -410,7 +410,7 @@ function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" 
     scenario: [
       `\`${access.handler}\` would run only on partition 0, so it would never expire, retry or initialise the entries on other partitions.`,
     ],
-    help: `treat each entry independently, in a loop over \`${field}\` in an \`@Every\` handler, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `treat each entry independently, in a loop over \`${field}\` in an \`@Every\` handler, and use the key of that loop without converting it. Otherwise keep \`${field}\` and its handlers in an unpartitioned component.`,
   };
 }
 

@@ -38,10 +38,13 @@ export function callAsync(
   return result;
 }
 
-/** Accounts for the resolution of a promise that the analysis omits. It happens even if nothing awaits the result, as for an `@On` handler. */
+/**
+ * Accounts for resolving the promise of an `async` call that is analysed as a synchronous one. Resolution reads the result's `then`
+ * even if nothing awaits the promise, as for an `@On` handler.
+ */
 function resolveOmitted(run: Activation, result: Value): Value {
   if (!run.reachable) return result;
-  // The omitted promise follows a rejected one only after the synchronous start, so nothing is rolled back.
+  // An `async` function adopts a rejected promise only after the handler's synchronous start, so nothing is rolled back.
   run.rejections = run.rejections.filter((one) => !objectsOf(run, result).includes(one.promise));
   checkResolution(run, result);
   return result;

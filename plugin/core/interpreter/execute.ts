@@ -465,8 +465,9 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
 }
 
 /**
- * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. A `catch` would miss its rejection, and a
- * `finally` would run before it settles. The term of a named function must describe its real result.
+ * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. The two differ inside `try`: a `catch`
+ * misses the rejection of a returned promise, and a `finally` runs before that promise settles. They also differ in a function
+ * that a term names, because that term denotes the promise and not its value.
  */
 function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: Frame): boolean {
   return phase === "handler" && !inFunction && !speculates && !hasTry(code);

@@ -13,7 +13,7 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
 const SKIPPED =
-  "a use of the state in code that seems unreachable, as code does that needs a method of an `any` value, which counts as plain data; instead, declare the class of such a value, or remove the code if it is dead";
+  "a use of the state in code that seems unreachable, for example because Riven takes an `any` value for plain data without methods; instead, remove the code if it is dead, or give that value the type of its class";
 
 /** @param runs The last activation of each handler of one role. */
 export function distrustSkippedState(runs: readonly Activation[]): void {

@@ -5,7 +5,7 @@ import { memberOfField, type Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
-import { isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
+import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
@@ -23,7 +23,7 @@ import {
 import { reply } from "./interpreter/asynchronous.ts";
 import { areAlike, resultsOf, shareWrite } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
-import type { Code } from "./ir/ir.ts";
+import type { Code, Instruction } from "./ir/ir.ts";
 import { Activation, type Instance, type World } from "./memory/activation.ts";
 import { assumedKeyProperties, assumeKeyProperties, dropUnestablished } from "./memory/keyProperties.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
@@ -96,6 +96,11 @@ export function prepare(
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   const aliases = initialAliases(instance);
+  const initiallyEmpty = new Set([...(instance.initial ?? [])].filter(isEmptyCollection));
+  const createsEmpty = ({ objects }: Type): boolean => {
+    const created = objects.filter(({ origin, flags }) => origin === "constructor" && !flags.has("given"));
+    return created.length > 0 && created.every((object) => initiallyEmpty.has(object));
+  };
   const stored = new LoggedClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
@@ -128,6 +133,7 @@ export function prepare(
   let isPeriodic = role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS);
 
   const explored = new Set<string>();
+  const suspects = new Set<Instruction>();
 
   /**
    * Makes a durable field that no handler writes the home of its restored objects that change. An earlier version may have stored
@@ -165,7 +171,11 @@ export function prepare(
     }
     if (dropUnestablished(heap, instance, assumed) || locateRestored()) return converge();
     // A generated component keeps the branches that only other components take.
-    if (role.state === undefined) distrustSkippedState([...runs.values()].map(({ run }) => run));
+    if (role.state === undefined)
+      distrustSkippedState(
+        [...runs.values()].map(({ run }) => run),
+        suspects,
+      );
     const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
     const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
       const results = variants.map(({ name }) => handlers.get(name));
@@ -259,7 +269,7 @@ export function prepare(
     type: Type,
     timers: () => readonly string[],
     isOpaque: boolean,
-  ): Pick<Field, "is" | "initial" | "isInjected"> {
+  ): Pick<Field, "is" | "initial" | "mayStartEmpty"> {
     const isHandle =
       type.objects.length > 0 &&
       type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
@@ -274,10 +284,11 @@ export function prepare(
         (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
         initial.get(member),
       ) ?? world.terms.unknown("an initial value that is not written out");
-    const isInjected = parts.length > 0 && type.objects.some(({ flags }) => flags.has("given"));
+    const isGiven = parts.length > 0 && type.objects.some(({ flags }) => flags.has("given"));
+    const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
     return {
       is,
-      ...(isInjected && { isInjected }),
+      ...(mayStartEmpty && { mayStartEmpty }),
       initial: withInherited(
         world,
         value,

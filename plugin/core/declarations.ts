@@ -101,7 +101,7 @@ export interface Message {
 
 export interface AnalysedRole {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
-  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "isInjected">>;
+  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty">>;
   /** The class of each helper object. */
   readonly helpers: ReadonlyMap<string, string>;
   readonly classes: readonly HeldClass[];

@@ -60,8 +60,11 @@ export interface Field {
    * may have any entries. A record has `spreads` only to say that lookups may also find inherited properties.
    */
   readonly initial: Term;
-  /** The field is a collection of a helper that the application may pass to the constructor. */
-  readonly isInjected?: true;
+  /**
+   * The initial value is opaque, but is meant to be an empty collection: the constructor may create an empty one, or it belongs to
+   * an injected helper. A rule that relies on that must have the runtime check it.
+   */
+  readonly mayStartEmpty?: true;
   readonly type: string;
   readonly span: Span;
   readonly nameSpan: Span;

@@ -126,7 +126,7 @@ export function findStartingEntries({ state, replicated, others }: Division): {
     ),
   );
   const unknown = [...used].filter((field) => !startsEmpty(state.role, field));
-  const injected = unknown.filter((field) => findStateField(state.role, field)?.isInjected === true);
+  const injected = unknown.filter((field) => findStateField(state.role, field)?.mayStartEmpty === true);
   const blockers = unknown
     .filter((field) => !injected.includes(field))
     .map((field): DivisionBlocker => ({

@@ -191,7 +191,7 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
     ),
   );
   // The runtime checks that an injected collection is empty only if every partition lists it; see `findStartingEntries`.
-  const isChecked = fields.has(field) && findStateField(role, field)?.isInjected === true;
+  const isChecked = fields.has(field) && findStateField(role, field)?.mayStartEmpty === true;
   if (!startsEmpty(role, field) && !isChecked) return undefined;
   if (column.kind === "element") {
     const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;

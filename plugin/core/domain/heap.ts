@@ -4,7 +4,7 @@
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Row } from "../library/row.ts";
-import { ABSENT, BIGINT, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
+import { ABSENT, BIGINT, isEmpty, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
 import type { Closure, Value } from "./values.ts";
 import type { Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
@@ -456,4 +456,10 @@ export function isSender({ handle }: HeapObject): boolean {
 
 export function isNode({ handle }: HeapObject): boolean {
   return handle?.kind === "member" || handle?.kind === "only" || handle?.kind === "sender";
+}
+
+/** Tests for a collection to which no code has added anything so far. */
+export function isEmptyCollection({ kind, keys, elements, properties, escape }: HeapObject): boolean {
+  const isCollection = kind === "map" || kind === "set" || kind === "array" || kind === "record";
+  return isCollection && !escape && [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)));
 }

@@ -5,8 +5,9 @@
  */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { reachable } from "../domain/heap.ts";
-import type { Value } from "../domain/values.ts";
+import { isEmptyCollection, reachable } from "../domain/heap.ts";
+import { ARRAY, OBJECT } from "../domain/types.ts";
+import { bitsOf, type Value } from "../domain/values.ts";
 import type { Instruction, Label, Region, Slot, Temp } from "../ir/ir.ts";
 import { instructionsOf, regionsOf, slotsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
@@ -15,14 +16,21 @@ import type { Activation, CoveredCall } from "../memory/activation.ts";
 const SKIPPED =
   "a use of the state in code that seems unreachable, for example because Riven takes an `any` value for plain data without methods; instead, remove the code if it is dead, or give that value the type of its class";
 
-/** @param runs The last activation of each handler of one role. */
-export function distrustSkippedState(runs: readonly Activation[]): void {
+/**
+ * @param runs The last activation of each handler of one role.
+ * @param suspects The uses that earlier calls have found. An opaque role loses its helpers and settings for good, so a use stays
+ * suspect even if the coarser analysis believes that it is dead. Otherwise a refusal would blame those fields, and not the use.
+ */
+export function distrustSkippedState(runs: readonly Activation[], suspects: Set<Instruction>): void {
   const isReached = (code: Instruction | Region): boolean => runs.some(({ reached }) => reached.has(code));
   for (const run of runs) {
     for (const call of run.calls) {
       const skipped = skippedUses(call, isReached);
-      const use = skipped.size === 0 ? undefined : possibleCode(call, isReached).find((one) => skipped.has(one));
-      if (use !== undefined) run.record({ kind: "opaque", construct: { why: SKIPPED, span: use.span } }, use.span);
+      if (skipped.size === 0) continue;
+      const use = [...suspects, ...possibleCode(call, isReached)].find((one) => skipped.has(one));
+      if (use === undefined) continue;
+      suspects.add(use);
+      run.record({ kind: "opaque", construct: { why: SKIPPED, span: use.span } }, use.span);
     }
   }
 }
@@ -84,10 +92,18 @@ function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruc
   return found;
 }
 
-/** Finds what derives from the result of a library call, or from an argument of a callback. */
+/**
+ * Finds what derives from the result of a library call, or from an argument of a callback. A call that looks into an empty
+ * collection of the role is believed, because a list of listeners stays empty unless a handler fills it.
+ */
 function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | Slot | undefined> {
   const given = code.kind === "arrow" ? code.parameters : [];
   const computed = new Set<Temp | Slot | undefined>(given.filter((slot) => !isStated(bindings.get(slot)?.value)));
+  const views = new Set<Temp>();
+  const looksIntoEmpty = (call: Instruction): boolean => {
+    const containers = operandsOf(call).flatMap((temp) => (temp !== undefined && isContainer(temps[temp]) ? temp : []));
+    return containers.length > 0 && containers.every((temp) => views.has(temp) || staysEmpty(temps[temp]));
+  };
   const visit = (one: Instruction): void => {
     if (one.op === "each" && computed.has(one.iterable) && !isStated(temps[one.item])) computed.add(one.item);
     for (const { body } of regionsOf(one)) body.forEach(visit);
@@ -100,10 +116,23 @@ function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | 
     if (one.op === "set" && isDerived) computed.add(one.slot);
     if (!("to" in one)) return;
     const isCall = (one.op === "call" || one.op === "construct") && !isOwnFunction(temps[one.callee]);
-    if (isDerived || (isCall && !isStated(temps[one.to]))) computed.add(one.to);
+    if (isCall && !isDerived && looksIntoEmpty(one)) views.add(one.to);
+    else if (isDerived || (isCall && !isStated(temps[one.to]))) computed.add(one.to);
   };
   code.region.body.forEach(visit);
   return computed;
+}
+
+function isContainer(value: Value | undefined): boolean {
+  return value !== undefined && (bitsOf(value) & (ARRAY | OBJECT)) !== 0;
+}
+
+function staysEmpty(value: Value | undefined): boolean {
+  return (
+    value?.kind === "data" &&
+    value.objects.length > 0 &&
+    value.objects.every((object) => object.origin === "constructor" && isEmptyCollection(object))
+  );
 }
 
 /** Authors often test the result of their own function although it cannot be missing, as after a get-or-create helper. */
@@ -117,11 +146,7 @@ function isOwnFunction(value: Value | undefined): boolean {
 
 /** Tests for a constant, or a part of the message or of a field. The source or a declared type states their values. */
 function isStated(value: Value | undefined): boolean {
-  const states = (term: Term): boolean => {
-    if (term.kind === "element") return states(term.of);
-    // An entry of a map that no handler writes has its type from the heap, like one of the state.
-    if (term.kind === "pure") return term.name === ".get" && term.args[0]?.kind === "configuration";
-    return ["literal", "payload", "configuration", "read"].includes(term.kind);
-  };
+  const states = (term: Term): boolean =>
+    term.kind === "element" ? states(term.of) : ["literal", "payload", "configuration", "read"].includes(term.kind);
   return value === undefined || (value.kind === "data" && states(value.term));
 }

@@ -123,6 +123,9 @@ export function callPure(
   const [only] = observed;
   if (name === "Math.trunc" && only?.kind === "literal" && typeof only.value === "number")
     return run.constant(Math.trunc(only.value));
+  // The rules recognise the key of the current entry by its term, which a needless conversion would hide.
+  const [text = run.undefined] = operands;
+  if (name === "String" && only?.kind === "element" && bitsOf(text) === (bitsOf(text) & types.STRING)) return text;
   // A method that senders cannot print must not pass for a property.
   const isMistakable = row.getter !== true && pureForm(`.${short}`, observed.length)?.kind === "property";
   const method = isMistakable ? `.${short}()` : `.${short}`;

@@ -2,8 +2,10 @@
 import { join } from "node:path";
 import { omitting, type Schema } from "../../../decorators/schema.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
+import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
+import { expectVerified, serverFixture } from "../../support/serverFixture.ts";
 import { codesOf, filesOf, NOW, type Service } from "./services.ts";
 
 afterAll(removeScratchFolder);
@@ -154,5 +156,51 @@ describe("a class behind an injected interface", () => {
     const members = `private readonly keys = new Set<string>(); add(key: string) { this.keys.add(key); }
       constructor() { setInterval(() => this.keys.clear(), 50); }`;
     expect(checkFixture({ files: filesOf(service(members)) }).schema?.roles["Service"]?.uncopyable).toEqual(["Memory"]);
+  });
+});
+
+describe("a swept collection whose initial value is not written out", () => {
+  const plan = '{ main: { by: "key", into: 3 } }';
+  const swept = (constructor: string): string => `${constructor}
+    @Ask() hit(m: { key: string }): number { const n = (this.hits.get(m.key) ?? 0) + 1; this.hits.set(m.key, n); return n; }
+    @Every(100) decay(): void { for (const [key, n] of this.hits) this.hits.set(String(key), n >> 1); }`;
+  const WITH_DEFAULT = swept("constructor(private readonly hits = new Map<string, number>()) {}");
+
+  it("may be an argument with an empty default, which each partition checks", async () => {
+    const fixture = serverFixture(WITH_DEFAULT, plan);
+    const checked = checkFixture(fixture);
+    expect(checked.errors).toEqual([]);
+    const { workloads, rewritten } = await loadGenerated(fixture, checked);
+    const start = (hits: Map<string, number>) => () => {
+      for (const { system } of workloads.slice(0, 1)) {
+        const roles = system.roles.map((one) => ({ ...one, configuration: [hits] }));
+        simulate({
+          deployment: deploy({ ...system, roles }, { rewritten }),
+          operations: 2,
+          scheduler: randomScheduler(1),
+        });
+      }
+    };
+    expect(start(new Map())).not.toThrow();
+    expect(start(new Map([["a", 1]]))).toThrow("hits has entries");
+  });
+
+  it("may belong to a helper that is chosen from two classes", async () => {
+    const counter = (name: string): string => `class ${name} { private hits${name} = new Map<string, number>();
+      hit(key: string): number { const n = (this.hits${name}.get(key) ?? 0) + 1; this.hits${name}.set(key, n); return n; }
+      reset(): void { for (const [key, n] of this.hits${name}) if (n > 1) this.hits${name}.delete(key); } }`;
+    const members = `private readonly counter: A | B;
+      constructor(isFirst = true) { this.counter = isFirst ? new A() : new B(); }
+      @Ask() hit(m: { key: string }): number { return this.counter.hit(m.key); }
+      @Every(100) reset(): void { this.counter.reset(); }`;
+    await expectVerified(members, plan, counter("A") + counter("B"));
+  });
+
+  it.each([
+    "constructor(private readonly hits: Map<string, number>) {}",
+    'constructor(private readonly hits = new Map([["a", 1]])) {}',
+    'private readonly hits = new Map<string, number>(); constructor(seeds = false) { if (seeds) this.hits.set("a", 1); }',
+  ])("is refused after %s", (constructor) => {
+    expect(checkFixture(serverFixture(swept(constructor), plan)).errors.map(({ code }) => code)).toEqual(["RVN340"]);
   });
 });

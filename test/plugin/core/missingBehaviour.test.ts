@@ -126,12 +126,28 @@ describe("a use of the state that no activation reaches", () => {
     expect(reasons(statements, "const DEBUG: boolean = false; function create() { return { n: 0 }; }")).toBe("");
   });
 
-  it("does not merge the fields of a helper if an empty map of functions disables it", () => {
-    const store = `export class Store { private counts = new Map<string, number>(); private step = 1;
-      add(key: string): void { this.counts.set(key, (this.counts.get(key) ?? 0) + this.step); } }`;
-    const engine = `private readonly hooks = new Map<string, () => void>(); private readonly store = new Store();
-      @On() run(m: { key: string; type: string }): void { this.store.add(m.key); if (this.hooks.get(m.type)) this.store.add(m.key); }`;
-    expect(codesOf(engine, '{ main: { by: "key", into: 3 } }', store)).toEqual([]);
+  const refusalsOf = (test: string): readonly string[] =>
+    codesOf(
+      `private readonly hooks = new Map<string, () => void>(); private readonly list: (() => void)[] = [];
+       private readonly record: Record<string, () => void> = {}; private readonly store = new Store();
+       private readonly levels = new Map([["low", 1]]);
+       @On() run(m: { key: string; type: string }): void { this.store.add(m.key); ${test} this.store.add(m.key); }`,
+      '{ main: { by: "key", into: 3 } }',
+      `export class Store { private counts = new Map<string, number>(); private step = 1;
+         add(key: string): void { this.counts.set(key, (this.counts.get(key) ?? 0) + this.step); } }`,
+    );
+
+  it.each([
+    "if (this.hooks.get(m.type))",
+    "for (const hook of this.hooks.values())",
+    "for (const hook of Object.values(this.record))",
+    "for (const hook of this.list.slice().filter(() => m.type !== ''))",
+  ])("is dead behind an empty collection of the role in %s", (test) => {
+    expect(refusalsOf(test)).toEqual([]);
+  });
+
+  it("remains the reported cause after the role has lost its helpers", () => {
+    expect(refusalsOf("if (this.levels.get(m.type) === null)")).toEqual(["RVN315"]);
   });
 });
 

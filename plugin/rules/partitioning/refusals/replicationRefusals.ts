@@ -366,7 +366,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         ],
         help: blocker.isKnown
           ? `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`
-          : `create \`${blocker.field}\` in the role as an empty collection, instead of receiving or computing it. Add any entries through messages.`,
+          : `create \`${blocker.field}\` in the role as an empty collection, or give the constructor's parameter such a default. Add any entries through messages.`,
       };
     }
     case "recovery": {

@@ -461,5 +461,11 @@ export function isNode({ handle }: HeapObject): boolean {
 /** Tests for a collection to which no code has added anything so far. */
 export function isEmptyCollection({ kind, keys, elements, properties, escape }: HeapObject): boolean {
   const isCollection = kind === "map" || kind === "set" || kind === "array" || kind === "record";
-  return isCollection && !escape && [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)));
+  const hasHoles = kind === "array" && (elements.bits & ABSENT) !== 0;
+  return (
+    isCollection &&
+    !escape &&
+    !hasHoles &&
+    [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)))
+  );
 }

@@ -354,7 +354,9 @@ function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<
       : kind === "set"
         ? keys
         : present(all((object) => heap.lookup(object, undefined)));
-  const values = holes && mode === "iterable" ? loaded({ ...stored, bits: stored.bits | ABSENT }) : stored;
+  // An array of nothing but holes still needs its loop, from which a copy takes its length.
+  const values =
+    holes && (mode === "iterable" || isEmpty(stored)) ? loaded({ ...stored, bits: stored.bits | ABSENT }) : stored;
   if (values.objects.some((object) => object.kind === "accessor"))
     return unknownSource(run, unanalysed(run, "the properties of an object with a getter", [container]));
   const { term } =

@@ -49,6 +49,17 @@ it.each<[name: string, statements: string, top?: string]>([
   expect(bodyOf(members(statements), top)).toMatchObject({ opaque: [], effects: [{ cell: { field: "n" } }] });
 });
 
+describe.each(["slice()", "concat()", "map((one) => one)"])("a list of nothing but holes, copied by %s", (copy) => {
+  it.each([
+    "private readonly hooks: (() => void)[] = new Array(3);",
+    "private readonly hooks: (() => void)[] = []; @On() grow(): void { this.hooks.length = 2; }",
+  ])("keeps its length after %s", (hooks) => {
+    const counting = `${hooks} private n = 0; private copy() { return this.hooks.${copy}; }
+      @On() h(): void { for (const _ of this.copy()) this.n++; }`;
+    expect(bodyOf(counting)).toMatchObject({ opaque: [], effects: [{ cell: { field: "n" } }] });
+  });
+});
+
 it.each<[reason: string, statements: string, top?: string]>([
   ...["name", "length"].map((name): [string, string] => [
     `Function.${name}`,

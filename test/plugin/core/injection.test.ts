@@ -185,6 +185,16 @@ describe("a swept collection whose initial value is not written out", () => {
     expect(start(new Map([["a", 1]]))).toThrow("hits has entries");
   });
 
+  it.each([
+    WITH_DEFAULT,
+    `constructor(private readonly keys = new Set<string>()) {}
+     @On() add(m: { key: string }): void { this.keys.add(m.key); }
+     @Ask() size(): number { return this.keys.size; }`,
+    `constructor(private readonly keys: Record<string, number> = {}) {}
+     @On() add(m: { key: string }): void { this.keys[m.key] = 1; }
+     @Ask() size(): number { return Object.keys(this.keys).length; }`,
+  ])("receives an empty argument from the generated workloads (%#)", (members) => expectVerified(members, plan));
+
   it("may belong to a helper that is chosen from two classes", async () => {
     const counter = (name: string): string => `class ${name} { private hits${name} = new Map<string, number>();
       hit(key: string): number { const n = (this.hits${name}.get(key) ?? 0) + 1; this.hits${name}.set(key, n); return n; }

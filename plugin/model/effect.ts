@@ -34,6 +34,9 @@ export const ALIASED = "an object that is mutable and may be reachable in two wa
 /** The reason why a handler with a continuation is inexact. */
 export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
 
+/** The reason why a body with `try` is a summary. */
+export const TRY = "a `try` statement, whose effects depend on where it throws";
+
 /** The reason for which a read counts as a write: each instance would take a value of its own. */
 export const DRAWN = "a value that the constructor takes from the clock or draws";
 
@@ -420,7 +423,7 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
-  /** Present if the handler replies, clears a timer, reads an aliased entry, or is `async`. See `sequentially`. */
+  /** Present if the handler replies, clears a timer, reads an aliased entry, has a `try` that cannot throw, or is `async`. See `sequentially`. */
   readonly sequence?: {
     /** The constructs of `inexact` other than those, if the `async` code waits for no promise. */
     readonly inexact: readonly OpaqueConstruct[];

@@ -38,7 +38,7 @@ export function exactly(code: Code): Code | OpaqueConstruct {
 }
 
 /**
- * Like {@link exactly}, but also admits a reply, `clearTimeout`, and `async` code that waits for no promise. Such a handler runs in program order and
+ * Like {@link exactly}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and `async` code that waits for no promise. Such a handler runs in program order and
  * ends within its activation, so its guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other
  * handlers may then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not slice it.
  */

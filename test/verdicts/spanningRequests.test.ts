@@ -64,6 +64,13 @@ const BY_STAKE = "sort((a, b) => a.stake - b.stake || (a.id < b.id ? -1 : 1))";
 
 const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extras])[] = [
   ["clears", "@Ask() reset(): void { this.rooms.clear(); }"],
+  [
+    "guards code that cannot throw",
+    `@Ask() reset(): boolean { try { this.rooms.clear(); return true; } catch { return false; } }
+    @Ask() prune(): void {
+      for (const [id, room] of this.rooms) try { if (room.seats < 1) this.rooms.delete(id); } catch (error) { console.error(error); }
+    }`,
+  ],
   ["replaces the map", `@Ask() reset(): string { this.rooms = new Map(); return "OK"; }`],
   ["replaces a durable map", "@Ask() reset(): void { this.rooms = new Map(); }" + LIST, { durable: true }],
   [
@@ -341,6 +348,19 @@ it.each([
   ],
 ])("refuses a request that %s", (name, members, code) => {
   expect(checkFixture(service(name, TABLES + members)).errors.map((error) => error.code)).toEqual([code]);
+});
+
+it.each([
+  ["throws", 'if (room.seats > 1) throw new Error("full");'],
+  ["calls a function that may throw", '"x".repeat(room.seats);'],
+])("refuses a sweep inside `try` that %s, and would stop only its own partition", (name, statement) => {
+  const members = `@Ask() prune(): void {
+    try { for (const [id, room] of this.rooms) { ${statement} this.rooms.delete(id); } } catch {}
+  }`;
+  const { errors } = checkFixture(service(name, members));
+  expect(errors.map(({ code, help }) => [code, help])).toEqual([
+    ["RVN302", expect.stringContaining("a `try` may stay")],
+  ]);
 });
 
 it("recommends `@Every` for a sweep that a start handler repeats", () => {

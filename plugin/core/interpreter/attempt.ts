@@ -1,4 +1,5 @@
 /** `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has assigned. */
+import { TRY } from "../../model/effect.ts";
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
@@ -9,7 +10,8 @@ import { shareVariable, visitLocals } from "../memory/sharing.ts";
 import { Carried, Widened, type Boundary } from "../memory/widening.ts";
 
 export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
-  const why = "a `try` statement, whose effects depend on where it throws";
+  const why = TRY;
+  const position = run.events.length;
   run.inexact(why);
   const { terms, scope } = run;
   const start = run.mark();
@@ -34,6 +36,9 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       run.exits.push(...exits.filter(({ target }) => target !== undefined));
       const events = run.since(start);
       isUnknown = events.some(({ kind }) => kind === "opaque");
+      const summary = run.events[position];
+      const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);
+      if (summary?.kind === "inexact" && alwaysCompletes) run.events[position] = { ...summary, sequential: "try" };
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);
@@ -58,6 +63,11 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       return run.undefined;
     },
   );
+}
+
+/** A block without such an event completes, so its effects are exact. The runtime may reject a message or a timer. */
+function mayInterrupt(event: Event): boolean {
+  return event.kind === "effect" ? event.action.kind !== "write" : event.kind === "throw" || event.kind === "opaque";
 }
 
 /**

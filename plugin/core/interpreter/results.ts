@@ -115,7 +115,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
 function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, Access>): HandlerBody["sequence"] {
   const has = (kind: Sequential): boolean => events.some((one) => one.kind === "inexact" && one.sequential === kind);
   const isAsync = has("async");
-  if (!isAsync && !has("timer") && !has("alias") && reply === undefined) return undefined;
+  if (!isAsync && !has("timer") && !has("alias") && !has("try") && reply === undefined) return undefined;
   return {
     inexact: constructsOf(
       events.filter((event) => !("sequential" in event)),

@@ -39,7 +39,7 @@ export type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> 
 export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "iterations">;
 
 /** A construct that leaves the order of execution alone; see `HandlerBody.sequence`. */
-export type Sequential = "timer" | "async" | "await" | "reply" | "alias";
+export type Sequential = "timer" | "async" | "await" | "reply" | "alias" | "try";
 
 /** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
 export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (

@@ -21,7 +21,7 @@ import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts"
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
-import { ALIASED, CONTINUATION } from "../../../model/effect.ts";
+import { ALIASED, CONTINUATION, TRY } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { verbOf } from "../../wording.ts";
 
@@ -30,6 +30,11 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
   if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
   return refuse(step, { ...explainReplication(step, division, handler, reason), span });
 }
+
+const HINTS: ReadonlyMap<string, string> = new Map([
+  [CONTINUATION, "; if it calls `async` methods that wait for nothing, `await` each call at once"],
+  [TRY, "; a `try` may stay if its block sends nothing, uses no timer, and has no operation that may throw"],
+]);
 
 /** An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication. */
 function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
@@ -49,11 +54,10 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
-  const hint = "; if it calls `async` methods that wait for nothing, `await` each call at once";
   const general =
     unclear.why === ALIASED
       ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
-      : `rewrite the marked part of \`${handler.name}\`${unclear.why === CONTINUATION ? hint : ""}`;
+      : `rewrite the marked part of \`${handler.name}\`${HINTS.get(unclear.why) ?? ""}`;
   const [why, fix = general] = unclear.why.split("; instead, ");
   const isReplica = division.replicas.has(field);
   return refuse(step, {

@@ -159,6 +159,8 @@ export function causeOf(span: Span, cause: Span): Pick<OpaqueConstruct, "cause">
 /** An expression that may throw, and so roll back its activation. */
 export interface ThrowSite {
   readonly why: string;
+  /** How to avoid the exception, if computing the value in a `pure` function would not. */
+  readonly fix?: string;
   readonly span: Span;
   /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];

@@ -71,6 +71,15 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
       for (const [id, room] of this.rooms) try { if (room.seats < 1) this.rooms.delete(id); } catch (error) { console.error(error); }
     }`,
   ],
+  [
+    "uses what an optional chain has found",
+    `private notes = new Map<string, { tag?: { kind: string; words: string[] } | undefined }>();
+    @Ask() note(m: { id: string; tag?: { kind: string; words: string[] } }): void { this.notes.set(m.id, { tag: m.tag }); }
+    @Ask() ids(m: { only?: { prefix?: string } }): string[] {
+      return [...this.notes.keys()].filter((id) => !(m.only?.prefix && !id.startsWith(m.only.prefix))).sort();
+    }
+    @Ask() count(): number { return [...this.notes.values()].filter((one) => one.tag?.kind === "a" && one.tag.words.length > 0).length; }`,
+  ],
   ["replaces the map", `@Ask() reset(): string { this.rooms = new Map(); return "OK"; }`],
   ["replaces a durable map", "@Ask() reset(): void { this.rooms = new Map(); }" + LIST, { durable: true }],
   [
@@ -361,6 +370,29 @@ it.each([
   expect(errors.map(({ code, help }) => [code, help])).toEqual([
     ["RVN302", expect.stringContaining("a `try` may stay")],
   ]);
+});
+
+it.each(["m.only?.prefix === undefined && id === m.only!.prefix", "m.only?.prefix && id === m.only.inner!.prefix"])(
+  "does not take `%s` for safe",
+  (test) => {
+    const members = `@Ask() ids(m: { only?: { prefix?: string; inner?: { prefix: string } } }): string[] {
+      return [...this.rooms.keys()].filter((id) => id !== "" && ${test}).sort();
+    }`;
+    expect(checkFixture(service("chain", members)).errors.map(({ code }) => code)).toEqual(["RVN337"]);
+  },
+);
+
+it.each([
+  ["JSON.parse(JSON.stringify(m.data))", [["RVN337", expect.stringContaining("`structuredClone`")]]],
+  ["structuredClone(JSON.parse(String(m.data)))", [["RVN337", expect.stringContaining("JSON text")]]],
+  ["structuredClone(m.data)", []],
+  ["JSON.stringify(m.data)", []],
+])("lists stored values of `%s` only if they can be encoded, and says how", (copy, expected) => {
+  const members = `private blobs = new Map<string, { id: string; data: unknown }>();
+    @Ask() save(m: { id: string; data: unknown }): void { this.blobs.set(m.id, { id: m.id, data: ${copy} }); }
+    @Ask() list() { return [...this.blobs.values()].${BY_ID}; }`;
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
+  expect(errors.map(({ code, help }) => [code, help])).toEqual(expected);
 });
 
 it("recommends `@Every` for a sweep that a start handler repeats", () => {

@@ -1,8 +1,8 @@
 /** Path conditions, and what they imply about values. */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { constantOf, type Iteration, type Terms } from "./terms.ts";
-import { ANY, FALSY, TRUTHY } from "./types.ts";
+import { constantOf, type Implication, type Iteration, type Terms } from "./terms.ts";
+import { ANY, bitsOfConstant, FALSY, NULLISH, TRUTHY, UNDEFINED } from "./types.ts";
 
 /** One conjunct of a path condition. */
 export interface Conjunct {
@@ -81,18 +81,26 @@ export function addFacts(terms: Terms, facts: Facts, added: readonly Conjunct[])
   const learn = (test: Term, value: boolean): void => {
     const { term, negated } = terms.positive(test);
     const holds = value !== negated;
-    facts.narrow(term, holds ? TRUTHY : FALSY);
+    narrow(term, holds ? TRUTHY : FALSY);
     for (const { subject, whenTrue, whenFalse, given = [] } of terms.implications(term)) {
       const applies = given.every((one) => decide(terms, { conjuncts: [], facts }, one.term) === !one.negated);
-      if (applies) facts.narrow(subject, holds ? whenTrue : whenFalse);
+      if (applies) narrow(subject, holds ? whenTrue : whenFalse);
     }
     if (term.kind === "pure" && term.name === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
-    const [on, ...sides] = term.kind === "pure" && term.name === "?:" ? term.args : [];
-    const excluded = sides.findIndex((side) => side.kind === "literal" && Boolean(constantOf(side)) !== holds);
+  };
+  const narrow = (subject: Implication["subject"], bits: number): void => {
+    facts.narrow(subject, bits);
+    if (!("kind" in subject)) return;
+    // A column below a missing object is undefined, so `m.options?.prefix` proves that `m.options` exists.
+    if (subject.kind === "payload" && subject.path.length > 1 && (bits & UNDEFINED) === 0)
+      narrow(terms.payload(subject.path.slice(0, -1)), ANY & ~NULLISH);
+    const [on, ...sides] = subject.kind === "pure" && subject.name === "?:" ? subject.args : [];
+    const excluded = sides.findIndex((side) => side.kind === "literal" && !(bitsOfConstant(constantOf(side)) & bits));
     const taken = sides[1 - excluded];
     if (on === undefined || taken === undefined) return;
     learn(on, excluded === 1);
-    learn(taken, holds);
+    if (bits === TRUTHY || bits === FALSY) learn(taken, bits === TRUTHY);
+    else narrow(taken, bits);
   };
   for (const { term, negated } of added) learn(term, !negated);
 }

@@ -80,6 +80,8 @@ export type Flag =
   | "cloned"
   /** It is a clone or a summary of a value that may contain a cycle. */
   | "cyclic"
+  /** It is a clone of an object whose depth has no limit. */
+  | "deep"
   /** It is a prototype, and some code asks whether an object inherits from it. */
   | "tested"
   /** It is a class or a function whose `name` some code may read, or the prototype of such a class. */
@@ -468,4 +470,14 @@ export function isEmptyCollection({ kind, keys, elements, properties, escape }: 
     !hasHoles &&
     [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)))
   );
+}
+
+/** Tests whether a loop or a recursion has built an object or its original, so that no term describes its depth. */
+export function isRepeated({ origin, flags }: HeapObject): boolean {
+  return (origin === "handler" && flags.has("copied")) || flags.has("deep");
+}
+
+/** Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth. */
+export function isComputed({ flags }: HeapObject): boolean {
+  return flags.has("parsed") || flags.has("borrowed");
 }

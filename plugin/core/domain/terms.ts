@@ -36,7 +36,8 @@ export type Pending = Omit<Extract<Term, { readonly kind: "opaque" }>, "inputs">
 
 /** A test narrows its subject to `whenTrue` if it holds, and to `whenFalse` otherwise. */
 export interface Implication {
-  readonly subject: object;
+  /** A term, or the identity of a choice. */
+  readonly subject: Term | { readonly flat?: object };
   readonly whenTrue: number;
   readonly whenFalse: number;
   /** The conditions under which the test was derived. @defaultValue none */

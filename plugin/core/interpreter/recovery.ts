@@ -74,6 +74,7 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   parsed: true,
   cloned: true,
   cyclic: true,
+  deep: true,
   filled: true,
   // The runtime gives a constructor writable copies of its arguments.
   given: true,

@@ -14,7 +14,7 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
 const SKIPPED =
-  "a use of the state in code that seems unreachable, for example because Riven takes an `any` value for plain data without methods; instead, remove the code if it is dead, or give that value the type of its class";
+  "a use of the state in code that seems unreachable from the handlers; instead, remove the code if no handler needs it. If one does, look for an `any` value on the way, which Riven takes for plain data, and give it the type of its class";
 
 /**
  * @param runs The last activation of each handler of one role.

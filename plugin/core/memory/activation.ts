@@ -1,5 +1,5 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
-import { causeOf, type OpaqueConstruct, type Reply } from "../../model/effect.ts";
+import { causeOf, type OpaqueConstruct, type Reply, type ThrowSite } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
@@ -342,13 +342,13 @@ export class Activation {
     span = this.span,
     causes = unless === undefined ? this.operands() : [unless],
   ): void {
-    const site = { why, span, ...(unless && { unless }), ...(causes && { causes }) };
+    const site = { ...withFix(why), span, ...(unless && { unless }), ...(causes && { causes }) };
     this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
   }
 
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
   mayThrowAnyway(why: string, span = this.span): void {
-    this.record({ kind: "throw", site: { why, span }, guard: this.guard, explicit: false }, span);
+    this.record({ kind: "throw", site: { ...withFix(why), span }, guard: this.guard, explicit: false }, span);
   }
 
   /** Notes a loop that may not end in a function that senders may evaluate. */
@@ -529,4 +529,10 @@ export class Activation {
 /** Lists the numbers of the iterations around a scope, outermost first. */
 export function iterationsOf(scope: Iteration | undefined): { readonly iterations?: readonly number[] } {
   return scope === undefined ? {} : { iterations: [...(iterationsOf(scope.parent).iterations ?? []), scope.number] };
+}
+
+/** Separates the reason for an exception from the fix with which it may end, as the reason for opaque code may. */
+function withFix(reason: string): Pick<ThrowSite, "why" | "fix"> {
+  const [why = reason, fix] = reason.split("; instead, ");
+  return { why, ...(fix !== undefined && { fix }) };
 }

@@ -294,10 +294,13 @@ export function contentsOf(run: Activation, value: Value): Contents {
     if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
     for (const type of parts) for (const part of type.objects) inner.add(part);
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
-    // Validated and restored values have no cycle, nor has a clone of such a value, until a store of the program closes one.
+    // Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store of the program closes one.
     const { flags, origin, written } = object;
     const beginsAcyclic =
-      origin === "message" || origin === "restored" || (flags.has("cloned") && !flags.has("cyclic"));
+      origin === "message" ||
+      origin === "restored" ||
+      flags.has("parsed") ||
+      (flags.has("cloned") && !flags.has("cyclic"));
     const isOwn =
       (flags.has("shared") && (written.size > 0 || !beginsAcyclic)) ||
       (flags.has("copied") && (written.size > 0 || flags.has("cyclic")));

@@ -1,6 +1,6 @@
 /** Describes the results of `structuredClone`. */
 import type { Term } from "../../model/term.ts";
-import { coinciding, reachable, type HeapObject } from "../domain/heap.ts";
+import { coinciding, isComputed, isRepeated, reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, primitive, type Type } from "../domain/types.ts";
 import { isPrimitive, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -75,6 +75,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
+    if (isRepeated(object) || isComputed(object)) heap.flag(copy, "deep");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.
     const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;

@@ -3,7 +3,7 @@ import type { Destination } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { isSender, reachable, type Handle, type HeapObject } from "../domain/heap.ts";
+import { isComputed, isRepeated, isSender, reachable, type Handle, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Local, type Value } from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
@@ -80,6 +80,10 @@ function targetOf(
   return { destination: isEach ? { kind: "all", field, others } : { kind: "one", field, id }, roles: [handle.role] };
 }
 
+const TOO_DEEP =
+  "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop or a recursion has built a part of it; " +
+  "instead, replace that code by `structuredClone` if it only copies. Otherwise keep the part as JSON text, and let the receiver parse it";
+
 /** Reads a value as the codec does. */
 export function encoded(run: Activation, value: Value): Term {
   if (isPrimitive(value)) return observe(run, value);
@@ -92,23 +96,15 @@ export function encoded(run: Activation, value: Value): Term {
     return unanalysed(run, `a message, a reply or a journal entry that may contain ${what}`, [value]).term;
   }
   const failure = encodingFailure(contents);
-  if (failure !== undefined) run.mayThrow(`the value may contain ${failure}, which messages cannot encode`);
+  if (failure !== undefined)
+    run.mayThrow(
+      `the value may contain ${failure}, which messages cannot encode; instead, build the value from plain data only`,
+    );
   else {
-    const why = "the value may be too deep to encode";
-    for (const span of nestedParts(run, value, isRepeated, run.span)) run.mayThrowAnyway(why, span);
-    for (const span of nestedParts(run, value, isComputed, run.span)) run.mayThrow(why, undefined, span);
+    for (const span of nestedParts(run, value, isRepeated, run.span)) run.mayThrowAnyway(TOO_DEEP, span);
+    for (const span of nestedParts(run, value, isComputed, run.span)) run.mayThrow(TOO_DEEP, undefined, span);
   }
   return observe(run, value);
-}
-
-/** Tests whether a loop or a recursion has built an object, so that no term describes its depth. */
-function isRepeated({ origin, flags }: HeapObject): boolean {
-  return origin === "handler" && flags.has("copied");
-}
-
-/** Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth. */
-function isComputed({ flags }: HeapObject): boolean {
-  return flags.has("parsed") || flags.has("borrowed");
 }
 
 /**

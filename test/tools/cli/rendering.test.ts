@@ -104,7 +104,7 @@ test("renders a successful verification with its coverage", () => {
   expect(renderVerification({ ...complete, verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
     `verified echo: the rewritten system refined the original in 2 runs.
   7 of 8 operations completed
-  the others got no reply, or their clients did not wait for one
+  the others were not awaited, met an injected fault, or get no reply from the original either
   20 activations, 6 of them conflicting
   1 forward between components
   2 of 4 instances of rewritten roles exercised

@@ -80,7 +80,7 @@ function renderCoverage(coverage: Coverage): readonly string[] {
   return [
     `${completedOperations} of ${count(issuedOperations, "operation")} completed`,
     ...(completedOperations < issuedOperations
-      ? ["the others got no reply, or their clients did not wait for one"]
+      ? ["the others were not awaited, met an injected fault, or get no reply from the original either"]
       : []),
     `${count(activations, "activation")}, ${conflictingActivations} of them conflicting`,
     `${count(forwards, "forward")} between components`,

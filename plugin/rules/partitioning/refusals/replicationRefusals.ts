@@ -235,7 +235,7 @@ function explainReplication(
           everywhere,
           "a partition that throws rolls back while the others commit. The original node applies all of the handler or none of it.",
         ],
-        help: "avoid the exception, or make it depend only on the message and on state without keys. If it cannot occur, compute the value in a `pure` function.",
+        help: `${reason.site.fix ?? "avoid the exception, or make it depend only on the message and on state without keys. If it cannot occur, compute the value in a `pure` function"}.`,
       };
     case "journal":
     case "timer": {

@@ -472,7 +472,7 @@ export function isEmptyCollection({ kind, keys, elements, properties, escape }: 
   );
 }
 
-/** Tests whether a loop or a recursion has built an object or its original, so that no term describes its depth. */
+/** Tests whether a loop, a recursion or a chain of clones may have built an object, so that no term describes its depth. */
 export function isRepeated({ origin, flags }: HeapObject): boolean {
   return (origin === "handler" && flags.has("copied")) || flags.has("deep");
 }

@@ -1,6 +1,6 @@
 /** Describes the results of `structuredClone`. */
 import type { Term } from "../../model/term.ts";
-import { coinciding, isComputed, isRepeated, reachable, type HeapObject } from "../domain/heap.ts";
+import { coinciding, isComputed, isRepeated, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, primitive, type Type } from "../domain/types.ts";
 import { isPrimitive, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -57,6 +57,15 @@ function isOnCycle({ objects }: Type): boolean {
 /** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */
 const originals = new WeakMap<HeapObject, HeapObject>();
 
+/**
+ * Tests whether no validation limits the depth of an object. An object that a handler builds or changes may hold a clone of its
+ * predecessor, as in `{ previous: structuredClone(entry) }`, and so gain a level in each activation.
+ */
+function mayGrow(object: HeapObject): boolean {
+  const { origin } = originals.get(object) ?? object;
+  return origin === "handler" || isWritten(object) || isRepeated(object) || isComputed(object);
+}
+
 /** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
 function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Sharing): Type {
   const { heap } = run;
@@ -75,7 +84,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
-    if (isRepeated(object) || isComputed(object)) heap.flag(copy, "deep");
+    if (mayGrow(object)) heap.flag(copy, "deep");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.
     const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;

@@ -81,7 +81,7 @@ function targetOf(
 }
 
 const TOO_DEEP =
-  "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop or a recursion has built a part of it; " +
+  "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop, a recursion or a chain of clones has built a part of it; " +
   "instead, replace that code by `structuredClone` if it only copies. Otherwise keep the part as JSON text, and let the receiver parse it";
 
 /** Reads a value as the codec does. */

@@ -52,3 +52,29 @@ it("sees a write through the cycle of a clone", () => {
     }`;
   expect(codesOf(members, PLAN, "interface Ring { id: string; self?: Ring }")).not.toEqual([]);
 });
+
+describe("a listing of stored clones", () => {
+  const documents = (body: string): string => `
+    private readonly documents = new Map<string, { id: string; data: unknown }>();
+    @Ask() save(m: { id: string; numbers: number[]; data: unknown }): void {
+      const old = this.documents.get(m.id)?.data;
+      ${body}
+      this.documents.set(m.id, { id: m.id, data });
+    }
+    @Ask() list() { return [...this.documents.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }`;
+
+  it.each([
+    "const data = { previous: structuredClone(old) };",
+    "const data = [structuredClone(old ?? m.data)];",
+    "const data: unknown[] = structuredClone(m.numbers); data.push(structuredClone(old));",
+  ])("may be too deep to encode after `%s`", (body) => {
+    expect(codesOf(documents(body), PLAN)).toEqual(["RVN337"]);
+  });
+
+  it.each(["const data = structuredClone(old ?? m.data);", "const data = structuredClone({ inner: [m.data] });"])(
+    "has a limited depth after `%s`",
+    (body) => {
+      expect(codesOf(documents(body), PLAN)).toEqual([]);
+    },
+  );
+});

@@ -80,6 +80,19 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     }
     @Ask() count(): number { return [...this.notes.values()].filter((one) => one.tag?.kind === "a" && one.tag.words.length > 0).length; }`,
   ],
+  [
+    "clears an index through which another request looks entries up",
+    `private seats = new Map<string, number>(); private index = new Map<string, string>();
+    @Ask() book(m: { id: string; seat: string; guest: string; n: number }): void {
+      this.seats.set(JSON.stringify([m.id, m.seat]), m.n);
+      this.index.set(JSON.stringify([m.id, m.guest]), m.seat);
+    }
+    @Ask() find(m: { id: string; guest: string }): number | undefined {
+      const seat = this.index.get(JSON.stringify([m.id, m.guest]));
+      return seat === undefined ? undefined : this.seats.get(JSON.stringify([m.id, seat]));
+    }
+    @Ask() reset(): void { this.seats.clear(); this.index.clear(); }`,
+  ],
   ["replaces the map", `@Ask() reset(): string { this.rooms = new Map(); return "OK"; }`],
   ["replaces a durable map", "@Ask() reset(): void { this.rooms = new Map(); }" + LIST, { durable: true }],
   [
@@ -393,6 +406,15 @@ it.each([
     @Ask() list() { return [...this.blobs.values()].${BY_ID}; }`;
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ code, help }) => [code, help])).toEqual(expected);
+});
+
+it("blames a key that one entry supplies for another, and not the request that clears them", () => {
+  const members = `private links = new Map<string, string>();
+    @Ask() link(m: { id: string; to: string }): void { this.links.set(m.id, m.to); }
+    @Ask() follow(m: { id: string }): string | undefined { return this.links.get(this.links.get(m.id) ?? ""); }
+    @Ask() reset(): void { this.links.clear(); }`;
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
+  expect(errors.map(({ code }) => code)).toEqual(["RVN307"]);
 });
 
 it("recommends `@Every` for a sweep that a start handler repeats", () => {

@@ -120,17 +120,22 @@ export function solveKeys(
       return { policies: [], blocker: { kind: "column", handler: name, key, reason, access } };
     }
   }
-  return extend(problem, group, new Map(requested), new Map());
+  return extend(problem, group, new Map(requested), new Map(), 0);
 }
 
-/** Extends a partial policy by one choice, recursively, until it is complete or contradicts an access. */
+/**
+ * Extends a partial policy by one choice, recursively, until it is complete or contradicts an access.
+ *
+ * @param checked The number of leading `keys` whose handlers have a place for each field, and match it. No later choice changes that.
+ */
 function extend(
   problem: KeyProblem,
   group: readonly string[],
   keys: ReadonlyMap<string, KeyTerm>,
   places: ReadonlyMap<string, KeyPlace>,
+  checked: number,
 ): KeySolution {
-  for (const [handler, key] of keys) {
+  for (const [i, [handler, key]] of [...keys].slice(checked).entries()) {
     for (const field of fieldsOf(problem, handler)) {
       const accesses = accessesTo(problem, handler, field);
       const chosen = places.get(field);
@@ -144,7 +149,9 @@ function extend(
         };
       }
       if (chosen === undefined) {
-        return firstLegal(legal.map((place) => extend(problem, group, keys, new Map([...places, [field, place]]))));
+        return firstLegal(
+          legal.map((place) => extend(problem, group, keys, new Map([...places, [field, place]]), checked + i)),
+        );
       }
     }
   }
@@ -199,12 +206,13 @@ function assignKey(
   place: KeyPlace,
 ): KeySolution {
   const field = access.cell.field;
-  const elsewhere = [...keys.keys()].flatMap((name) => accessesTo(problem, name, field));
+  const elsewhere = (): readonly StateAccess[] => [...keys.keys()].flatMap((name) => accessesTo(problem, name, field));
   const handler = problem.handlers.get(access.handler);
-  if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere[0] } };
+  if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere()[0] } };
   const routes = handler === undefined ? [] : routesFor(problem, access, place);
   const found = routes.find((route) => handler !== undefined && findRoutingProblem(handler, route) === undefined);
-  if (found !== undefined) return extend(problem, group, new Map([...keys, [access.handler, found]]), places);
+  if (found !== undefined)
+    return extend(problem, group, new Map([...keys, [access.handler, found]]), places, keys.size);
   const [key] = routes;
   const reason = key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key);
   if (key !== undefined && reason !== undefined) {
@@ -213,7 +221,13 @@ function assignKey(
   const accesses = [access];
   return {
     policies: [],
-    blocker: explainMismatch(problem, { handler: access.handler, key: undefined, accesses, elsewhere, place }),
+    blocker: explainMismatch(problem, {
+      handler: access.handler,
+      key: undefined,
+      accesses,
+      elsewhere: elsewhere(),
+      place,
+    }),
   };
 }
 

@@ -3,7 +3,7 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import { findHandler, findTimer } from "../../model/protocol.ts";
 import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
-import { shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 
 export interface Division {
   /** The fields that every partition replicates. */
@@ -60,11 +60,13 @@ function divide(
     const accesses = footprints.get(name)?.accesses ?? [];
     if (accesses.some(({ cell, write }) => write !== undefined && replicas.has(cell.field))) return true;
     if (trigger.kind === "after") return false;
-    return accesses.some(({ cell }) => {
+    const cells = accesses
+      .map(({ cell }) => cell)
       // State that only timers access remains with them on the first partition.
-      const isOwn = trigger.kind !== "message" && !byMessages.has(cell.field);
-      return state.fields.has(cell.field) && !isKeyed(cell, state) && !isOwn;
-    });
+      .filter(({ field }) => state.fields.has(field) && (trigger.kind === "message" || byMessages.has(field)));
+    // A key that comes from one entry, as from an index, is a matter for the analysis of keys.
+    const followsOneEntry = !cells.some(isWhole) && cells.some((cell) => isKeyed(cell, state));
+    return !followsOneEntry && cells.some((cell) => !isKeyed(cell, state));
   };
   const replicated = handlers.filter(runsEverywhere);
   if (replicated.length === 0) return undefined;

@@ -157,6 +157,8 @@ export interface HeapObject {
   testedAt?: Span;
   /** The clones that may have kept an alias of the object, each with the place that creates it. */
   clones?: Map<HeapObject, Span>;
+  /** A write that may give this array a property with another name than an index. */
+  namedAt?: Span;
   /** A write that throws if the object is frozen. */
   refusedAt?: Span;
   /** A place that creates a view of these bytes, which may be stored. */

@@ -128,7 +128,7 @@ function partsOfClone(clone: HeapObject): readonly HeapObject[] {
 }
 
 function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
-  const { testedAt, refusedAt, viewedAt, flags, kind } = object;
+  const { testedAt, refusedAt, viewedAt, namedAt, flags, kind } = object;
   if (testedAt !== undefined && flags.has("borrowed") && kind === "record")
     return {
       why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
@@ -143,6 +143,11 @@ function lostContent(object: HeapObject, field: string, role: Span): OpaqueConst
     return {
       why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
       span: viewedAt,
+    };
+  if (namedAt !== undefined)
+    return {
+      why: `a write by name to a value in ${field} that may be an array, which a restart would drop; instead, declare the type of that value`,
+      span: namedAt,
     };
   return keepsProperties(object)
     ? undefined

@@ -393,7 +393,7 @@ export class Activation {
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
   meetUnknown(why: string, span = this.span, cause = span): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
-    return this.foreign({ why, span, reported: this.phase === "handler" });
+    return this.foreign({ why, span: cause, reported: this.phase === "handler" });
   }
 
   foreign(escape: Escape): Data {

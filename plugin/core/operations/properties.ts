@@ -62,6 +62,10 @@ function isIndexed(one: Case): boolean {
   return kind === undefined || kind === "array" || kind === "bytes" || kind === "instance";
 }
 
+const NO_RECORD =
+  "a computed property name on a value that may be no record; instead, use a number as an index. If one property holds " +
+  "values of several kinds, as one of the type `any` may, give each kind a property and a type of its own";
+
 /** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
 function propertyKey(run: Activation, container: Case, given: Value, writes: boolean): Data {
   const key = operand(run, given);
@@ -80,8 +84,7 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   if (isUntyped && (isNamed || (name === undefined && !isNumber))) return anyName(run, container, key, writes);
   if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
-  if (kindOf(container) !== "record")
-    return unanalysed(run, "a computed property name on a value that is not a record", [container]);
+  if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
@@ -93,8 +96,10 @@ function anyName(run: Activation, container: Data, key: Data, writes: boolean): 
   run.inexact(why);
   if (container.objects.length > 0) query(run, container, { aspect: "order", type: container, pure: (term) => term });
   if (writes) {
-    for (const object of writable(run, container))
+    for (const object of writable(run, container)) {
+      object.namedAt ??= run.span;
       for (const flag of ["named", "exotic"] as const) run.heap.flag(object, flag);
+    }
     if (container.objects.length > 0) moveElements(run, container, [key.term], holes(run));
     run.mayThrow("`length` throws for a value that is no length");
   }

@@ -164,3 +164,41 @@ it.each([BY_ID, "{ main: { into: 3 } }"])("asks for the type of a sole parameter
   const { errors } = checkFixture(serverFixture(members, plan));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("give `id` a primitive type")]);
 });
+
+describe("a stored value of the type `any`", () => {
+  const scores = (type: string): string => `private readonly boards = new Map<string, { scores: ${type} }>();
+    @Ask() add(m: { id: string; name: string }): boolean {
+      const scores: Map<string, number> = this.boards.get(m.id)?.scores ?? new Map();
+      const isNew = scores.get(m.name) === undefined;
+      scores.set(m.name, 1);
+      this.boards.set(m.id, { scores });
+      return isNew;
+    }`;
+
+  it("is blamed at the call that Riven cannot analyse, and not at an earlier use", () => {
+    const checked = checkFixture(serverFixture(scores("any"), BY_ID));
+    expect(checked.errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare the type")]);
+    expect(refusalsOf(scores("any"), BY_ID)).toEqual(['RVN315 at "scores.set"']);
+    expect(codesOf(scores("Map<string, number>"), BY_ID)).toEqual([]);
+  });
+
+  it("is blamed at the write that a restart may drop", () => {
+    const members = `@Durable() private readonly rows = new Map<string, any>();
+      @Ask() put(m: { id: string; row: any }): void { this.rows.set(m.id, structuredClone(m.row)); }
+      @Ask() mark(m: { id: string; name: string }): void { const row = this.rows.get(m.id); if (Array.isArray(row)) (row as any)[m.name] = 1; }`;
+    const [error] = checkFixture(serverFixture(members, BY_ID)).errors;
+    expect(error?.message).toContain("`Server` contains code");
+    expect(refusalsOf(members, BY_ID)).toEqual(['RVN315 at "(row as any)[m.name] = 1"']);
+  });
+});
+
+it.each([
+  ["", true],
+  ["@Durable()", false],
+])("advises a JSON key for an ambiguous key of a `%s` field only if that would be accepted", (decorator, isAdvised) => {
+  const members = (key: string): string => `${decorator} private readonly seen = new Set<string>();
+    @On() see(m: { id: string; item: string }): void { this.seen.add(${key}); }`;
+  const [error] = checkFixture(serverFixture(members('m.id + ":" + m.item'), BY_ID)).errors;
+  expect([error?.code, error?.help?.includes("JSON.stringify")]).toEqual(["RVN321", isAdvised]);
+  expect(codesOf(members("JSON.stringify([m.id, m.item])"), BY_ID)).toEqual(isAdvised ? [] : ["RVN325"]);
+});

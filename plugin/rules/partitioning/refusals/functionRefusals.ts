@@ -5,7 +5,7 @@ import { expressionOf } from "../../../analysis/footprints/origins.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { list } from "../../../analysis/quote.ts";
 import type { Related } from "../../../diagnostics/diagnostic.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import { findHandler, findStateField } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
@@ -20,6 +20,7 @@ export function explainComposite(
 ): Refusal {
   const { field } = access.cell;
   const { collision, help } = AMBIGUITIES[reason];
+  const nested = `use nested maps with ${quoteKey(route)} as the outer key`;
   const body = findHandler(role, access.handler)?.body;
   const built = body && expressionOf(body, key);
   return {
@@ -36,7 +37,11 @@ export function explainComposite(
       `${collision}.`,
       `two such messages would go to different partitions, and one entry of \`${field}\` would exist twice.`,
     ],
-    help: `${help}, or use nested maps with ${quoteKey(route)} as the outer key.`,
+    // The tools that move stored entries can parse only templates.
+    help:
+      reason === "two-strings" && findStateField(role, field)?.durable === true
+        ? `${nested}.`
+        : `${help}, or ${nested}.`,
   };
 }
 

@@ -54,16 +54,19 @@ export function refuseOpaquePartitioning(
   { handler, span, ...opaque }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
   const { construct, fix, related } = explainOpaque(opaque);
+  // What is opaque about a whole role is listed for each of its handlers.
+  const isOfRole = step.role.opaque.some((one) => one.why === opaque.why && isSameSpan(one.span, span));
+  const user = isOfRole ? "a handler" : `\`${handler}\``;
   const refusal: Refusal = {
     code: "RVN315",
-    summary: `\`${handler}\` contains code that Riven cannot analyse`,
+    summary: `\`${isOfRole ? step.role.name : handler}\` contains code that Riven cannot analyse`,
     span,
     label: `Riven cannot analyse ${construct}`,
     related,
     scenario: [
-      `this code may access any entry, including one on another partition, where \`${handler}\` would miss it or create a duplicate.`,
+      `this code may access any entry, including one on another partition, where ${user} would miss it or create a duplicate.`,
     ],
-    help: `${fix}, or keep \`${handler}\` in an unpartitioned component.`,
+    help: `${fix}, or ${isOfRole ? "leave the role unpartitioned" : `keep ${user} in an unpartitioned component`}.`,
   };
   return refuse(step, refusal, requestedAt(step.request, "the partitioning"));
 }

@@ -88,8 +88,18 @@ function explainReplication(
   const everywhere = whyEverywhere(step, division, handler);
   switch (reason.kind) {
     case "keyed": {
-      const replica = reason.write === undefined ? "shared state" : `\`${reason.write.cell.field}\``;
       const ties = `this access ties \`${handler}\` to one partition`;
+      if (reason.write === undefined)
+        return {
+          code: "RVN330",
+          summary: `\`${handler}\` uses one key but also a whole collection`,
+          label: ties,
+          scenario: [
+            `the entries of that collection lie on all partitions, and \`${handler}\` would see only those of its own.`,
+          ],
+          help: `split \`${handler}\` into a handler for the single entry and one for the whole collection.`,
+        };
+      const replica = `\`${reason.write.cell.field}\``;
       const writers = division.replicated
         .filter((one) =>
           checkReplicated(one, division.state).blockers.every(({ reason: other }) => other.kind !== "keyed"),
@@ -98,17 +108,13 @@ function explainReplication(
       return {
         code: "RVN330",
         summary: `\`${handler}\` uses one key but also writes ${replica}`,
-        ...(reason.write === undefined
-          ? { label: ties }
-          : {
-              label: `this writes ${replica}, which every partition replicates`,
-              related: [{ message: ties, span: reason.access.span }],
-            }),
+        label: `this writes ${replica}, which every partition replicates`,
+        related: [{ message: ties, span: reason.access.span }],
         scenario: [
           `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
         help:
-          reason.write?.write === "increment"
+          reason.write.write === "increment"
             ? `count per key, or, if ${replica} is a statistic, report it through a \`sink\` such as a metric instead of returning or sending it.`
             : `write ${replica} only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
       };

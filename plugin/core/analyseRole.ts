@@ -98,8 +98,8 @@ export function prepare(
   const aliases = initialAliases(instance);
   const initiallyEmpty = new Set([...(instance.initial ?? [])].filter(isEmptyCollection));
   const createsEmpty = ({ objects }: Type): boolean => {
-    const created = objects.filter(({ origin, flags }) => origin === "constructor" && !flags.has("given"));
-    return created.length > 0 && created.every((object) => initiallyEmpty.has(object));
+    const initials = objects.filter(({ origin }) => origin === "constructor");
+    return initials.length > 0 && initials.every((object) => initiallyEmpty.has(object));
   };
   const stored = new LoggedClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);

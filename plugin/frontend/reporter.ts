@@ -63,7 +63,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN115: ["sends are one-way, so no caller receives the result."],
   RVN116: ["routing and `Ref` types assume one payload type per message."],
   RVN118: ["no message triggers this method, so it has no payload and no sender."],
-  RVN121: ["payloads are encoded and decoded on every transport, and this value would not survive that."],
+  RVN121: ["payloads are encoded and decoded on every transport, and only plain data is certain to survive that."],
   RVN122: ["the runtime could not roll this value back when a handler throws, or restore it after a crash."],
   RVN123: ["payloads are frozen, so this throws and the activation is rolled back."],
   RVN124: ["two `Ref`s to the same node can be different objects, and would then compare as unequal."],

@@ -61,7 +61,7 @@ export interface Field {
    */
   readonly initial: Term;
   /**
-   * The initial value is opaque, but is meant to be an empty collection: the constructor may create an empty one, or it belongs to
+   * The initial value is opaque, but is meant to be an empty collection: the constructor creates only empty ones, or it belongs to
    * an injected helper. A rule that relies on that must have the runtime check it.
    */
   readonly mayStartEmpty?: true;

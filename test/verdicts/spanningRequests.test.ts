@@ -93,6 +93,17 @@ const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extr
     }
     @Ask() reset(): void { this.seats.clear(); this.index.clear(); }`,
   ],
+  [
+    "lists strings that may repeat",
+    `@Ask() initials(m: { all: boolean }): string[] {
+      const found: string[] = [];
+      for (const [id, room] of this.rooms) {
+        if (room.seats > 1) found.push(id.slice(0, 1));
+        else if (m.all) found.push(room.id, \`\${room.seats}\`);
+      }
+      return found.sort();
+    }`,
+  ],
   ["replaces the map", `@Ask() reset(): string { this.rooms = new Map(); return "OK"; }`],
   ["replaces a durable map", "@Ask() reset(): void { this.rooms = new Map(); }" + LIST, { durable: true }],
   [
@@ -416,6 +427,14 @@ it("blames a key that one entry supplies for another, and not the request that c
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ code }) => code)).toEqual(["RVN307"]);
 });
+
+it.each(["room.seats", "room.seats > 1 ? room.id : room.seats", "[room.id].slice(1)"])(
+  "does not take `%s` for a string, whose ties no caller could see",
+  (element) => {
+    const members = `@Ask() list() { return ${ALL}.map((room) => (${element})).sort(); }`;
+    expect(checkFixture(service("texts", members)).errors.map(({ code }) => code)).toEqual(["RVN335"]);
+  },
+);
 
 it("recommends `@Every` for a sweep that a start handler repeats", () => {
   const members = `private timer?: ReturnType<typeof setInterval>;

@@ -104,7 +104,6 @@ function defaultArgument(
     definitions: spec.schema.definitions,
     string: () => (10 + node).toString(36),
     number: () => 2 + (node % 2),
-    omitsEntries: spec.startEmpty?.includes(role) === true,
   };
   try {
     return generateValue(parameter.schema, source);

@@ -7,8 +7,6 @@ export interface ValueSource {
   readonly definitions: Definitions;
   readonly string: () => string;
   readonly number: () => number;
-  /** Leaves maps, sets and dictionaries empty. */
-  readonly omitsEntries?: boolean;
   /** Offers an earlier value for a property, which must match the property's schema. */
   readonly recall?: (property: NamedSchema) => { readonly value: unknown } | undefined;
 }
@@ -34,7 +32,6 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
   const { choose } = source;
   const inner = (child: Schema): unknown => generateValue(child, source, depth + 1);
   const several = <T>(make: () => T): T[] => Array.from({ length: depth < SHALLOW ? pick(choose, SIZES) : 0 }, make);
-  const entries = <T>(make: () => T): T[] => (source.omitsEntries === true ? [] : several(make));
   const elements = (element: Schema): unknown[] => (isNever(element) ? [] : several(() => inner(element)));
   switch (schema.kind) {
     case "string":
@@ -74,9 +71,9 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
     case "array":
       return elements(schema.element);
     case "set":
-      return new Set(isNever(schema.element) ? [] : entries(() => inner(schema.element)));
+      return new Set(elements(schema.element));
     case "map":
-      return new Map(entries(() => [inner(schema.key), inner(schema.value)] as const));
+      return new Map(several(() => [inner(schema.key), inner(schema.value)] as const));
     case "tuple": {
       const { required, rest } = schema;
       const leading = schema.elements.slice(0, required + choose(schema.elements.length - required + 1)).map(inner);
@@ -89,7 +86,7 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
       const indexed =
         index === undefined || isNever(index.value)
           ? []
-          : entries(() => [String(inner(index.key)), inner(index.value)] as const);
+          : several(() => [String(inner(index.key)), inner(index.value)] as const);
       const declared = schema.properties
         .filter(
           (property) => property.optional !== true || (!isNever(property.schema) && depth < SHALLOW && choose(2) === 1),

@@ -12,7 +12,7 @@ import { receiversOf } from "../../model/variants.ts";
 import { comparatorOf } from "../footprints/origins.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
 import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { areDifferentNames, asRead, asValue, dateOf, findTotalOrder, sortOrder } from "./totalOrder.ts";
+import { areDifferentNames, asRead, asValue, dateOf, findTotalOrder, isText, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
@@ -82,7 +82,8 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
     keysIn(item, state).some((key) => key.path.length === at.length && key.path.every((name, i) => name === at[i]));
   const only = onlyItem(items);
   // A map, set or record iterates in the order of the list that it is built from.
-  const sorting = only === undefined ? sortOf(term) && "several" : orderOf(term, only, state);
+  const byKey = only === undefined ? sortOf(term) && "several" : orderOf(term, only, state);
+  const sorting = typeof byKey === "string" && sortsTexts(term, items, state) ? BY_TEXT : byKey;
   const ordered =
     typeof sorting === "object"
       ? { column: { path, order: sorting.order }, sortedBy: sorting.sortedBy }
@@ -96,6 +97,14 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   if (kind === "set") return { ...ordered, ...SET };
   const fields = new Set(items.flatMap(({ source }) => cellsRead(source).map(({ field }) => field)));
   return fields.size === 1 && items.every((item) => holdsKey(item, ["0"])) ? { ...ordered, ...MAP } : undefined;
+}
+
+const BY_TEXT = { order: "(a: string, b: string) => (a < b ? -1 : Number(a > b))", sortedBy: [] } as const;
+
+/** Tests for a list of strings in the default order. Two of them tie only if they are equal, so the order needs no key. */
+function sortsTexts(term: Term, items: readonly EntryItem[], state: PartitionedState): boolean {
+  const sort = sortOf(term);
+  return sort !== undefined && sort.comparison === undefined && items.every(({ element }) => isText(state, element));
 }
 
 /** Returns the item of a collection that has at most one element per entry. */

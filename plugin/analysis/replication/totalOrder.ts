@@ -171,6 +171,15 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
   return evaluate(comparison).map((result) => (typeof result === "number" ? Math.sign(result) : NaN));
 }
 
+/** Tests whether an element that derives from an entry is always a string. */
+export function isText(state: PartitionedState, element: Term): boolean {
+  const typed = (term: Term): Term => {
+    if (term.kind === "pure") return mapSubterms(term, typed);
+    return orderedTypeOf(state, term) === "string" ? { kind: "literal", value: "" } : term;
+  };
+  return primitiveOfTerm(undefined, typed(asRead(state.role, element))) === "string";
+}
+
 /**
  * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all numbers other
  * than NaN. The column is the key of the entry, or a value in it.

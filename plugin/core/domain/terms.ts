@@ -264,6 +264,10 @@ export class Terms {
     if (yes === FALSE || yes === opposite) return no === TRUE ? opposite : this.pure("&&", [opposite, no]);
     if (no === TRUE || no === opposite) return this.pure("||", [opposite, yes]);
     if (on === this.pure("==", [no, this.literal(undefined)])) return this.pure("??", [no, yes]);
+    // In `a?.b ?? c`, the test has narrowed the chain to `a.b`.
+    const [chain, nullish] = on.kind === "pure" && on.name === "==" ? on.args : [];
+    if (chain !== undefined && nullish === this.literal(undefined) && endsOfChain(chain).includes(no))
+      return this.pure("??", [chain, yes]);
     // A column below a missing object is undefined, as in `m.article?.sku`, or after the default in `{ article = {} }`.
     const [parent, missing] = on.kind === "pure" && (on.name === "==" || on.name === "===") ? on.args : [];
     const isBelow =
@@ -371,4 +375,11 @@ export function isWithin(scope: Iteration | undefined, iteration: Iteration): bo
 
 export function constantOf({ value }: Extract<Term, { readonly kind: "literal" }>): Constant {
   return typeof value === "object" && value !== null ? BigInt(value.bigint) : value;
+}
+
+/** Lists the terms that an optional chain equals whenever it is not undefined. */
+function endsOfChain(term: Term): readonly Term[] {
+  const sides = term.kind === "pure" && term.name === "?:" ? term.args.slice(1) : [];
+  const [end, other] = sides.filter((side) => side.kind !== "literal" || side.value !== undefined);
+  return end === undefined || other !== undefined ? [] : [end, ...endsOfChain(end)];
 }

@@ -54,6 +54,7 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["AbortController", "cancel through an object of your own, with a flag and an arrow function to call"],
   ["WeakMap", "keep the value in a property of the object"],
   ["WeakSet", "use a `Set` of ids"],
+  ["Reflect.deleteProperty", "use the operator `delete`"],
   ["Object.getPrototypeOf", "copy an instance with `new`"],
 ]);
 

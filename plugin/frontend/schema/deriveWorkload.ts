@@ -2,7 +2,7 @@
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Handler, Protocol } from "../../model/protocol.ts";
 import { termsWithin } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 
@@ -27,9 +27,7 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
   const openers = protocol.roles.flatMap(({ name, handlers }) =>
     openersAmong(handlers).map((handler) => `${name}.${messageOf(handler)}`),
   );
-  const startEmpty = protocol.roles.filter(sweepsArgument).map(({ name }) => name);
   return {
-    ...(startEmpty.length > 0 && { startEmpty }),
     ...(creators.length > 0 && { creators }),
     ...(openers.length > 0 && { openers }),
     name: basename(folder),
@@ -38,12 +36,6 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
     strings: literals.filter((value) => typeof value === "string").filter(({ length }) => length <= LONGEST_LITERAL),
     numbers: literals.filter((value) => typeof value === "number").filter((value) => Number.isFinite(value)),
   };
-}
-
-/** Tests whether a handler reads all of a collection that only the runtime can check to be empty at the start. */
-function sweepsArgument({ fields, handlers }: Role): boolean {
-  const swept = handlers.flatMap(({ body }) => body?.reads ?? []).filter(({ cell }) => cell.keys.length === 0);
-  return fields.some(({ name, mayStartEmpty }) => mayStartEmpty && swept.some(({ cell }) => cell.field === name));
 }
 
 /** Tests whether a handler stores an entry under a random key. */

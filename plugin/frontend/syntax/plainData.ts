@@ -113,6 +113,11 @@ function search(
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
     if (/^(?:Big)?(?:Int|Uint|Float)\d+Array$/.test(name) && walk.use !== "message")
       return { ...found(article(name)), help: "use an ordinary array, or a `Uint8Array`." };
+    if (symbol.getDeclarations().some(Node.isClassDeclaration) && !type.getProperties().some(isBehaviour))
+      return {
+        ...found(`an instance of ${name}, a class of a package`),
+        help: `Riven cannot see what such an instance holds. If it is only data, write \`Pick<${name}, keyof ${name}>\` for its type, and do the same for the classes inside it.`,
+      };
     return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
   }
   const ownClass = symbol

@@ -202,3 +202,14 @@ it.each([
   expect([error?.code, error?.help?.includes("JSON.stringify")]).toEqual(["RVN321", isAdvised]);
   expect(codesOf(members("JSON.stringify([m.id, m.item])"), BY_ID)).toEqual(isAdvised ? [] : ["RVN325"]);
 });
+
+it("says how to declare a payload whose class comes from a package, and accepts that", () => {
+  const errorsOf = (type: string) => {
+    const { files } = serverFixture(`@On() put(m: { id: string; part: ${type} }): void {}`, "{}");
+    const protocol = `import type { Part } from "./parts.js";\n${files["protocol.ts"] ?? ""}`;
+    const parts = "export declare class Part { text?: string }";
+    return checkFixture({ files: { "protocol.ts": protocol, "parts.d.ts": parts } }).errors;
+  };
+  expect(errorsOf("Part").map(({ help }) => help)).toEqual([expect.stringContaining("`Pick<Part, keyof Part>`")]);
+  expect(errorsOf("Pick<Part, keyof Part>")).toEqual([]);
+});

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { omitting, type Schema } from "../../../decorators/schema.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { expectVerified, serverFixture } from "../../support/serverFixture.ts";
@@ -164,36 +163,6 @@ describe("a swept collection whose initial value is not written out", () => {
   const swept = (constructor: string): string => `${constructor}
     @Ask() hit(m: { key: string }): number { const n = (this.hits.get(m.key) ?? 0) + 1; this.hits.set(m.key, n); return n; }
     @Every(100) decay(): void { for (const [key, n] of this.hits) this.hits.set(String(key), n >> 1); }`;
-  const WITH_DEFAULT = swept("constructor(private readonly hits = new Map<string, number>()) {}");
-
-  it("may be an argument with an empty default, which each partition checks", async () => {
-    const fixture = serverFixture(WITH_DEFAULT, plan);
-    const checked = checkFixture(fixture);
-    expect(checked.errors).toEqual([]);
-    const { workloads, rewritten } = await loadGenerated(fixture, checked);
-    const start = (hits: Map<string, number>) => () => {
-      for (const { system } of workloads.slice(0, 1)) {
-        const roles = system.roles.map((one) => ({ ...one, configuration: [hits] }));
-        simulate({
-          deployment: deploy({ ...system, roles }, { rewritten }),
-          operations: 2,
-          scheduler: randomScheduler(1),
-        });
-      }
-    };
-    expect(start(new Map())).not.toThrow();
-    expect(start(new Map([["a", 1]]))).toThrow("hits has entries");
-  });
-
-  it.each([
-    WITH_DEFAULT,
-    `constructor(private readonly keys = new Set<string>()) {}
-     @On() add(m: { key: string }): void { this.keys.add(m.key); }
-     @Ask() size(): number { return this.keys.size; }`,
-    `constructor(private readonly keys: Record<string, number> = {}) {}
-     @On() add(m: { key: string }): void { this.keys[m.key] = 1; }
-     @Ask() size(): number { return Object.keys(this.keys).length; }`,
-  ])("receives an empty argument from the generated workloads (%#)", (members) => expectVerified(members, plan));
 
   it("may belong to a helper that is chosen from two classes", async () => {
     const counter = (name: string): string => `class ${name} { private hits${name} = new Map<string, number>();
@@ -208,7 +177,7 @@ describe("a swept collection whose initial value is not written out", () => {
 
   it.each([
     "constructor(private readonly hits: Map<string, number>) {}",
-    'constructor(private readonly hits = new Map([["a", 1]])) {}',
+    "constructor(private readonly hits = new Map<string, number>()) {}",
     'private readonly hits = new Map<string, number>(); constructor(seeds = false) { if (seeds) this.hits.set("a", 1); }',
   ])("is refused after %s", (constructor) => {
     expect(checkFixture(serverFixture(swept(constructor), plan)).errors.map(({ code }) => code)).toEqual(["RVN340"]);

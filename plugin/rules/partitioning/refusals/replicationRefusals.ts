@@ -376,7 +376,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         ],
         help: blocker.isKnown
           ? `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`
-          : `create \`${blocker.field}\` in the role as an empty collection, or give the constructor's parameter such a default. Add any entries through messages.`,
+          : `create \`${blocker.field}\` in the role as an empty collection, instead of receiving or computing it. Add any entries through messages.`,
       };
     }
     case "recovery": {
@@ -515,7 +515,7 @@ function describeSortBlocker(
       };
     case "several":
       return {
-        label: `${column} may get several elements from one entry, which would tie in the sort`,
+        label: `${column} is filled in several places or in a nested loop, so Riven cannot show that the sort has no ties`,
         help: `build ${column} with one \`filter\`, or with one \`push\` in one loop.`,
       };
     case "dropped":

@@ -38,7 +38,13 @@ interface Presence {
 
 export type FieldRole =
   /** At least one handler writes the field. Each entry of a `Map` holds its key in `keyColumns`. */
-  | { readonly kind: "state"; readonly shape: Shape; readonly keyColumns?: readonly string[] }
+  | {
+      readonly kind: "state";
+      readonly shape: Shape;
+      readonly keyColumns?: readonly string[];
+      /** The shape is opaque only because a key may be an object. */
+      readonly hasObjectKeys?: true;
+    }
   /** No handler writes the field, so it is constant during a run. */
   | { readonly kind: "configuration" }
   | { readonly kind: "peers"; readonly role: string }

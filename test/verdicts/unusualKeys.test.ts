@@ -105,6 +105,9 @@ it("routes by a declared column of a payload that also has an index signature", 
 it.each([
   ["id: string; extra?: unknown", []],
   ["id: string; close(): void", ["RVN121"]],
+  ["id: string } export declare namespace Account { function create(): Account", []],
+  ["id: string } export declare const Account: { parse(text: string): Account", []],
+  ["id: string } export declare const Account: { new (): Account", ["RVN121"]],
 ])("checks a package's interface { %s } by its members", (members, codes) => {
   const { files } = serverFixture(
     "@On() put(_m: { account: Account }): void {}",

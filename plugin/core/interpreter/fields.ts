@@ -29,7 +29,14 @@ export function fieldRole(type: Type, isState: boolean, timers: () => readonly s
       const shape = shapeOf(type, 0);
       const columns = shape.kind === "map" && shape.value.kind === "record" ? Object.keys(shape.value.fields) : [];
       const keyColumns = columns.filter((name) => type.objects.every((map) => isKeyProperty(map, name)));
-      return { kind: "state", shape, ...(keyColumns.length > 0 && { keyColumns }) };
+      const isOneKind = new Set(type.objects.map(({ kind }) => kind)).size === 1;
+      const hasObjectKeys = isOneKind && type.objects.some(({ keys }) => keys.objects.length > 0);
+      return {
+        kind: "state",
+        shape,
+        ...(keyColumns.length > 0 && { keyColumns }),
+        ...(hasObjectKeys && { hasObjectKeys }),
+      };
     }
   }
 }

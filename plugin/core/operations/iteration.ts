@@ -43,6 +43,9 @@ import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load, variantsOf } from "./properties.ts";
 
+const NO_COLLECTION =
+  "a value that may be no collection; instead, declare its type where it is created, stored or received, because Riven does not believe a cast";
+
 /** What a loop needs to know about a collection. */
 export interface Source {
   readonly over: NonNullable<Loop["over"]>;
@@ -288,7 +291,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
   if (view?.mode !== "own" && !isIterable) {
     if (view !== undefined || (kind !== undefined && !lacksIterator(one))) {
-      const [what = "something that is not a collection"] = objectsOf(run, one).map(describeBuiltInMethod);
+      const [what = NO_COLLECTION] = objectsOf(run, one).map(describeBuiltInMethod);
       return unknownSource(run, unanalysed(run, `a loop over ${what}`, [one]));
     }
     run.fail("the value may not be iterable, and then this throws");

@@ -195,7 +195,9 @@ function callPrimitive(
       const all = [...new Set([...objectsOf(run, arg(1)), ...own])];
       const isSame =
         all.length === 1 && all[0]?.origin === "module" && bitsOf(object) === OBJECT && bitsOf(arg(1)) === OBJECT;
-      return isSame ? object : unanalysed(run, "a change of a prototype", [object, arg(1)]);
+      const why =
+        "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
+      return isSame ? object : unanalysed(run, why, [object, arg(1)]);
     }
     case "captureStack":
       return dispatch(run, arg(0), (one) => (isError(one) ? run.undefined : unanalysed(run, "a stack trace", [one])));

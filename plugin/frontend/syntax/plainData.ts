@@ -156,7 +156,12 @@ function elementOfListInterface(type: Type, checker: ts.TypeChecker): Type | und
 /** Tests for an interface without methods that a package exports. It describes records, as one of the author's would. */
 function isRecordOfPackage(type: Type, symbol: MorphSymbol): boolean {
   const isExported = (node: Node): boolean => Node.isInterfaceDeclaration(node) && node.isExported();
-  return symbol.getDeclarations().every(isExported) && !type.getProperties().some(isBehaviour);
+  // A namespace or a value of the same name is no part of the type, unless it is the constructor of its instances.
+  const isCompanion = (node: Node): boolean =>
+    Node.isModuleDeclaration(node) ||
+    (Node.isVariableDeclaration(node) && node.getType().getConstructSignatures().length === 0);
+  const own = symbol.getDeclarations().filter((node) => !isCompanion(node));
+  return own.length > 0 && own.every(isExported) && !type.getProperties().some(isBehaviour);
 }
 
 function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], walk: Walk): NotPlain | undefined {

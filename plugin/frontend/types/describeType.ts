@@ -250,8 +250,10 @@ export function createTypeDescriber(
       node === undefined
         ? (flags & ts.SymbolFlags.Class) === 0
         : ts.isClassDeclaration(node) && !node.getSourceFile().isDeclarationFile;
+    // An implemented type adds no content, and may share its name with a namespace or a constant.
     return (
-      [...ancestry(type.symbol, checker)].every(isOwn) && !type.getProperties().some(({ name }) => name.startsWith("#"))
+      [...ancestry(type.symbol, checker, ts.SyntaxKind.ExtendsKeyword)].every(isOwn) &&
+      !type.getProperties().some(({ name }) => name.startsWith("#"))
     );
   }
 

@@ -1,14 +1,22 @@
 /** Facts about the author's classes. */
 import { ts } from "ts-morph";
 
-/** Lists a class and the classes and interfaces that it extends or implements, at any distance. */
-export function ancestry(symbol: ts.Symbol, checker: ts.TypeChecker): ReadonlySet<ts.Symbol> {
+/**
+ * Lists a class and the classes and interfaces that it extends or implements, at any distance.
+ *
+ * @param only Follows only the clauses with this keyword.
+ */
+export function ancestry(
+  symbol: ts.Symbol,
+  checker: ts.TypeChecker,
+  only?: ts.HeritageClause["token"],
+): ReadonlySet<ts.Symbol> {
   const found = new Set([symbol]);
   for (const { declarations = [] } of found) {
     const clauses = declarations.flatMap((node) =>
       ts.isClassLike(node) || ts.isInterfaceDeclaration(node) ? (node.heritageClauses ?? []) : [],
     );
-    for (const base of clauses.flatMap(({ types }) => types)) {
+    for (const base of clauses.flatMap(({ token, types }) => ((only ?? token) === token ? types : []))) {
       const parent = checker.getTypeAtLocation(base).getSymbol();
       if (parent !== undefined) found.add(parent);
     }

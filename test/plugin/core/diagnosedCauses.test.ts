@@ -213,3 +213,14 @@ it("says how to declare a payload whose class comes from a package, and accepts 
   expect(errorsOf("Part").map(({ help }) => help)).toEqual([expect.stringContaining("`Pick<Part, keyof Part>`")]);
   expect(errorsOf("Pick<Part, keyof Part>")).toEqual([]);
 });
+
+it("marks the key that has lost its type, and not the declaration of the collection", () => {
+  const members = (key: string): string => `private readonly rows = new Map<string, { id: string }>();
+    @Ask() has(m: { id: string }): boolean { return this.rows.has(m.id); }
+    @Ask() put(m: { id: string }): void {
+      const copy = JSON.parse(JSON.stringify(m)) as { id: string };
+      if (!this.rows.has(m.id)) this.rows.set(${key}, copy);
+    }`;
+  expect(refusalsOf(members("copy.id"), BY_ID)).toEqual(['RVN301 at "this.rows.set(copy.id, copy)"']);
+  expect(codesOf(members("m.id"), BY_ID)).toEqual([]);
+});

@@ -1,4 +1,5 @@
 /** Refusals for state accesses that do not use the routing key. */
+import { primitiveOfTerm } from "../../../analysis/dependencies/primitives.ts";
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
@@ -11,7 +12,7 @@ import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findTimer, startsEmpty, type Handler } from "../../../model/protocol.ts";
+import { findHandler, findStateField, findTimer, startsEmpty, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, typeSoleParameter, verbOf } from "../../wording.ts";
@@ -184,12 +185,30 @@ function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAcces
     keys: [key],
   } = cell;
   if (key === undefined || !isKeyTerm(key) || shapeOf(role, field)?.kind !== "opaque") return undefined;
-  return {
+  const refusal = {
     code: "RVN301",
     summary: `Riven cannot divide \`${field}\` by key`,
+    scenario: [`an entry of \`${field}\` under such a key would belong to no partition.`],
+  } as const;
+  // A key that the handler computes may have lost its declared type.
+  const [untyped] = role.handlers.flatMap((handler) =>
+    inferFootprint(role, handler).accesses.filter(({ cell: written, write }) => {
+      const [stored] = written.field === field && (write === "set" || write === "add") ? written.keys : [];
+      return stored !== undefined && stored.kind !== "payload" && primitiveOfTerm(handler, stored) === "unknown";
+    }),
+  );
+  const is = findStateField(role, field)?.is;
+  if (untyped !== undefined && is?.kind === "state" && is.hasObjectKeys === true)
+    return {
+      ...refusal,
+      span: untyped.span,
+      label: "Riven cannot show that this key is a string or a number, whatever its declared type is",
+      help: "take the key from the message itself, and not from a copy, a cast or parsed JSON.",
+    };
+  return {
+    ...refusal,
     span,
     label: `\`${field}\` may have objects as keys, or may be something other than one kind of collection`,
-    scenario: [`an entry of \`${field}\` under such a key would belong to no partition.`],
     help: `declare \`${field}\` as a collection whose keys are strings or numbers, rather than \`any\` or \`unknown\`.`,
   };
 }

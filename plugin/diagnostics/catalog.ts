@@ -1080,7 +1080,7 @@ const entries = {
     severity: "warning",
     group: "plan",
     label: "one message can block the node here",
-    help: "bound the handler's work by the node's state or a constant, not by a number in the message.",
+    help: "limit any number in a message that sets the amount of work. An earlier message may also have made a list very long, and `shift`, `unshift` and `splice` are slow on such state.",
   },
   RVN435: {
     name: "not-verified",

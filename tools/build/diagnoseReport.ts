@@ -43,10 +43,10 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     .map(({ handler, summary }) =>
       createDiagnostic(
         "RVN434",
-        `\`${handler}\` can run without bound, even in the original protocol`,
+        `\`${handler}\` exceeded the verifier's limits, even in the original protocol`,
         handlerSpan(compiled, handler) ?? plan,
         {
-          scenario: [asNote(summary), "the activation did not end, and the watchdog stopped it."],
+          scenario: [asNote(summary), "the watchdog stopped the activation, which may be endless or only slow."],
         },
       ),
     );

@@ -141,8 +141,7 @@ export const schema: ProtocolSchema = {
               {"name": "ok", "schema": {"kind": "boolean"}}
             ]
           },
-          "senders": ["Payments"],
-          "unproven": ["Payments"]
+          "senders": ["Payments"]
         },
         "handedOver": {
           "payload": {"kind": "object", "properties": [{"name": "order", "schema": {"kind": "string"}}]},
@@ -200,8 +199,7 @@ export const schema: ProtocolSchema = {
               {"name": "quantity", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"],
-          "unproven": ["Orders"]
+          "senders": ["Orders"]
         },
         "giveBack": {
           "payload": {
@@ -211,8 +209,7 @@ export const schema: ProtocolSchema = {
               {"name": "sku", "schema": {"kind": "string"}}
             ]
           },
-          "senders": ["Orders"],
-          "unproven": ["Orders"]
+          "senders": ["Orders"]
         },
         "restock": {
           "payload": {
@@ -266,8 +263,7 @@ export const schema: ProtocolSchema = {
               {"name": "cents", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"],
-          "unproven": ["Orders"]
+          "senders": ["Orders"]
         },
         "consent": {
           "payload": {
@@ -296,8 +292,7 @@ export const schema: ProtocolSchema = {
               {"name": "quantity", "schema": {"kind": "number"}}
             ]
           },
-          "senders": ["Orders"],
-          "unproven": ["Orders"]
+          "senders": ["Orders"]
         }
       }
     }

@@ -67,7 +67,7 @@ export function renderRejected(rejected: Rejected | undefined): readonly string[
 function renderCaveat({ kind, handler, summary }: Caveat): string {
   switch (kind) {
     case "runaway":
-      return `warning: ${handler} can run without bound, in the original too. The watchdog stopped it after ${summary}.`;
+      return `warning: ${handler} was too slow or did not end, in the original too. The watchdog stopped it after ${summary}.`;
     case "host call":
       return `warning: Runs were discarded, because ${summary}`;
     case "assumption":

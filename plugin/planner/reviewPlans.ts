@@ -105,7 +105,9 @@ function withFurtherBlockers(
     }
     const further = [...blamed].slice(reported).map(([name, code]) => `\`${name}\` (${code})`);
     if (further.length === 0) return diagnostic;
-    const note = `even without ${names([...blamed.keys()].slice(0, reported))}, the plan would still be refused for ${list(further)}.`;
+    // The trial keeps what the analysis has derived from the entries that the ignored handlers store.
+    const first = names([...blamed.keys()].slice(0, reported));
+    const note = `Riven would next refuse ${list(further)}, unless the change to ${first} also removes that cause.`;
     return { ...diagnostic, scenario: [...diagnostic.scenario, note] };
   });
 }

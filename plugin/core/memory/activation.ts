@@ -29,7 +29,10 @@ export interface Violations {
   readonly modified: Map<HeapObject | Binding, Span>;
   readonly frozenWrites: Map<Span, FrozenWrite>;
   /** The expressions that store objects of messages in the state. */
-  readonly stored: Map<Span, { readonly field: string | undefined; readonly objects: readonly HeapObject[] }>;
+  readonly stored: Map<
+    Span,
+    { readonly field: string | undefined; readonly objects: readonly HeapObject[]; readonly isReceived: boolean }
+  >;
 }
 
 /** What all executions of one program share. */

@@ -120,8 +120,16 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
   noteUnkeyed(run, value);
-  if (path !== undefined && value.objects.some(({ origin }) => origin === "message"))
-    run.world.violations.stored.set(run.siteOf(value as Value), { field: fieldOf({ path }), objects: value.objects });
+  if (path !== undefined && value.objects.some(({ origin }) => origin === "message")) {
+    const [{ stored }, site] = [run.world.violations, run.siteOf(value as Value)];
+    // One site stores several values if it spreads an object, or if several handlers reach it.
+    const { objects = [], isReceived = false } = stored.get(site) ?? {};
+    stored.set(site, {
+      field: fieldOf({ path }),
+      objects: [...new Set([...objects, ...value.objects])],
+      isReceived: isReceived || value.term.kind === "payload",
+    });
+  }
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
     return run.giveUp(
       "a `Ref`, a timer or a journal in the state; instead, store the `id` of a node, and find the node with `peers(…).at(id)`",

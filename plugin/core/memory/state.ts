@@ -361,12 +361,13 @@ function noteFrozenWrite(run: Activation, container: Data): void {
   const received = objects.filter(({ origin, flags }) => origin === "message" && flags.has("frozen"));
   if (received.length === 0) return;
   const { frozenWrites, stored } = run.world.violations;
-  const [storedAt] =
-    [...stored].find(
-      ([, one]) =>
-        (place === undefined || one.field === fieldOf(place)) &&
-        received.some((object) => reachable(one.objects).has(object)),
-    ) ?? [];
+  const stores = [...stored].filter(
+    ([, one]) =>
+      (place === undefined || one.field === fieldOf(place)) &&
+      received.some((object) => reachable(one.objects).has(object)),
+  );
+  // A copy helps where the object enters the state, and not where a handler moves it.
+  const [storedAt] = stores.find(([, one]) => one.isReceived) ?? stores[0] ?? [];
   const isDirect = place === undefined && received.length === objects.length;
   frozenWrites.set(run.span, { span: run.span, target: run.siteOf(container as Value), isDirect, storedAt });
 }

@@ -224,3 +224,20 @@ it("marks the key that has lost its type, and not the declaration of the collect
   expect(refusalsOf(members("copy.id"), BY_ID)).toEqual(['RVN301 at "this.rows.set(copy.id, copy)"']);
   expect(codesOf(members("m.id"), BY_ID)).toEqual([]);
 });
+
+it("marks the store by which a frozen payload enters the state, and not one that moves it", () => {
+  const { files } = serverFixture(
+    `private readonly rooms = new Map<string, { players: { name: string; ready: boolean }[] }>();
+    @On() leave(m: { id: string; name: string }): void {
+      const room = this.rooms.get(m.id);
+      if (room) room.players = room.players.filter((one) => one.name !== m.name);
+    }
+    @On() open(m: { id: string; players: { name: string; ready: boolean }[]; tags: string[] }): void { this.rooms.set(m.id, { ...m }); }
+    @On() ready(m: { id: string }): void { for (const one of this.rooms.get(m.id)?.players ?? []) one.ready = true; }`,
+    "{}",
+  );
+  const source = files["protocol.ts"] ?? "";
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source }));
+  const stores = diagnostics.filter(({ code }) => code === "RVN136").flatMap(({ related }) => related);
+  expect(stores.map(({ span }) => source.slice(span.start, span.end))).toEqual([expect.stringContaining("{ ...m }")]);
+});

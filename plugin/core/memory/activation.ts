@@ -400,9 +400,10 @@ export class Activation {
   }
 
   foreign(escape: Escape): Data {
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(escape.span))} ${escape.why}`;
+    const { span, why, reported } = escape;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String(reported)} ${why}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
-    return this.data(this.terms.unknown(escape.why), pointerTo(object));
+    return this.data(this.terms.unknown(why), pointerTo(object));
   }
 
   /** Returns the heap object for the current instruction and call string. */

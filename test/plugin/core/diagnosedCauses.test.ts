@@ -178,7 +178,7 @@ describe("a stored value of the type `any`", () => {
   it("is blamed at the call that Riven cannot analyse, and not at an earlier use", () => {
     const checked = checkFixture(serverFixture(scores("any"), BY_ID));
     expect(checked.errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare the type")]);
-    expect(refusalsOf(scores("any"), BY_ID)).toEqual(['RVN315 at "scores.set"']);
+    expect(refusalsOf(scores("any"), BY_ID)).toEqual(['RVN315 at "scores.set(m.name, 1)"']);
     expect(codesOf(scores("Map<string, number>"), BY_ID)).toEqual([]);
   });
 

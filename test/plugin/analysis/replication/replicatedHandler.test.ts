@@ -176,7 +176,11 @@ describe("handlers that cannot be replicated", () => {
       "send one message once and for each entry",
       'for (const row of this.rows.values()) from.row(row); from.row({ key: "", value: 0 });',
     ],
-    ["opaque", "catch an exception", "for (const row of this.rows.values()) try { row.value = 1; } catch {}"],
+    [
+      "opaque",
+      "catch an exception",
+      "for (const row of this.rows.values()) try { row.value = 'x'.repeat(row.value).length; } catch {}",
+    ],
   ])("%s: %s", (reason, _what, body) => {
     expect(problemsOf(body)).toContain(reason);
   });

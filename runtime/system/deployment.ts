@@ -297,11 +297,11 @@ function checkMembers(
         : checkAnalysedArguments(name, configurations, schema);
     if (problems.some(([, other]) => other !== problem))
       fail(`${name} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
-    const advice =
+    const help =
       configurations.get(id)?.length === 0
         ? `Pass the arguments after the nodes: instances(${name}, nodes, …).`
         : `Correct the arguments of instances(${name}, nodes, …), or omit one that cannot be copied, and make it the parameter's default.`;
-    fail(`${name} cannot be constructed: ${problem}. ${advice}`);
+    fail(`${name} cannot be constructed: ${problem}. ${help}`);
   }
 }
 

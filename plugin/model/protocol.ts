@@ -42,7 +42,7 @@ export type FieldRole =
       readonly kind: "state";
       readonly shape: Shape;
       readonly keyColumns?: readonly string[];
-      /** The shape is opaque only because a key may be an object. */
+      /** The field is one kind of collection, and a key may be an object. */
       readonly hasObjectKeys?: true;
     }
   /** No handler writes the field, so it is constant during a run. */

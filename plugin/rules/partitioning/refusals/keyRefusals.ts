@@ -55,7 +55,7 @@ export function refuseOpaquePartitioning(
   { handler, span, ...opaque }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
   const { construct, fix, related } = explainOpaque(opaque);
-  // What is opaque about a whole role is listed for each of its handlers.
+  // Every handler's footprint repeats the opaque constructs of its role, so the handler may not be at fault.
   const isOfRole = step.role.opaque.some((one) => one.why === opaque.why && isSameSpan(one.span, span));
   const user = isOfRole ? "a handler" : `\`${handler}\``;
   const refusal: Refusal = {

@@ -11,7 +11,7 @@ import {
   type Schema,
   type TupleSchema,
 } from "../../decorators/schema.ts";
-import { classNameOf, classOf, kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
+import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "./isCopyable.ts";
@@ -162,12 +162,29 @@ function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unk
     // Each partition would call a getter for itself.
     if (property.get !== undefined) return below(name, notPlain(Reflect.get(property, "get")));
     if (isDeclared) continue;
-    const mismatch = mayBeUndeclared
+    // The compiler takes an undeclared property of a record for data that a message can carry.
+    const isAllowed =
+      mayBeUndeclared && (schema.kind === "unknown" || isShallow(property.value, MAX_NESTING - HEADROOM));
+    const mismatch = isAllowed
       ? inside(property.value)
       : { path: [], expected: NEVER, found: property.value as unknown };
     if (mismatch !== undefined) return below(name, mismatch);
   }
   return undefined;
+}
+
+/** Tests whether plain data has at most this many levels, and so no cycle. It runs no getter. */
+function isShallow(value: unknown, levels: number): boolean {
+  let level = new Set([value]);
+  for (let depth = 0; depth <= levels && level.size > 0; depth++) level = new Set([...level].flatMap(partsOf));
+  return level.size === 0;
+}
+
+function partsOf(value: unknown): readonly unknown[] {
+  const kind = typeof value === "object" && value !== null ? kindOf(value) : "other";
+  if (kind === "map" || kind === "set") return [...(value as Set<unknown>).values()];
+  if (kind !== "record" && kind !== "array") return [];
+  return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
 }
 
 function compileDeclared(schema: Schema, context: Context): Validator {

@@ -157,6 +157,16 @@ describe("an argument of a rewritten role", () => {
     expect(problemOf(schema, value, "analysed")).toBeUndefined();
   });
 
+  it("must not hold a cycle or a deep value in an undeclared property, because no message could carry it", () => {
+    const cyclic: Record<string, unknown> = { n: 1 };
+    cyclic["more"] = new Map([["owner", cyclic]]);
+    const deep = { n: 1, more: JSON.parse("[".repeat(300) + "]".repeat(300)) as unknown };
+    for (const value of [cyclic, deep]) {
+      expect(problemOf(object({ n: NUMBER }), value, "analysed")).toBe("m.more is not declared by the type");
+      expect(problemOf(object({ n: NUMBER, more: { kind: "unknown" } }), value, "analysed")).toBeUndefined();
+    }
+  });
+
   it("must not be a subclass with the name of its base", () => {
     const { Fee: Namesake } = { Fee: class extends Fee {} };
     expect(problemOf(FEE, new Namesake(), "analysed")).toBeDefined();

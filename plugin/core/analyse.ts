@@ -222,7 +222,10 @@ function createWorld(
     parameterNames: declarations.parameterNames,
     trustedResult: (site) => {
       const type = typeOf(heap, declarations, declarations.trustedResult(site), "result", site);
-      for (const object of reachable(type.objects)) heap.flag(object, "borrowed");
+      for (const object of reachable(type.objects)) {
+        heap.flag(object, "borrowed");
+        if (object.flags.has("open")) heap.flag(object, "unchecked");
+      }
       return type;
     },
     fitsParameter: (run, site, position, value) => {

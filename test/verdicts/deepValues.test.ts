@@ -12,6 +12,7 @@ type Tree = Tree[];
 const parseTree = pure((text: string): Tree => JSON.parse(text) as Tree);
 const reviveTree = pure((text: string): Tree => JSON.parse(text, (_, value: unknown) => value) as Tree);
 const reviveList = pure((text: string): number[] => JSON.parse(text, () => []) as number[]);
+const reviveRecord = pure((text: string): { n: number } => JSON.parse('{"n":1,"more":' + text + "}", (_, value: unknown) => value) as { n: number });
 @Role({ external: true }) export abstract class Client {
   abstract snapshot(m: { rows: Row[] }): void;
   abstract status(m: { epoch: number }): void;
@@ -76,6 +77,10 @@ describe("a value whose depth only a text limits", () => {
     ["part", `const [doc] = JSON.parse(${TEXT}) as unknown[];`],
     ["analysed", `const doc = parseTree(${TEXT});`],
     ["unanalysed", `const doc = reviveTree(${TEXT});`],
+    ["undeclared", `const doc = reviveRecord(${TEXT});`],
+    ["undeclared-clone", `const doc = structuredClone(reviveRecord(${TEXT}));`],
+    ["undeclared-spread", `const doc = { ...reviveRecord(${TEXT}) };`],
+    ["undeclared-values", `const doc = Object.values(reviveRecord(${TEXT}));`],
   ])("cannot be sent once for each entry (%s)", (name, declaration) => {
     const { errors } = checkFixture(store(name, `${declaration} ${TO_EACH}`, PARTITIONED));
     expect(errors.map(({ code }) => code)).toEqual(["RVN337"]);
@@ -89,6 +94,7 @@ describe("a value whose depth only a text limits", () => {
   it.each([
     ["text", `const doc = String(JSON.parse("1")); ${TO_EACH}`, PARTITIONED],
     ["flat", `const doc = reviveList("1"); ${TO_EACH}`, PARTITIONED],
+    ["declared", `const doc = { n: reviveRecord(${TEXT}).n }; ${TO_EACH}`, PARTITIONED],
     ["moved-parsed", `const doc: unknown = JSON.parse(${TEXT}); ${once("doc")}`, MOVED],
     ["moved-analysed", once(`parseTree(${TEXT})`), MOVED],
     ["once", `const doc: unknown = JSON.parse(${TEXT}); ${once("doc")}`, PARTITIONED],

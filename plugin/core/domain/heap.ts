@@ -100,6 +100,8 @@ export type Flag =
   | "borrowed"
   /** It is the value of a property that no type declares, in a message or in a borrowed object. */
   | "undeclared"
+  /** It is an open record whose undeclared properties may come from an unanalysed `pure` function, or the value of such a property. */
+  | "unchecked"
   /** It is borrowed, and a module has obtained it while loading. */
   | "loaded"
   /** `JSON.parse` has created it, so only the text limits its depth. */
@@ -377,8 +379,12 @@ export class Heap {
     if (!object.flags.has("open") && !isUndescribed) return NOTHING;
     const rest = object.properties.get(REST);
     if (rest !== undefined) return present(rest);
-    const type = this.anyData("undeclared", "message");
-    for (const { flags } of type.objects) flags.add("undeclared");
+    const isUnchecked = object.flags.has("unchecked");
+    const type = this.anyData(isUnchecked ? "unchecked" : "undeclared", "message");
+    for (const { flags } of type.objects) {
+      flags.add("undeclared");
+      if (isUnchecked) flags.add("unchecked");
+    }
     return type;
   }
 

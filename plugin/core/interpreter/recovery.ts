@@ -75,6 +75,7 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   cloned: true,
   cyclic: true,
   deep: true,
+  unchecked: true,
   filled: true,
   // The runtime gives a constructor writable copies of its arguments.
   given: true,

@@ -364,7 +364,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
           );
         }
         for (const source of entry.source.objects) {
-          if (source.flags.has("open")) heap.flag(site, "open");
+          for (const flag of ["open", "unchecked"] as const) if (source.flags.has(flag)) heap.flag(site, flag);
           if (source.elements !== NOTHING)
             put(
               undefined,

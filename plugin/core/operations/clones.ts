@@ -96,7 +96,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     }
     heap.add(copy, undefined, copied(object.elements));
     heap.addKeys(copy, copied(object.keys));
-    for (const flag of ["open", "exotic", "untyped", "named"] as const)
+    for (const flag of ["open", "unchecked", "exotic", "untyped", "named"] as const)
       if (object.flags.has(flag)) heap.flag(copy, flag);
   }
   return copied(type);

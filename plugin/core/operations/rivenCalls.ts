@@ -84,6 +84,10 @@ const TOO_DEEP =
   "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop, a recursion or a chain of clones has built a part of it; " +
   "instead, replace that code by `structuredClone` if it only copies. Otherwise keep the part as JSON text, and let the receiver parse it";
 
+const UNCHECKED =
+  "the result of a `pure` function may have undeclared properties, which may be too deep to encode; " +
+  "instead, copy its declared properties by name into a new record";
+
 /** Reads a value as the codec does. */
 export function encoded(run: Activation, value: Value): Term {
   if (isPrimitive(value)) return observe(run, value);
@@ -101,17 +105,25 @@ export function encoded(run: Activation, value: Value): Term {
       `the value may contain ${failure}, which messages cannot encode; instead, build the value from plain data only`,
     );
   else {
-    for (const span of nestedParts(run, value, isRepeated, run.span)) run.mayThrowAnyway(TOO_DEEP, span);
-    for (const span of nestedParts(run, value, isComputed, run.span)) run.mayThrow(TOO_DEEP, undefined, span);
+    const partsWith = (selects: (object: HeapObject) => boolean): readonly Span[] =>
+      partsHolding(run, value, selects, run.span);
+    for (const span of partsWith((one) => isRepeated(one) && isNested(one))) run.mayThrowAnyway(TOO_DEEP, span);
+    for (const span of partsWith((one) => isComputed(one) && isNested(one))) run.mayThrow(TOO_DEEP, undefined, span);
+    for (const span of partsWith(({ flags }) => flags.has("unchecked"))) run.mayThrow(UNCHECKED, undefined, span);
   }
   return observe(run, value);
 }
 
+/** Tests whether the objects of one description may be nested in each other. */
+function isNested(object: HeapObject): boolean {
+  return reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
+}
+
 /**
- * Finds the parts of a value without cycles in which the selected objects may be nested to any depth. The exception belongs to
- * their expressions, because a forward that carried one would throw it too.
+ * Finds the parts of a value without cycles that hold or copy a selected object. The exception belongs to their expressions,
+ * because a forward that carried one would throw it too.
  */
-function nestedParts(
+function partsHolding(
   run: Activation,
   value: Value,
   selects: (object: HeapObject) => boolean,
@@ -119,16 +131,13 @@ function nestedParts(
   seen = new Set<Local>(),
 ): readonly Span[] {
   const span = run.siteOf(value, within);
-  const isNested = (object: HeapObject): boolean =>
-    selects(object) &&
-    reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
   return leavesOf(run.terms, value).flatMap((leaf) => {
-    if (leaf.kind === "data") return [...reachable(leaf.objects)].some(isNested) ? [span] : [];
+    if (leaf.kind === "data") return [...reachable(leaf.objects)].some(selects) ? [span] : [];
     if (seen.has(leaf.object)) return [];
     seen.add(leaf.object);
     return leaf.object.log
-      .flatMap((entry) => partsOf(run, entry))
-      .flatMap((part) => nestedParts(run, part, selects, span, seen));
+      .flatMap((entry) => [...partsOf(run, entry), ...(entry.kind === "spread" ? [entry.source] : [])])
+      .flatMap((part) => partsHolding(run, part, selects, span, seen));
   });
 }
 

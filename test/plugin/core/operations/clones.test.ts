@@ -71,6 +71,14 @@ describe("a listing of stored clones", () => {
     expect(codesOf(documents(body), PLAN)).toEqual(["RVN337"]);
   });
 
+  it.each(["structuredClone(revive(m.id))", "{ ...revive(m.id) }"])(
+    "may be too deep to encode if `%s` copies undeclared properties",
+    (copy) => {
+      const revive = `const revive = pure((text: string): { n: number } => JSON.parse(text, (_, value: unknown) => value) as { n: number });`;
+      expect(codesOf(documents(`const data = ${copy};`), PLAN, revive)).toEqual(["RVN337"]);
+    },
+  );
+
   it.each(["const data = structuredClone(old ?? m.data);", "const data = structuredClone({ inner: [m.data] });"])(
     "has a limited depth after `%s`",
     (body) => {

@@ -431,6 +431,8 @@ export interface HandlerBody {
     readonly inexact: readonly OpaqueConstruct[];
     /** True if an `async` function runs, so that an exception may undo nothing. */
     readonly isAsync: boolean;
+    /** The conditions that always hold. A guard that negates one belongs to the `catch` of a block that cannot throw. */
+    readonly certain: readonly Term[];
     readonly reply: Reply | undefined;
   };
   /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */

@@ -65,6 +65,10 @@ const BY_STAKE = "sort((a, b) => a.stake - b.stake || (a.id < b.id ? -1 : 1))";
 const ACCEPTED: readonly (readonly [name: string, members: string, extras?: Extras])[] = [
   ["clears", "@Ask() reset(): void { this.rooms.clear(); }"],
   [
+    "rethrows from a `catch` that cannot be reached",
+    `@Ask() async reset(): Promise<void> { try { this.rooms.clear(); } catch { throw new Error("failed"); } }`,
+  ],
+  [
     "guards code that cannot throw",
     `@Ask() reset(): boolean { try { this.rooms.clear(); return true; } catch { return false; } }
     @Ask() prune(): void {

@@ -145,7 +145,10 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
       if (reason !== undefined) blockers.push(found(effect.span, reason));
     }
   }
-  const throws = body.throws.filter((site) => !needsOnlyOwnEntry(body, site, state));
+  const { isAsync = false, certain = [], reply } = body.sequence ?? {};
+  const isReachable = ({ guard = [] }: ThrowSite): boolean =>
+    !guard.some(({ term, negated }) => negated && certain.includes(term));
+  const throws = body.throws.filter((site) => isReachable(site) && !needsOnlyOwnEntry(body, site, state));
   blockers.push(
     ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
     ...throws
@@ -155,7 +158,6 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const sends = sent
     .filter(({ as }) => as.kind !== "once")
     .flatMap(({ effect, as }) => messagesOf(effect).map((message) => [message, as] as const));
-  const { isAsync = false, reply } = body.sequence ?? {};
   const answer = reply && checkReply(body, throws.length === 0 ? { ...reply, rejectionReads: [] } : reply, state);
   if (answer !== undefined && "reason" in answer) blockers.push(found(answer.span, answer.reason));
   else if (answer?.kind === "sealed") sends.push(["reply", answer]);

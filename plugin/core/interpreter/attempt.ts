@@ -38,7 +38,8 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       isUnknown = events.some(({ kind }) => kind === "opaque");
       const summary = run.events[position];
       const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);
-      if (summary?.kind === "inexact" && alwaysCompletes) run.events[position] = { ...summary, sequential: "try" };
+      if (summary?.kind === "inexact" && alwaysCompletes)
+        run.events[position] = { ...summary, sequential: "try", completes };
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);

@@ -122,6 +122,7 @@ function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, A
       "inexact",
     ),
     isAsync,
+    certain: events.flatMap((one) => (one.kind === "inexact" ? (one.completes ?? []) : [])),
     reply: reply && { ...reply, reads: cellsRead(reply.value).flatMap((cell) => accesses.get(cell) ?? []) },
   };
 }

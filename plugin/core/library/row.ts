@@ -207,8 +207,8 @@ export type Primitive =
   | "mayHaveHoles"
   /** The constructors of `Error` and its standard subclasses, with or without `new`. */
   | "error"
-  /** `Object.setPrototypeOf`, if the object already has that prototype. Error classes call it for the sake of ES5. */
-  | "keepPrototype"
+  /** `Object.setPrototypeOf`, if the object already has that prototype, or is a new error. Error classes call it for the sake of ES5. */
+  | "setPrototype"
   | "captureStack"
   /** Riven's own functions and methods; `riven.ts` lists them. */
   | RivenPrimitive;

@@ -54,7 +54,7 @@ const MEMORY: Entries = [
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),
   ...rows("", ERRORS, { class: "memory", primitive: "error" }),
-  ...rows("Object.", "setPrototypeOf", { class: "memory", primitive: "keepPrototype" }),
+  ...rows("Object.", "setPrototypeOf", { class: "memory", primitive: "setPrototype" }),
   // It defines only `stack`, which is an unknown value anyway.
   ...rows("Error.", "captureStackTrace", { class: "memory", primitive: "captureStack" }),
   ...rows("new ", ERRORS, { class: "memory", primitive: "error" }),

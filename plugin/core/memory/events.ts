@@ -83,6 +83,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly kind: "opaque" | "inexact";
       readonly construct: OpaqueConstruct;
       readonly sequential?: Sequential;
+      /** For a `try` whose block cannot throw, the condition that fails on the way to its `catch`. */
+      readonly completes?: Term;
       /** A call accesses state or takes inputs, which only an earlier execution of its function lists. */
       readonly hidesAccesses?: true;
     }

@@ -1,13 +1,13 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
-import { ABSENT, NULL, NUMBER, OBJECT, primitive, STRING, UNDEFINED } from "../domain/types.ts";
+import { ABSENT, NULL, NUMBER, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { mayHaveHoles, nameOf } from "../memory/locals.ts";
+import { mayHaveHoles } from "../memory/locals.ts";
 import { touch } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, view } from "./bytes.ts";
@@ -17,20 +17,10 @@ import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator, lacksIterator, mayHaveOwnIterator } from "./iteration.ts";
 import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
-import {
-  binary,
-  boolean,
-  checkKnown,
-  isArray,
-  objectsOf,
-  operand,
-  prototypesOf,
-  toText,
-  truth,
-  unanalysed,
-} from "./operators.ts";
+import { binary, boolean, checkKnown, isArray, operand, prototypesOf, toText, truth, unanalysed } from "./operators.ts";
 import { has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
 import { define } from "./assignments.ts";
+import { setPrototype, shadowsErrorProperty } from "./prototypes.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
@@ -189,16 +179,8 @@ function callPrimitive(
       return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)
         : unanalysed(run, "`Object.create` with a prototype or descriptors", allArguments(args));
-    case "keepPrototype": {
-      const object = arg(0);
-      const own = prototypesOf(run, object).flatMap((one) => (typeof one === "object" ? one : undefined));
-      const all = [...new Set([...objectsOf(run, arg(1)), ...own])];
-      const isSame =
-        all.length === 1 && all[0]?.origin === "module" && bitsOf(object) === OBJECT && bitsOf(arg(1)) === OBJECT;
-      const why =
-        "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
-      return isSame ? object : unanalysed(run, why, [object, arg(1)]);
-    }
+    case "setPrototype":
+      return setPrototype(run, arg(0), arg(1));
     case "captureStack":
       return dispatch(run, arg(0), (one) => (isError(one) ? run.undefined : unanalysed(run, "a stack trace", [one])));
     case "freeze":
@@ -223,7 +205,7 @@ function callPrimitive(
       );
     case "error": {
       // The own `stack` is not described, and neither is the way in which the library reads the other two.
-      if (prototype !== undefined && definesAny(run, prototype, ["message", "cause", "stack"]))
+      if (prototype !== undefined && shadowsErrorProperty(run, prototype))
         return unanalysed(run, "an error class that defines `message`, `cause` or `stack`", allArguments(args));
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
       // A property that is not given must stay absent, because a prototype may gain it later.
@@ -248,22 +230,6 @@ function callPrimitive(
     default:
       return callRiven(run, name, operation, receiver, args);
   }
-}
-
-/** Tests whether a prototype of the program, or one that it inherits from, may have one of these properties. */
-function definesAny(run: Activation, prototype: Value, names: readonly string[]): boolean {
-  const leaves = leavesOf(run.terms, prototype);
-  const chain = new Set(leaves.flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [])));
-  for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
-  return (
-    [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
-    leaves.some((leaf) => {
-      if (leaf.kind !== "local") return false;
-      const { log, prototype: base } = leaf.object;
-      const isOwn = log.some((entry) => entry.kind === "put" && names.includes(nameOf(entry.key) ?? ""));
-      return isOwn || (typeof base === "object" && definesAny(run, base, names));
-    })
-  );
 }
 
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */

@@ -253,7 +253,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   checkKnown(run, type);
   const [only] = type.kind === "data" && type.objects.length === 1 ? type.objects : [];
   if (only?.callee?.kind === "library" && only.callee.name === "Array") return isArray(run, value);
-  // A change of a prototype is opaque, so exactly the functions inherit from `Function.prototype`.
+  // Only an error can change its prototype, so exactly the functions inherit from `Function.prototype`.
   if (only?.callee?.kind === "library" && only.callee.name === "Function")
     return equality(run, "===", unary(run, "typeof", value), run.constant("function"));
   // The application may pass an instance for a record of the same shape.

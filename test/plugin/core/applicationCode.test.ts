@@ -31,6 +31,18 @@ const missing = (argument: string, result: string): Service => ({
     throw new NotFoundException();`,
 });
 
+const failing = (statement: string): Service => ({
+  top: `export class Failure extends Error {
+    constructor() { super("failed"); this.name = "Failure"; Object.setPrototypeOf(this, Failure.prototype); }
+    keyFor(k: string): string { return k; }
+  }
+  export class Missing extends Failure {
+    constructor() { super(); this.name = "Missing"; Object.setPrototypeOf(this, Missing.prototype); }
+    override keyFor(_: string): string { return "missing"; }
+  }`,
+  body: `if (m.n < 0) { ${statement} } ${COUNT} return 0;`,
+});
+
 const synchronous = (body: string): Service => ({
   fields: `@Ask() other(m: { k: string; n: number }): Promise<number> | number { ${body} }`,
   body: `${COUNT} return 0;`,
@@ -230,12 +242,40 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN173",
   ],
   [
-    "a throw after a write on some branches",
-    { body: `if (m.n > 5) { ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;` },
-    {
-      body: `if (m.n > 5) { ${COUNT} } else { setTimeout(() => {}, 1); ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;`,
-    },
+    "a throw after a write on another branch",
+    { body: `if (m.n > 5) { ${COUNT} } if (!(m.n > 5)) throw new Error("no"); return 0;` },
+    { body: `if (!this.counts.has(m.k)) { ${COUNT} } if (m.n < 0) throw new Error("no"); return 0;` },
     "RVN173",
+  ],
+  [
+    "a throw after a deletion that finds nothing",
+    { body: `if (!this.counts.delete(m.k)) throw new Error("no"); ${COUNT} return 0;` },
+    { body: `if (this.counts.delete(m.k)) throw new Error("no"); ${COUNT} return 0;` },
+    "RVN173",
+  ],
+  [
+    "a throw if a stored entry is missing",
+    { body: `${COUNT} if (!this.counts.has(m.k)) throw new Error("no"); return 0;` },
+    { body: `const had = this.counts.has(m.k); ${COUNT} if (!had) throw new Error("no"); return 0;` },
+    "RVN173",
+  ],
+  [
+    "error classes that set their prototypes",
+    failing("throw new Missing();"),
+    failing("return this.counts.get(new Missing().keyFor(m.k));"),
+    "RVN3",
+  ],
+  [
+    "a caught error that has set its prototype",
+    failing("try { throw new Missing(); } catch (e) { return e instanceof Missing && e.keyFor(m.k); }"),
+    failing("try { throw new Missing(); } catch (e) { return this.counts.get((e as Failure).keyFor(m.k)); }"),
+    "RVN3",
+  ],
+  [
+    "a change of the prototype of an error",
+    failing("return this.counts.get(Object.setPrototypeOf(new Failure(), Failure.prototype).keyFor(m.k));"),
+    failing("return this.counts.get(Object.setPrototypeOf(new Failure(), Missing.prototype).keyFor(m.k));"),
+    "RVN3",
   ],
   [
     "a rejection before a write",

@@ -1,20 +1,23 @@
 /** Finds a write that the class would keep without Riven, but that the rollback of a rejected request undoes. */
 import type { Span } from "../../../model/span.ts";
-import type { Term } from "../../../model/term.ts";
+import { termsWithin, type Term } from "../../../model/term.ts";
 import { assume, beyond, decide, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
 import type { Terms } from "../../domain/terms.ts";
 import type { Activation } from "../../memory/activation.ts";
 import type { Event } from "../../memory/events.ts";
 
-/** A write and a later failure, of which one never happens without the other. */
+/** A write and a later failure. */
 export interface UndoneWrite {
   readonly field: string;
   readonly write: Span;
   /** A `throw` statement, or a call that rejects the handler's result. */
   readonly thrown: Span;
+  /** One of the two never happens without the other. Otherwise the analysis only cannot exclude that both happen. */
+  readonly isCertain: boolean;
 }
 
-export function findUndoneWrite({ events, exits, rejections, terms }: Activation): UndoneWrite | undefined {
+export function findUndoneWrite(run: Activation): UndoneWrite | undefined {
+  const { events, exits, rejections, terms } = run;
   // The callback of a timer is executed where it is created, but runs later.
   const timers = events.flatMap(({ kind, span }) => (kind === "continues" ? [span] : []));
   const isInBody = ({ stack, span }: Pick<Event, "stack" | "span">): boolean =>
@@ -26,6 +29,7 @@ export function findUndoneWrite({ events, exits, rejections, terms }: Activation
       ? [{ ...event, after }]
       : [],
   );
+  let possible: UndoneWrite | undefined;
   for (const { guard, span, after } of [...thrown, ...rejections].filter(isInBody)) {
     const before = events.slice(start, after).filter(isInBody);
     // Only the synchronous start of a handler is rolled back. A later iteration may reach the failure after an `await`.
@@ -34,9 +38,12 @@ export function findUndoneWrite({ events, exits, rejections, terms }: Activation
     if (events.slice(0, after).filter(isAsyncCall).length > 1) continue;
     const writes = before.flatMap((earlier) => {
       if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
+      if (findsNoEntry(run, earlier, guard)) return [];
       const open = beyond(terms, earlier.guard, guard);
-      const isDoomed = guard.conjuncts.every(({ term, negated }) => evaluate(terms, earlier.guard, term) === !negated);
-      return open.some((one) => holds(terms, guard, one) === false)
+      const fails = guard.conjuncts.map(({ term, negated }) => [evaluate(terms, earlier.guard, term), negated]);
+      const isDoomed = fails.every(([truth, negated]) => truth === !negated);
+      return open.some((one) => holds(terms, guard, one) === false) ||
+        fails.some(([truth, negated]) => truth === negated)
         ? []
         : [{ field: earlier.action.cell.field, write: earlier.span, open, isDoomed }];
     });
@@ -44,9 +51,37 @@ export function findUndoneWrite({ events, exits, rejections, terms }: Activation
     const found =
       writes.find(({ isDoomed }) => isDoomed) ??
       (coverAllPaths(terms, guard, paths) ? writes.toSorted((a, b) => a.open.length - b.open.length)[0] : undefined);
-    if (found !== undefined) return { field: found.field, write: found.write, thrown: span };
+    if (found !== undefined) return { field: found.field, write: found.write, thrown: span, isCertain: true };
+    const [first] = writes;
+    possible ??= first && { field: first.field, write: first.write, thrown: span, isCertain: false };
   }
-  return undefined;
+  return possible;
+}
+
+/**
+ * Tests whether a failure requires an entry to be absent before its deletion, which then changes nothing, or after it has been
+ * stored. `if (!map.delete(key)) throw …` is such a failure.
+ */
+function findsNoEntry(
+  { events, terms }: Activation,
+  { id, action }: Extract<Event, { kind: "effect" }>,
+  guard: Guard,
+): boolean {
+  if (action.kind !== "write") return false;
+  const { field, keys } = action.cell;
+  const reads = guard.conjuncts.flatMap(({ term }) => termsWithin(term)).filter((term) => term.kind === "read");
+  return reads.some((read) => {
+    const { cell } = read;
+    const isSame =
+      cell.field === field && cell.keys.length === keys.length && cell.keys.every((key, i) => key === keys[i]);
+    if (!isSame || keys.length === 0 || decide(terms, guard, read) !== false) return false;
+    const isBefore = events.some(
+      (one) => one.kind === "read" && one.access.cell === cell && (one.access.after ?? 0) <= id,
+    );
+    // An entry that is a primitive may be present and falsy.
+    const isAbsent = cell.aspect === "has" || (cell.aspect === "value" && read.gives === undefined);
+    return isAbsent && isBefore === (action.operation === "delete");
+  });
 }
 
 /** Decides a test, also if it is the result of a method with several `return` statements. */

@@ -26,8 +26,8 @@ export const validateAsync: Validator = (check) => {
     });
   }
   const undone = handlersOf(check, check.roles).flatMap(({ undoneWrite }) => undoneWrite ?? []);
-  for (const { field, write, thrown } of new Map(undone.map((one) => [one.thrown, one])).values()) {
-    check.report("RVN173", `this failure undoes the write to \`${field}\``, thrown, {
+  for (const { field, write, thrown, isCertain } of new Map(undone.map((one) => [one.thrown, one])).values()) {
+    check.report("RVN173", `this failure ${isCertain ? "undoes" : "may undo"} the write to \`${field}\``, thrown, {
       related: [{ message: "without Riven, this write would remain", at: write }],
     });
   }

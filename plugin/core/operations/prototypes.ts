@@ -1,0 +1,65 @@
+/** The prototypes of the author's error classes, and `Object.setPrototypeOf` as their constructors use it. */
+import { leavesOf } from "../domain/choices.ts";
+import { prototypesOf as chainOf } from "../domain/classes.ts";
+import { reachable, type HeapObject } from "../domain/heap.ts";
+import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
+import { bitsOf, type Local, type Value } from "../domain/values.ts";
+import type { Activation } from "../memory/activation.ts";
+import { nameOf } from "../memory/locals.ts";
+import { addPrototype } from "../memory/publish.ts";
+import { allocate } from "./objects.ts";
+import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
+
+const WHY =
+  "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
+
+export function setPrototype(run: Activation, object: Value, prototype: Value): Value {
+  const [next, other] = objectsOf(run, prototype);
+  if (next?.origin !== "module" || other !== undefined || bitsOf(prototype) !== OBJECT)
+    return unanalysed(run, WHY, [object, prototype]);
+  const isKept = prototypesOf(run, object).every((own) => typeof own === "object" && own.every((one) => one === next));
+  if (isKept && bitsOf(object) === OBJECT) return object;
+  if (!isOfError(prototype) || shadowsErrorProperty(run, prototype)) return unanalysed(run, WHY, [object, prototype]);
+  // A `catch` may meet the error before the change, so its earlier prototype remains possible.
+  const own = object.kind === "local" && isUnshared(run, object.object) ? object.object.prototype : undefined;
+  if (object.kind === "local" && typeof own === "object" && isOfError(own))
+    object.object.prototype = run.anyOf([own, prototype], run.guard.conjuncts.map(({ term }) => term));
+  else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
+    for (const site of object.objects) addPrototype(run, site, pointerTo(next));
+  // Whoever holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
+  else return unanalysed(run, WHY, [object, allocate(run, "record", "error", prototype)]);
+  return object;
+}
+
+/** Tests whether no other description of an object exists, and no earlier iteration of a loop has used it. */
+function isUnshared(run: Activation, { stored, sealed, scope }: Local): boolean {
+  return run.phase === "handler" && sealed !== true && scope === run.scope && stored.value?.kind === "local";
+}
+
+/** Tests for errors that handlers create and never store. The runtime can neither log nor undo the change in the state. */
+function isTransientError({ phase, instance: { root } }: Activation, site: HeapObject): boolean {
+  const { origin, escape, prototype } = site;
+  if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object") return false;
+  return isOfError(prototype) && !reachable(root === undefined ? [] : [root]).has(site);
+}
+
+function isOfError(prototype: Value | Type): boolean {
+  return chainOf({ prototype }, (base) => base === "Error") !== undefined;
+}
+
+/** Tests whether a prototype of the program, or one that it inherits from, may have a property that the library gives to errors. */
+export function shadowsErrorProperty(run: Activation, prototype: Value): boolean {
+  const names = ["message", "cause", "stack"];
+  const leaves = leavesOf(run.terms, prototype);
+  const chain = new Set(leaves.flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [])));
+  for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
+  return (
+    [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
+    leaves.some((leaf) => {
+      if (leaf.kind !== "local") return false;
+      const { log, prototype: base } = leaf.object;
+      const isOwn = log.some((entry) => entry.kind === "put" && names.includes(nameOf(entry.key) ?? ""));
+      return isOwn || (typeof base === "object" && shadowsErrorProperty(run, base));
+    })
+  );
+}

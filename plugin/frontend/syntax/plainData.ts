@@ -79,7 +79,9 @@ function search(
   if (type.isUnion()) return first(type.getUnionTypes(), (part) => search(part, at, path, declaration, walk));
   if (isSymbolType(type)) return found("a symbol");
   if (type.isTypeParameter()) {
-    const constraint = type.getConstraint();
+    // The symbol of the type `this` is its class.
+    const isThis = type.getSymbol()?.getDeclarations().some(Node.isClassDeclaration) === true;
+    const constraint = isThis ? type.getSymbol()?.getDeclaredType() : type.getConstraint();
     return constraint === undefined ? undefined : search(constraint, at, path, declaration, walk);
   }
   if (type.isIntersection()) {
@@ -126,6 +128,11 @@ function search(
   if (Node.isClassDeclaration(ownClass)) {
     // A helper may refer back to its role.
     if (walk.use === "volatile" && roleDeclaration(ownClass) !== undefined) return undefined;
+    if (walk.use === "message" && roleDeclaration(ownClass) !== undefined)
+      return {
+        ...found(`the role ${name}`),
+        help: "a node cannot leave its process. If a method returns `this` to chain calls, return nothing instead.",
+      };
     const { classes, foreignBase } = lineageOf(ownClass);
     const base = foreignBase?.getType().getSymbol()?.getName() ?? "";
     if (foreignBase !== undefined && !(walk.use === "volatile" && base.endsWith("Error")))

@@ -242,8 +242,10 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const timers = placed.filter(({ kind }) => kind === "timer");
   const starts = [...timers, ...placed.filter(({ kind }) => kind === "start")];
   const starting = findStartingEntries(division);
+  // The accesses of an opaque handler are only assumed, so they justify no further refusal. The handler has a blocker of its own.
+  const isOpaque = everywhere.some(({ handler }) => inferFootprint(step.role, handler).opaque.length > 0);
   const divided: readonly DivisionBlocker[] =
-    starts.length > 0
+    starts.length > 0 || isOpaque
       ? starts
       : [
           ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),

@@ -241,3 +241,28 @@ it("marks the store by which a frozen payload enters the state, and not one that
   const stores = diagnostics.filter(({ code }) => code === "RVN136").flatMap(({ related }) => related);
   expect(stores.map(({ span }) => source.slice(span.start, span.end))).toEqual([expect.stringContaining("{ ...m }")]);
 });
+
+it.each(["put(m: { id: string }): this", "async put(m: { id: string }): Promise<this>", "put(m: { id: string })"])(
+  "says what to return in place of `this` from `%s`",
+  (signature) => {
+    const members = `private readonly ids = new Set<string>(); @Ask() ${signature} { this.ids.add(m.id); return this; }`;
+    expect(checkFixture(serverFixture(members, BY_ID)).errors[0]).toMatchObject({
+      code: "RVN121",
+      help: expect.stringContaining("return nothing") as string,
+    });
+  },
+);
+
+it("asks for a public constructor of a singleton", () => {
+  expect(checkFixture(serverFixture("private constructor() {}", "{}")).errors[0]).toMatchObject({
+    code: "RVN100",
+    help: expect.stringContaining("public constructor") as string,
+  });
+});
+
+it("reports nothing about the keys of a setting that comes from the environment", () => {
+  const members = `private limit = Number(process.env["LIMIT"]); private readonly spent = new Map<string, number>();
+    @Ask() left(m: { id: string }): number[] { return [this.limit, this.spent.get(m.id) ?? 0]; }
+    @Ask() reset(m: { id: string }): void { this.spent.delete(m.id); }`;
+  expect(codesOf(members, BY_ID).filter((code) => code.startsWith("RVN3"))).toEqual(["RVN315"]);
+});

@@ -3,6 +3,7 @@ import type { Span } from "../../../model/span.ts";
 import { termsWithin, type Term } from "../../../model/term.ts";
 import { assume, beyond, decide, holds, type Conjunct, type Guard } from "../../domain/guard.ts";
 import type { Terms } from "../../domain/terms.ts";
+import { PRIVATE_MEMBER } from "../../ir/ir.ts";
 import type { Activation } from "../../memory/activation.ts";
 import type { Event } from "../../memory/events.ts";
 
@@ -38,6 +39,8 @@ export function findUndoneWrite(run: Activation): UndoneWrite | undefined {
     if (events.slice(0, after).filter(isAsyncCall).length > 1) continue;
     const writes = before.flatMap((earlier) => {
       if (earlier.kind !== "effect" || earlier.action.kind !== "write") return [];
+      // A `#` member is an error anyway, and its key is not meant for users.
+      if (earlier.action.cell.field.includes(PRIVATE_MEMBER)) return [];
       if (findsNoEntry(run, earlier, guard)) return [];
       const open = beyond(terms, earlier.guard, guard);
       const fails = guard.conjuncts.map(({ term, negated }) => [evaluate(terms, earlier.guard, term), negated]);

@@ -1,4 +1,6 @@
-import { Node } from "ts-morph";
+import { Node, Scope } from "ts-morph";
+import { lineageOf } from "../../syntax/lineage.ts";
+import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
@@ -22,13 +24,14 @@ export const validateTypes: Validator = ({ open, report }) => {
     report("RVN100", message, spanBetween(source, error.start, error.end, open.root), {
       scenario,
       ...more,
-      ...helpAt(source.getDescendantAtPos(error.start)),
+      ...helpForResult(source.getDescendantAtPos(error.start)),
+      ...helpForConstructor(source.getDescendantAtPos(error.start)),
     });
   }
 };
 
 /** Explains an error at a property of the result of a synchronous request. Types cannot see its decorator, so it looks like a send. */
-function helpAt(name: Node | undefined): { readonly help?: string } {
+function helpForResult(name: Node | undefined): { readonly help?: string } {
   const access = name?.getParent();
   const call = Node.isPropertyAccessExpression(access) ? access.getExpression() : undefined;
   const callee = Node.isCallExpression(call) && call.getType().isVoid() ? call.getExpression() : undefined;
@@ -37,4 +40,15 @@ function helpAt(name: Node | undefined): { readonly help?: string } {
   return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, handler)) === true
     ? { help: `make \`${handler}\` an \`async\` method, so that its call has the type \`Promise<void>\`.` }
     : {};
+}
+
+/** Explains an error at the `@Role` of a class whose constructor is not public, as that of a singleton. */
+function helpForConstructor(token: Node | undefined): { readonly help?: string } {
+  const decorator = token?.getFirstAncestor(Node.isDecorator);
+  const owner = decorator?.getParent();
+  if (!Node.isClassDeclaration(owner) || decoratorOf(owner, "Role")?.node !== decorator) return {};
+  const [constructor] = lineageOf(owner).classes.flatMap((node) => node.getConstructors());
+  return constructor === undefined || constructor.getScope() === Scope.Public
+    ? {}
+    : { help: "give the role a public constructor, because the system creates its nodes." };
 }

@@ -24,8 +24,13 @@ export interface Holder {
 interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
   readonly view: object;
-  holders: readonly Holder[];
+  /** Oldest first. It may repeat a holder, and list dead ones. */
+  holders: Holder[];
+  /** The length at which `holders` is pruned. Every pending timer may hold one record, so most changes must not visit them all. */
+  limit: number;
 }
+
+const MIN_LIMIT = 8;
 
 type Content = ReadonlyMap<unknown, unknown>;
 
@@ -48,7 +53,7 @@ export class HeldState {
   /** Returns the object by which a continuation knows a container, if one may hold it. */
   lend(container: object): object | undefined {
     const pin = this.#pins.get(container);
-    if (pin === undefined || (pin.view === container && !pin.holders.some(isAlive))) return undefined;
+    if (pin === undefined || (pin.view === container && pin.holders.findLast(isAlive) === undefined)) return undefined;
     if (pin.view === container) this.#watch(container);
     return pin.view;
   }
@@ -57,10 +62,13 @@ export class HeldState {
   resume(holder: Holder): void {
     this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
     if (!this.#needsChanges) return;
+    const seen = new Set<object>();
     holder.held = holder.held.filter((reference) => {
       const container = reference.deref();
-      if (container !== undefined) this.#watch(container);
-      return container !== undefined;
+      if (container === undefined || seen.has(container)) return false;
+      seen.add(container);
+      this.#watch(container);
+      return true;
     });
   }
 
@@ -111,17 +119,17 @@ export class HeldState {
   /** Lets the activations that have just run keep everything that they received or stored. Call it before the commit. */
   keepFor(holders: readonly Holder[]): void {
     const tracker = this.#tracker;
+    // A holder that is not alive cannot resume, so its list is not needed.
     const alive = holders.filter(isAlive);
     const stored = new Set(tracker.fresh);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
-      const earlier = known?.view === view ? known.holders.filter(isAlive) : [];
-      // A holder that is not alive cannot resume, so its list is not needed.
-      const added = alive.filter((holder) => !earlier.includes(holder));
-      this.#pins.set(container, { view, holders: view === container ? [...earlier, ...added] : [] });
+      const current = known?.view === view ? known : { view, holders: [], limit: MIN_LIMIT };
+      this.#pins.set(container, current);
       tracker.held = this;
-      if (view === container && this.#needsChanges && !Object.isFrozen(container))
-        for (const { held } of added) held.push(new Weak(container));
+      if (view !== container) return;
+      addHolders(current, alive);
+      if (this.#needsChanges && !Object.isFrozen(container)) for (const { held } of alive) held.push(new Weak(container));
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;
@@ -217,6 +225,15 @@ class Replaced implements Change {
       tracker.noteWriteOf(container, "order", key, false);
     }
   }
+}
+
+/** Also forgets dead holders. Only a commit may do that, because a rollback revives the holder of a cleared timer. */
+function addHolders(pin: Pin, added: readonly Holder[]): void {
+  while (pin.holders.at(-1)?.pending === 0) pin.holders.pop();
+  for (const holder of added) pin.holders.push(holder);
+  if (pin.holders.length < pin.limit) return;
+  pin.holders = [...new Set(pin.holders.filter(isAlive))];
+  pin.limit = Math.max(MIN_LIMIT, 2 * pin.holders.length);
 }
 
 function isAlive({ pending }: Holder): boolean {

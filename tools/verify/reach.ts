@@ -69,7 +69,7 @@ export class ReachCounter {
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {
         count.failures++;
-        count.example ??= `${describeActivation(run, activation)} and threw ${failure.error instanceof Error ? String(failure.error) : inspect(failure.error, { breakLength: Infinity })}`;
+        count.example ??= `${describeActivation(run, activation)} and threw ${printError(failure.error)}`;
       }
       for (const fragment of fragments) {
         this.#instances.add(fragment.instance.number);
@@ -124,4 +124,12 @@ export function mergeReach(a: Reach, b: Reach): Reach {
     handlers: [...handlers.values()],
     rejected: mergeRejected(a.rejected, b.rejected),
   };
+}
+
+/** Some errors have a code in place of a message. */
+function printError(error: unknown): string {
+  if (!(error instanceof Error)) return inspect(error, { breakLength: Infinity });
+  return "code" in error && error.message === ""
+    ? `${String(error)} with the code ${inspect(error.code)}`
+    : String(error);
 }

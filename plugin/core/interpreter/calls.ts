@@ -148,7 +148,7 @@ function isCollectionMethod({ callee }: HeapObject): boolean {
   return (
     callee?.kind === "library" &&
     callee.row.class !== "pure" &&
-    /^(?:Array|Uint8Array|Map|Set)\.prototype\./.test(callee.name)
+    /^(?:Array|Uint8Array|TypedArray|Map|Set)\.prototype\./.test(callee.name)
   );
 }
 

@@ -75,6 +75,7 @@ declare function $requireEntry(value: unknown): void;
 declare function $index(relative: unknown, length: number): number;
 declare function $flatten(out: unknown[], array: unknown[], depth: number): void;
 declare function $likeBytes(source: Uint8Array, items: number[]): Uint8Array;
+declare function $likeTyped(source: unknown, items: unknown[]): unknown;
 declare function $arrayLike(source: ArrayLike<unknown>, f?: Function, thisArg?: unknown): unknown[];
 declare function $replaceMatches(text: string, pattern: RegExp, f: Function): string;
 declare function $onceAdd(key: unknown): void;
@@ -183,6 +184,18 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
     const it = $elements(this);
     for (const x of it) if (f.call(thisArg, x, $position(it), this)) out.push(x);
     return $likeBytes(this, out);
+  },
+  "TypedArray.prototype.map"(this: unknown[], f: Function, thisArg: unknown) {
+    const out: unknown[] = [];
+    const it = $elements(this);
+    for (const x of it) out.push(-(-f.call(thisArg, x, $position(it), this)));
+    return $likeTyped(this, out);
+  },
+  "TypedArray.prototype.filter"(this: unknown[], f: Function, thisArg: unknown) {
+    const out: unknown[] = [];
+    const it = $elements(this);
+    for (const x of it) if (f.call(thisArg, x, $position(it), this)) out.push(x);
+    return $likeTyped(this, out);
   },
   "$likeBytes"(source: Uint8Array, items: number[]) {
     return Buffer.isBuffer(source) ? Buffer.from(items) : new Uint8Array(items);

@@ -189,6 +189,8 @@ export type Primitive =
   | "assignAll"
   /** `subarray`, whose result shares the memory of its receiver. */
   | "view"
+  /** `$likeTyped(source, items)` creates a typed array of the class of `source`, which is not known. */
+  | "likeTyped"
   /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */
   | ("decorate" | "metadata")
   /** `Function.prototype.call` */

@@ -63,3 +63,11 @@ export function noteView(run: Activation, objects: readonly HeapObject[]): void 
     else run.heap.markViewed(object, run.span);
   }
 }
+
+/** Returns a new typed array of any class, whose content depends on the class of `source` and on `items`. */
+export function likeTyped(run: Activation, source: Value, items: Value): Value {
+  run.mayThrow("a typed array holds either numbers or bigints");
+  const { objects } = run.heap.anyData(String(run.site("bytes", "typed").id), run.phase);
+  const term = run.terms.opaque("a typed array", [observe(run, source), observe(run, items)]);
+  return run.data(term, { bits: 0, objects: objects.filter(({ kind }) => kind === "bytes") });
+}

@@ -10,7 +10,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { touch } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
-import { callDigest, view } from "./bytes.ts";
+import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
@@ -152,6 +152,8 @@ function callPrimitive(
     }
     case "view":
       return on(["bytes"], false, (bytes) => view(run, bytes, args));
+    case "likeTyped":
+      return likeTyped(run, arg(0), arg(1));
     case "decorate":
       return decorate(run, args);
     case "metadata":

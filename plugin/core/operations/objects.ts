@@ -69,7 +69,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``
     : own.startsWith("TypedArray.")
-      ? `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array; instead, declare the type of that value where it is stored or received`
+      ? `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array; instead, declare the type of the field or the payload that holds the value, or call the member on \`[...value]\`, and store that copy if it changes`
       : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
   const cause: Escape = { why, span: run.span, reported: false };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))

@@ -21,6 +21,7 @@ import {
 import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, type Value } from "../domain/values.ts";
 import { REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
+import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
@@ -508,6 +509,16 @@ export function moveElements(run: Activation, array: Case, inputs: readonly Term
 /** No analysed code gives these objects a property, so a test for one only reads them. */
 const BUILT_IN_KINDS: ReadonlySet<HeapObject["kind"]> = new Set(["map", "set", "bytes", "instance", "timeout"]);
 
+/** Tests for a member that the library table lists, as in `"captureStackTrace" in Error`. */
+function isStaticOfLibrary(one: Case, name: string | undefined): boolean {
+  const isListed = ({ callee }: HeapObject): boolean =>
+    callee?.kind === "library" &&
+    name !== undefined &&
+    !name.includes(".") &&
+    findRow(`${callee.name}.${name}`) !== undefined;
+  return one.kind === "data" && one.bits === 0 && one.objects.every(isListed);
+}
+
 /** Implements `key in object`, and `Object.hasOwn` if `own` is set. */
 export function has(run: Activation, object: Value, key: Value, own: boolean): Value {
   return access(run, object, key, [], false, (one, name) => {
@@ -518,6 +529,8 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
       run.inexact(why);
       return boolean(run, run.terms.opaque(why, [kind === "timeout" ? peek(run, one) : observe(run, one), name.term]));
     }
+    if (isStaticOfLibrary(one, nameOf(name)))
+      return boolean(run, run.terms.opaque("a test for a member of the library", [name.term]));
     if (kind !== "record" && kind !== "array")
       return unanalysed(run, "a test for a property of a value that is not a record", [one]);
     const isInstance = !own && typeof prototypeOf(one) === "object";

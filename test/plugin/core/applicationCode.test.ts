@@ -43,6 +43,12 @@ const failing = (statement: string): Service => ({
   body: `if (m.n < 0) { ${statement} } ${COUNT} return 0;`,
 });
 
+const caughtList = (result: string): Service => ({
+  top: "class Failed extends Error { constructor(readonly all: number[]) { super(); } }",
+  body: `try { if (m.n < 0) throw new Failed([m.n]); } catch (e) { if (e instanceof Failed) return ${result}; }
+    ${COUNT} return 0;`,
+});
+
 const synchronous = (body: string): Service => ({
   fields: `@Ask() other(m: { k: string; n: number }): Promise<number> | number { ${body} }`,
   body: `${COUNT} return 0;`,
@@ -258,6 +264,18 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     { body: `${COUNT} if (!this.counts.has(m.k)) throw new Error("no"); return 0;` },
     { body: `const had = this.counts.has(m.k); ${COUNT} if (!had) throw new Error("no"); return 0;` },
     "RVN173",
+  ],
+  [
+    "a list in a caught error",
+    caughtList("e.all.filter((x) => x < -1).map((x) => ({ x })).length"),
+    caughtList("e.all.map((x) => this.counts.get(String(x))).length"),
+    "RVN3",
+  ],
+  [
+    "a test for a member of the library",
+    { body: `if ("captureStackTrace" in Error) ${COUNT} return 0;` },
+    { body: `if (m.k in Error) ${COUNT} return 0;` },
+    "RVN315",
   ],
   [
     "error classes that set their prototypes",

@@ -84,9 +84,9 @@ export function explainTwoForms({ access, route, other }: Blocker<"two-forms">):
     label: `this access uses ${quoteKey(route)} directly`,
     related: [{ message: `\`${other.handler}\` converts or computes its key here`, span: other.span }],
     scenario: [
-      `one entry of \`${field}\` could be routed by two values, such as 1 and "1". Then \`${access.handler}\` and \`${other.handler}\` would update it on different partitions.`,
+      `two different values, such as 1 and "1", or "a" with and without a prefix, could name one entry of \`${field}\`. Their messages would then update it on different partitions.`,
     ],
-    help: `give the column the same type in every message, and use it directly as the key of \`${field}\`.`,
+    help: `compute the key of \`${field}\` alike in every access, and give the column the same type in every message.`,
   };
 }
 

@@ -25,6 +25,7 @@ const listOf = (item: Texts): Texts =>
 const value = anyOf("0", "1", "2", '"a"', "undefined", "null", "shared", "{}", "[shared, , [1, [2]]]");
 const array = listOf(fc.oneof(value, value, anyOf("")));
 const bytes = listOf(anyOf("0", "1", "200")).map((list) => `new Uint8Array(${list})`);
+const typed = anyOf("new Float64Array([0.5, -1])", "new Int16Array([0, -300, 2])", "Buffer.from([1, 0])");
 const index = anyOf(
   "0",
   "1",
@@ -83,6 +84,9 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
   ...Object.fromEntries(
     visitors.map((name) => [`Uint8Array.prototype.${name}`, [1, bytes, changing("(self[2] = 9)"), value]]),
   ),
+  // The model of `map` rejects a result of the wrong type only after the last call, which the analysis cannot tell.
+  "TypedArray.prototype.map": [1, typed, spyOf(...ANSWERS.filter((one) => one !== "1n")), value],
+  "TypedArray.prototype.filter": [1, fc.oneof(typed, anyOf("new BigInt64Array([0n, -1n])")), callback, value],
   "Array.prototype.flatMap": [1, array, visitor, value],
   "Array.prototype.flat": [0, array, index],
   "Array.prototype.at": [0, array, index],
@@ -124,6 +128,8 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
 
 /** What the helpers stand for. */
 const MEANINGS: Readonly<Record<string, string>> = {
+  "TypedArray.prototype.map": "Float64Array.prototype.map",
+  "TypedArray.prototype.filter": "Float64Array.prototype.filter",
   $replace: "String.prototype.replace",
   $replaceAll: "String.prototype.replaceAll",
   $list: "(x) => { const [...all] = x; return Array.isArray(x) ? x : all; }",

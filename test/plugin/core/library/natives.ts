@@ -85,6 +85,11 @@ const HELPERS = {
   *$allKeys(object: object) {
     for (const key in object) yield key;
   },
+  $likeTyped(source: Float64Array, items: number[]) {
+    const result = source.filter((_, i) => i < items.length);
+    result.set(items);
+    return result;
+  },
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),

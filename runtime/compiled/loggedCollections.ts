@@ -1,7 +1,7 @@
 /** Performs the mutating methods of Maps, Sets and arrays, and appends each change to the undo log. */
 import { compiledActivation, type Change, type ChangeListener, type StateTracker } from "../state/membraneTracker.ts";
 import { isView } from "../state/membraneViews.ts";
-import { RangeChange } from "../state/trackedArray.ts";
+import { canSplice, RangeChange, Spliced, spliceStart } from "../state/trackedArray.ts";
 import { Inserted, Overwritten } from "../state/trackedMap.ts";
 import { Added } from "../state/trackedSet.ts";
 import { noteInsertion, removeKey } from "./insertionOrder.ts";
@@ -129,8 +129,7 @@ class LoggedArray {
     const { array, tracker } = this;
     const [offset = 0, count = parameters.length === 1 ? Infinity : 0, ...elements] = parameters;
     if (typeof offset !== "number" || typeof count !== "number") leave(tracker);
-    const relative = Math.trunc(offset) || 0;
-    const start = relative < 0 ? Math.max(0, array.length + relative) : Math.min(relative, array.length);
+    const start = spliceStart(array, offset);
     const change = this.splicing(start, Math.max(0, Math.trunc(count) || 0), elements);
     const removed = array.splice(start, count, ...elements);
     if (change !== undefined) tracker.changes.push(change);
@@ -167,21 +166,15 @@ class LoggedArray {
   /** Returns the change for replacing up to `count` elements, unless nothing would change. */
   private splicing(start: number, count: number, inserted: readonly unknown[]): Change | undefined {
     const { array, tracker } = this;
-    // Beyond the greatest length, the engine throws only after it has stored the elements.
-    if (inserted.length > MAX_SPREAD || array.length + inserted.length > MAX_LENGTH) leave(tracker);
+    if (!canSplice(array, inserted)) leave(tracker);
     for (const element of inserted) tracker.noteStored(element);
     const removed = count === 0 ? NO_ELEMENTS : array.slice(start, start + count);
     if (removed.length + inserted.length === 0) return undefined;
     tracker.copiedWords += removed.length;
-    const longest = array.length + Math.max(0, inserted.length - removed.length);
-    const end = removed.length === inserted.length ? start + removed.length : longest;
-    return new Spliced(array, start, end, removed, inserted.length);
+    return new Spliced(array, start, removed, inserted.length);
   }
 }
 
-/** Arguments that are spread again take twice as much of the stack. */
-const MAX_SPREAD = 2 ** 14;
-const MAX_LENGTH = 2 ** 32 - 1;
 const NO_ELEMENTS: readonly unknown[] = [];
 
 /** Saves all elements, but reports only those that differ, so that a log record does not repeat the whole array. */
@@ -194,31 +187,5 @@ class Rearranged extends RangeChange {
     const { array, elements } = this;
     for (let at = 0; at < elements.length; at++)
       if (!Object.is(array[at], elements[at]) || at in array !== at in elements) to.elements(array, at, at + 1);
-  }
-}
-
-/** Saves only the removed elements, so that taking from the front of a queue does not copy the queue. */
-class Spliced implements Change {
-  /** @param end The index after the last one whose element has changed. */
-  constructor(
-    private readonly array: unknown[],
-    private readonly start: number,
-    private readonly end: number,
-    private readonly removed: readonly unknown[],
-    private readonly inserted: number,
-  ) {}
-
-  undo(): void {
-    const { array, start, removed } = this;
-    if (!Object.isExtensible(array)) return; // a `pure` function has frozen its result
-    // An activation may shift a long queue many times, and only the engine moves its elements fast enough.
-    array.splice(start, this.inserted);
-    for (let at = 0; at < removed.length; at += MAX_SPREAD)
-      array.splice(start + at, 0, ...removed.slice(at, at + MAX_SPREAD));
-    for (let at = 0; at < removed.length; at++) if (!(at in removed)) Reflect.deleteProperty(array, start + at);
-  }
-
-  report(to: ChangeListener): void {
-    to.elements(this.array, this.start, this.end);
   }
 }

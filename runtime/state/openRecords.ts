@@ -21,6 +21,8 @@ export class OpenRecords {
   readonly #records: RawRecord[] = [];
   /** The saved content of each record, as alternating names and values. */
   readonly #contents: (readonly unknown[])[] = [];
+  /** The records that have been too large. The engine lists all names before the first, so another attempt would take linear time. */
+  #large: WeakSet<object> | undefined;
 
   get size(): number {
     return this.#records.length;
@@ -31,14 +33,15 @@ export class OpenRecords {
    * collection has a permanent view, which replaces it in the record until the record is closed.
    */
   open(record: RawRecord, tracker: RecordTracker): boolean {
-    if (!Object.isExtensible(record)) return false;
+    if (this.#large?.has(record) === true || !Object.isExtensible(record)) return false;
     const content: unknown[] = [];
     let holdsCollections = false;
     for (const name in record) {
-      if (content.length === 2 * MAX_PROPERTIES) return false;
       const value = record[name];
-      if (isCollection(value)) holdsCollections = true;
-      else if (typeof value === "object" && value !== null && !isImmutable(value)) return false;
+      const isContainer = typeof value === "object" && value !== null;
+      if (content.length === 2 * MAX_PROPERTIES || (isContainer && !isCollection(value) && !isImmutable(value)))
+        return this.#decline(record);
+      holdsCollections ||= isContainer && isCollection(value);
       content.push(name, value);
     }
     if (holdsCollections) {
@@ -80,6 +83,11 @@ export class OpenRecords {
         throw new Error(`${CANNOT_FREEZE} A failed activation modified it before freezing it.`);
     }
     this.#clear();
+  }
+
+  #decline(record: RawRecord): false {
+    if (Object.keys(record).length > MAX_PROPERTIES) (this.#large ??= new WeakSet()).add(record);
+    return false;
   }
 
   #clear(): void {

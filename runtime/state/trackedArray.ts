@@ -1,4 +1,4 @@
-/** The view of an array in the state. The generic Array methods run on it element by element. */
+/** The view of an array in the state. Most Array methods run on it element by element. */
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
@@ -34,6 +34,76 @@ export class RangeChange implements Change {
   }
 }
 
+/** Saves only the removed elements, so that taking from the front of a queue does not copy the queue. */
+export class Spliced implements Change {
+  /** The index after the last one whose element changes. */
+  private readonly end: number;
+
+  /** Must run before the array changes. */
+  constructor(
+    private readonly array: unknown[],
+    private readonly start: number,
+    private readonly removed: readonly unknown[],
+    private readonly inserted: number,
+  ) {
+    this.end = removed.length === inserted ? start + inserted : array.length + Math.max(0, inserted - removed.length);
+  }
+
+  undo(): void {
+    const { array, start, removed } = this;
+    if (!Object.isExtensible(array)) return; // a `pure` function has frozen its result
+    // An activation may shift a long queue many times, and only the engine moves its elements fast enough.
+    array.splice(start, this.inserted);
+    for (let at = 0; at < removed.length; at += MAX_SPREAD)
+      array.splice(start + at, 0, ...removed.slice(at, at + MAX_SPREAD));
+    for (let at = 0; at < removed.length; at++) if (!(at in removed)) Reflect.deleteProperty(array, start + at);
+  }
+
+  report(to: ChangeListener): void {
+    to.elements(this.array, this.start, this.end);
+  }
+}
+
+/** Arguments that are spread again take twice as much of the stack. */
+const MAX_SPREAD = 2 ** 14;
+const MAX_LENGTH = 2 ** 32 - 1;
+
+/** Tests whether a splice cannot fail halfway. Beyond the greatest length, the engine throws only after it has stored the elements. */
+export function canSplice(array: readonly unknown[], inserted: readonly unknown[]): boolean {
+  return inserted.length <= MAX_SPREAD && array.length + inserted.length <= MAX_LENGTH;
+}
+
+/** Converts the first argument of `splice` to an index. */
+export function spliceStart({ length }: readonly unknown[], offset: number): number {
+  const relative = Math.trunc(offset) || 0;
+  return relative < 0 ? Math.max(0, length + relative) : Math.min(relative, length);
+}
+
+/** The key under which a view returns its traps. */
+const TRAPS = Symbol("riven.traps");
+
+function trapsOf(receiver: unknown): TrackedArray | undefined {
+  return (receiver as { readonly [TRAPS]?: TrackedArray } | null | undefined)?.[TRAPS];
+}
+
+/** Replaces the methods that move all later elements. Through the traps, each move would take about a microsecond. */
+const MOVING = {
+  shift(this: unknown[]): unknown {
+    const removed = trapsOf(this)?.splice(0, 1, []);
+    return removed === undefined ? Array.prototype.shift.call(this) : removed[0];
+  },
+  unshift(this: unknown[], ...inserted: unknown[]): number {
+    const isDone = trapsOf(this)?.splice(0, 0, inserted) !== undefined;
+    return isDone ? this.length : Array.prototype.unshift.apply(this, inserted);
+  },
+  splice(this: unknown[], ...parameters: unknown[]): unknown {
+    const [offset = 0, count = parameters.length === 1 ? Infinity : 0, ...inserted] = parameters;
+    const hasNumbers = typeof offset === "number" && typeof count === "number";
+    const removed = hasNumbers ? trapsOf(this)?.splice(offset, count, inserted) : undefined;
+    return removed ?? Reflect.apply(Array.prototype.splice, this, parameters);
+  },
+};
+
 const STAND_IN = printable<unknown[]>([]);
 
 /**
@@ -62,7 +132,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     }
     if (property === VIEWED) return raw;
     if (property === "length") this.noteLengthRead();
+    if (property === TRAPS) return this;
     const value: unknown = Reflect.get(raw, property);
+    // oxlint-disable-next-line typescript/unbound-method -- the caller supplies the receiver
+    if (isMoving(property) && value === Array.prototype[property]) return MOVING[property];
     // A new array may have brought a named property into the state, such as `row[-1]`.
     return typeof value === "object" && typeof property === "string" && Object.hasOwn(raw, property)
       ? tracker.lend(value, raw, property)
@@ -125,6 +198,23 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     return true;
   }
 
+  /** Returns the removed elements, or undefined if nothing has happened because something must see each element move. */
+  splice(offset: number, count: number, values: readonly unknown[]): unknown[] | undefined {
+    const { raw, tracker } = this;
+    const isObserved = tracker.observer !== undefined || this.place !== undefined;
+    if (isObserved || tracker.hasFixedProperties || !Object.isExtensible(raw) || !canSplice(raw, values))
+      return undefined;
+    const start = spliceStart(raw, offset);
+    const removed = raw.slice(start, start + Math.max(0, Math.trunc(count) || 0));
+    const lent = removed.map((value, i) => tracker.lend(value, raw, start + i));
+    const inserted = values.map((value, i) => tracker.adopt(value, raw, start + i));
+    if (removed.length + inserted.length === 0) return lent;
+    const change = new Spliced(raw, start, removed, inserted.length);
+    raw.splice(start, removed.length, ...inserted);
+    tracker.changes.push(change);
+    return lent;
+  }
+
   private setLength(value: unknown): boolean {
     const { raw, tracker } = this;
     this.place?.whole();
@@ -161,6 +251,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   }
 }
 Object.assign(TrackedArray.prototype, REFUSING_TRAPS);
+
+function isMoving(property: string | symbol): property is keyof typeof MOVING {
+  return property === "shift" || property === "unshift" || property === "splice";
+}
 
 const MAX_HOLES = 1024;
 

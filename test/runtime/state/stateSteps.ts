@@ -198,7 +198,7 @@ function performOnList(list: unknown[], s: Step, value: unknown): unknown {
     case 4:
       return list.unshift(value);
     case 5:
-      return dump(list.splice(s.value.path[0] ?? 0, 1, value));
+      return dump(list.splice((s.value.path[0] ?? 2) - 2, s.path.length, ...s.value.path.map(() => value)));
     case 6:
       list.length = Math.min(list.length, s.path.length);
       return list.length;

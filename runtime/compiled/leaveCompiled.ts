@@ -7,7 +7,7 @@ import { compiledActivation, type StateTracker } from "../state/membraneTracker.
 
 /** The undo log holds the writes to local objects too, so it is limited to about this many words. */
 const MAX_WORDS = 2 ** 22;
-export const WORDS_PER_CHANGE = 16;
+const WORDS_PER_CHANGE = 16;
 /**
  * The log also keeps those objects alive, whatever their size, so the heap is checked after this many writes. The first checks
  * come sooner, so that the number of writes at most doubles between two.

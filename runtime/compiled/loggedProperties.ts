@@ -2,10 +2,11 @@
 import { isBound } from "../../decorators/binding.ts";
 import { compiledActivation, type StateTracker } from "../state/membraneTracker.ts";
 import { isView } from "../state/membraneViews.ts";
+import { hasNameList } from "../state/recordOrder.ts";
 import { indexOf, TrackedArray } from "../state/trackedArray.ts";
 import { Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
-import { leave, reserve, WORDS_PER_CHANGE } from "./leaveCompiled.ts";
+import { leave, reserve } from "./leaveCompiled.ts";
 
 /** Stands for the target of an assignment, so that one rewrite covers `=`, `+=`, `++`, `??=` and destructuring. */
 class Reference {
@@ -72,8 +73,8 @@ function remove(holder: RawRecord, key: unknown, tracker: StateTracker): boolean
   if (Array.isArray(holder) && indexOf(name) >= 0)
     return new TrackedArray(holder, tracker, undefined).deleteProperty(holder, name);
   if (!isRecord(holder)) leave(tracker);
-  // The change saves every property, which is as slow as logging a write to each.
-  if (Object.hasOwn(holder, name)) reserve(tracker, WORDS_PER_CHANGE * Object.keys(holder).length);
+  // The first deletion lists every name.
+  if (Object.hasOwn(holder, name) && !hasNameList(holder)) reserve(tracker, Object.keys(holder).length);
   return new TrackedRecord(holder, tracker, undefined).deleteProperty(holder, name);
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Change } from "./membraneTracker.ts";
 import { isImmutable, rawOf } from "./membraneViews.ts";
+import { hasNameList } from "./recordOrder.ts";
 import { CANNOT_FREEZE, Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
@@ -33,7 +34,7 @@ export class OpenRecords {
    * collection has a permanent view, which replaces it in the record until the record is closed.
    */
   open(record: RawRecord, tracker: RecordTracker): boolean {
-    if (this.#large?.has(record) === true || !Object.isExtensible(record)) return false;
+    if (this.#large?.has(record) === true || hasNameList(record) || !Object.isExtensible(record)) return false;
     const content: unknown[] = [];
     let holdsCollections = false;
     for (const name in record) {

@@ -4,6 +4,7 @@ import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { isStack, printable } from "./plainView.ts";
+import { nameListOf, noteName, restoreOrder, type NameList } from "./recordOrder.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
 
 export type RawRecord = Record<string, unknown>;
@@ -41,27 +42,24 @@ export class Overwritten implements Change {
   }
 }
 
-/**
- * Saves all properties in order to restore their order, so deletion takes linear time. Large collections belong in a
- * Map.
- */
 class Deleted implements Change {
-  private readonly content: readonly unknown[];
-  /** Present if the property is not enumerable, like the message of an error. */
-  private readonly hidden: PropertyDescriptor | undefined;
+  private readonly property: PropertyDescriptor;
+  private readonly list: NameList;
+  private readonly listed: number;
 
   constructor(
     private readonly record: RawRecord,
     private readonly name: string,
   ) {
-    this.content = Object.entries(record).flat();
-    const property = Object.getOwnPropertyDescriptor(record, name);
-    this.hidden = property?.enumerable === false ? property : undefined;
+    this.property = Object.getOwnPropertyDescriptor(record, name) ?? {};
+    this.list = nameListOf(record);
+    this.listed = this.list.names.length;
   }
 
-  undo(): void {
-    if (this.hidden === undefined) restoreRecord(this.record, this.content);
-    else Reflect.defineProperty(this.record, this.name, this.hidden);
+  undo(afterwards: Map<object, () => void>): void {
+    const { record, list, listed } = this;
+    Reflect.defineProperty(record, this.name, this.property);
+    afterwards.set(record, () => restoreOrder(record, list, listed));
   }
 
   report(to: ChangeListener): void {
@@ -254,6 +252,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     const change = new Inserted(this.raw, name);
     if (!Object.isExtensible(this.raw) || !define(this.raw, name, next)) return false;
     this.tracker.changes.push(change);
+    noteName(this.raw, name);
     this.noteEntry(name, next);
     return true;
   }

@@ -168,9 +168,9 @@ it.each(
       const queue = new Array<number>(100_000).fill(0);
       for (let n = 0; n < 50; n++) (collection(queue) as number[]).reverse();
     },
-    "deletions from a large record": () => {
-      const record = Object.fromEntries(Array.from({ length: 2_500 }, (_, n) => [n, n]));
-      for (const name of Object.keys(record)) removeProperty(record, name);
+    "deletions from many large records": () => {
+      const record = Object.fromEntries(Array.from({ length: 100_000 }, (_, n) => [n, n]));
+      for (let n = 0; n < 45; n++) removeProperty({ ...record }, "0");
     },
     "many copies of the bytes that a pure function receives": () => {
       const [first, bytes] = [unchecked((all) => (all as Uint8Array)[0]), new Uint8Array(2 ** 20)];

@@ -1,14 +1,17 @@
 /** The prototypes of the author's error classes, and `Object.setPrototypeOf` as their constructors use it. */
 import { leavesOf } from "../domain/choices.ts";
 import { prototypesOf as chainOf } from "../domain/classes.ts";
+import { beyond } from "../domain/guard.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
 import { addPrototype } from "../memory/publish.ts";
+import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
+import { checkWritable } from "./properties.ts";
 
 const WHY =
   "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
@@ -20,15 +23,34 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
   const isKept = prototypesOf(run, object).every((own) => typeof own === "object" && own.every((one) => one === next));
   if (isKept && bitsOf(object) === OBJECT) return object;
   if (!isOfError(prototype) || shadowsErrorProperty(run, prototype)) return unanalysed(run, WHY, [object, prototype]);
-  // A `catch` may meet the error before the change, so its earlier prototype remains possible.
   const own = object.kind === "local" && isUnshared(run, object.object) ? object.object.prototype : undefined;
   if (object.kind === "local" && typeof own === "object" && isOfError(own))
-    object.object.prototype = run.anyOf([own, prototype], run.guard.conjuncts.map(({ term }) => term));
+    changeLocal(run, object.object, own, prototype);
   else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
-    for (const site of object.objects) addPrototype(run, site, pointerTo(next));
+    changeSites(run, object.objects, next);
   // Whoever holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
   else return unanalysed(run, WHY, [object, allocate(run, "record", "error", prototype)]);
   return object;
+}
+
+function changeLocal(run: Activation, object: Local, own: Value, prototype: Value): void {
+  // The term of an object omits its prototype, so it is exact only if the allocation determines that prototype.
+  if (beyond(run.terms, run.guard, object.guard).length > 0) run.inexact("a conditional change of a prototype");
+  checkWritable(run, object);
+  run.noteChange(object);
+  // A `catch` may meet the error before the change, so its earlier prototype remains possible.
+  object.prototype = run.anyOf([own, prototype], []);
+}
+
+function changeSites(run: Activation, sites: readonly HeapObject[], prototype: HeapObject): void {
+  run.inexact("a change of the prototype of an object that is only summarised");
+  for (const site of sites) {
+    if (site.flags.has("frozen")) run.mayThrowAnyway("the object may be frozen, and then this change throws");
+    // A local description of the same object would keep the earlier prototype.
+    run.heap.leaveToHeap(site);
+    addPrototype(run, site, pointerTo(prototype));
+  }
+  touch(run, sites, true);
 }
 
 /** Tests whether no other description of an object exists, and no earlier iteration of a loop has used it. */
@@ -39,7 +61,8 @@ function isUnshared(run: Activation, { stored, sealed, scope }: Local): boolean 
 /** Tests for errors that handlers create and never store. The runtime can neither log nor undo the change in the state. */
 function isTransientError({ phase, instance: { root } }: Activation, site: HeapObject): boolean {
   const { origin, escape, prototype } = site;
-  if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object") return false;
+  if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object")
+    return false;
   return isOfError(prototype) && !reachable(root === undefined ? [] : [root]).has(site);
 }
 

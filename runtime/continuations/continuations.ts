@@ -21,6 +21,7 @@ export interface TimerClock {
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
 export class Origin implements Holder {
   pending = 0;
+  mayRevive = false;
   held: WeakRef<object>[] = [];
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;

@@ -15,8 +15,10 @@ import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 
 /** A suspended activation. */
 export interface Holder {
-  /** The number of reactions and timers that will run its code. Its locals are dead at 0. */
+  /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
   readonly pending: number;
+  /** True if it has created a timer, whose `refresh` runs the callback again even after it has fired. */
+  readonly mayRevive?: boolean;
   /** The containers without views that its locals may refer to. */
   held: WeakRef<object>[];
 }
@@ -119,8 +121,9 @@ export class HeldState {
   /** Lets the activations that have just run keep everything that they received or stored. Call it before the commit. */
   keepFor(holders: readonly Holder[]): void {
     const tracker = this.#tracker;
-    // A holder that is not alive cannot resume, so its list is not needed.
     const alive = holders.filter(isAlive);
+    // A holder that cannot resume needs no list.
+    const listing = this.#needsChanges ? holders.filter((one) => isAlive(one) || one.mayRevive === true) : [];
     const stored = new Set(tracker.fresh);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
@@ -129,7 +132,7 @@ export class HeldState {
       tracker.held = this;
       if (view !== container) return;
       addHolders(current, alive);
-      if (this.#needsChanges && !Object.isFrozen(container)) for (const { held } of alive) held.push(new Weak(container));
+      if (!Object.isFrozen(container)) for (const { held } of listing) held.push(new Weak(container));
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;

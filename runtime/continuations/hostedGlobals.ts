@@ -26,6 +26,7 @@ class Timeout {
     if (typeof callback !== "function") throw new TypeError('The "callback" argument must be of type function.');
     const host = this.#host;
     const { origin } = host;
+    origin.mayRevive = true;
     const milliseconds = Number(delay) >= 1 && Number(delay) <= LONGEST_DELAY ? Math.trunc(Number(delay)) : 1;
     const ring = (): void => {
       if (repeats) host.arm(this.#alarm);

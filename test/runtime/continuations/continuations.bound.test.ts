@@ -366,6 +366,18 @@ describe("state that a local holds across a suspension", () => {
     expect(writes).toContain("entries,a,parts,p,n");
   });
 
+  it("is logged when a timer that has fired is refreshed", () => {
+    const stage = new Stage();
+    stage.act((node) => {
+      let entry: Entry | undefined;
+      node.timer = setTimeout(() => (entry ? entry.n++ : node.stored.set("a", (entry = { n: 0 }))));
+    });
+    stage.ring();
+    stage.act((node) => void node.timer?.refresh());
+    stage.ring();
+    expect(stage.restart().read((node) => node.stored.get("a")?.n)).toBe(1);
+  });
+
   it("is logged when it has waited in a promise", () => {
     const stage = new Stage();
     stage.act((node) => {

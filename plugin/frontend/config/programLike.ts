@@ -11,6 +11,8 @@ export function programLike(
   const disk = ts.createCompilerHost(options);
   const library = program.getSourceFiles().find((file) => program.isSourceFileDefaultLibrary(file));
   const libraryFolder = library === undefined ? undefined : posix.dirname(library.fileName);
+  // Generated files may exist only in the program, in a folder that is not on the disk yet.
+  const paths = [...texts.keys(), ...program.getRootFileNames()];
   const host: ts.CompilerHost = {
     ...disk,
     getSourceFile: (name, how) => {
@@ -21,7 +23,7 @@ export function programLike(
     },
     fileExists: (name) => texts.has(name) || program.getSourceFile(name) !== undefined || disk.fileExists(name),
     directoryExists: (name) =>
-      [...texts.keys()].some((path) => path.startsWith(`${name}/`)) || disk.directoryExists?.(name) !== false,
+      disk.directoryExists?.(name) !== false || paths.some((path) => path.startsWith(`${name}/`)),
     readFile: (name) => texts.get(name) ?? program.getSourceFile(name)?.text ?? disk.readFile(name),
     getCurrentDirectory: () => program.getCurrentDirectory(),
     ...(libraryFolder === undefined

@@ -25,7 +25,7 @@ import type { OpenProject } from "../project/project.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
-import { isAsk, replyType } from "../syntax/riven/asks.ts";
+import { isAsk } from "../syntax/riven/asks.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { parameterNames } from "../types/parameterNames.ts";
@@ -34,7 +34,7 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
 import { createTypeDescriber, named, unionOf } from "../types/describeType.ts";
-import { describePayload } from "../types/payloadType.ts";
+import { describeReply, describePayload } from "../types/payloadType.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
@@ -160,7 +160,7 @@ export function analyseClasses(
     return replies
       .set(
         key,
-        type && describe(replyType(type, checker, externals.has(role) || !omitsNull(program.getCompilerOptions()))),
+        type && describeReply(type, checker, describe, externals.has(role) || !omitsNull(program.getCompilerOptions())),
       )
       .get(key);
   };

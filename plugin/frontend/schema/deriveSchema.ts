@@ -15,10 +15,9 @@ import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
-import { replyType } from "../syntax/riven/asks.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
-import { describePayload } from "../types/payloadType.ts";
+import { describePayload, describeReply } from "../types/payloadType.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
 import { classesOf } from "../read/classesOf.ts";
@@ -59,7 +58,12 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
       const reply =
         "replies" in handler.trigger &&
-        describe(replyType(typeOf(handler.name), checker, role.external || !omitsNull(program.getCompilerOptions())));
+        describeReply(
+          typeOf(handler.name),
+          checker,
+          describe,
+          role.external || !omitsNull(program.getCompilerOptions()),
+        );
       return {
         ...(payload && { payload }),
         ...(reply && { reply }),

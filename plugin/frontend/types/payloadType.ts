@@ -1,8 +1,8 @@
-/** The type of a handler's payload. It is that of the role's member, which has the type arguments of the base classes. */
+/** The types of a handler's payload and reply. They come from the role's member, which has the type arguments of the base classes. */
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
 import { parameterNames } from "./parameterNames.ts";
-import { named } from "./describeType.ts";
+import { named, unionOf } from "./describeType.ts";
 
 /** Describes the payload of a handler, or returns undefined if it takes none. */
 export function describePayload(
@@ -28,4 +28,56 @@ export function describePayload(
 /** Tests for a parameter that is optional or has a default, even if a required one follows it. */
 export function mayBeOmitted({ valueDeclaration: node }: ts.Symbol): boolean {
   return node !== undefined && ts.isParameter(node) && (node.questionToken ?? node.initializer) !== undefined;
+}
+
+/**
+ * Describes a reply. The analysis relies on the description, and the runtime validates the reply against it.
+ *
+ * @param isExact False if the result and its parts may be `null` or `undefined` whatever the method declares, because the project
+ *   lacks `strictNullChecks`. An external role's reply is input, and always has exactly its declared type.
+ */
+export function describeReply(
+  method: ts.Type,
+  checker: ts.TypeChecker,
+  describe: (type: ts.Type) => Schema,
+  isExact: boolean,
+): Schema {
+  const result = method.getCallSignatures()[0]?.getReturnType();
+  const declared = describe((result && checker.getAwaitedType(result)) ?? checker.getUnknownType());
+  return isExact ? declared : nullable(declared);
+}
+
+function nullable(schema: Schema): Schema {
+  const members = (schema.kind === "union" ? schema.members : [schema]).map(withNullableParts);
+  return (
+    members.find(({ kind }) => kind === "unknown") ?? unionOf([...members, { kind: "null" }, { kind: "undefined" }])
+  );
+}
+
+function withNullableParts(schema: Schema): Schema {
+  switch (schema.kind) {
+    case "array":
+    case "set":
+      return { ...schema, element: nullable(schema.element) };
+    case "map":
+      return { ...schema, value: nullable(schema.value) };
+    case "tuple": {
+      const { elements, rest } = schema;
+      const more = rest && { element: nullable(rest.element), trailing: rest.trailing.map(nullable) };
+      return { ...schema, elements: elements.map(nullable), ...(more && { rest: more }) };
+    }
+    case "object": {
+      const { properties, index } = schema;
+      return {
+        ...schema,
+        properties: properties.map((one) => named(one.name, nullable(one.schema), true)),
+        ...(index && { index: { ...index, value: nullable(index.value) } }),
+      };
+    }
+    case "reference":
+      // Payloads share the definition of a recursive type, and need it to be exact.
+      return { kind: "unknown" };
+    default:
+      return schema;
+  }
 }

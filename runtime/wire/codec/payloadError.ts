@@ -117,7 +117,12 @@ function describeInstance(value: object, path: string): string {
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
   const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
   const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
-  return `${path} is an instance of ${name}, whose methods a message cannot carry. Send its fields: { ...${lastName(path)} }.`;
+  // A spread would lose the content of a URL, a RegExp or an instance with `#` members.
+  const help =
+    Object.keys(value).length === 0
+      ? "Convert it to a string or a record"
+      : `Send its fields: { ...${lastName(path)} }`;
+  return `${path} is an instance of ${name}, whose methods a message cannot carry. ${help}.`;
 }
 
 function describeLattice(lattice: object, path: string): string {

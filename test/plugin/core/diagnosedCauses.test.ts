@@ -266,3 +266,20 @@ it("reports nothing about the keys of a setting that comes from the environment"
     @Ask() reset(m: { id: string }): void { this.spent.delete(m.id); }`;
   expect(codesOf(members, BY_ID).filter((code) => code.startsWith("RVN3"))).toEqual(["RVN315"]);
 });
+
+it("recommends two calls if one call of a helper object has both effects, and accepts them", () => {
+  const top = `class Helper {
+    entries: number[] = []; locked = true;
+    add(n: number): void { this.entries.push(n); }
+    unlock(): void { this.locked = false; }
+    commit(n: number): void { this.entries.push(n); this.locked = false; }
+  }`;
+  const errors = (body: string): readonly unknown[] => {
+    const members = `private readonly h = new Helper(); @On() commit(m: { n: number }): void { ${body} }`;
+    return checkFixture(serverFixture(members, '{ log: { moves: ["h.entries"] } }', top)).errors.map(
+      ({ help }) => help,
+    );
+  };
+  expect(errors("this.h.commit(m.n);")).toEqual([expect.stringContaining("Split the function")]);
+  expect(errors("this.h.add(m.n); this.h.unlock();")).toEqual([]);
+});

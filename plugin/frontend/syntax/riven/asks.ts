@@ -1,4 +1,4 @@
-import { ts, type ClassDeclaration } from "ts-morph";
+import type { ClassDeclaration } from "ts-morph";
 import { lineageOf } from "../lineage.ts";
 import { decoratorOf } from "./decoratorOf.ts";
 import { roleDeclaration } from "./roleDeclarations.ts";
@@ -10,18 +10,4 @@ export function isAsk(role: ClassDeclaration, handler: string): boolean {
     const method = node.getInstanceMethod(handler);
     return method !== undefined && decoratorOf(method, "Ask") !== undefined;
   });
-}
-
-/**
- * Returns the type of a reply, on which the analysis relies and against which the runtime validates it.
- *
- * @param isExact False if the method may return `null` or `undefined` whatever it declares, because the project lacks
- *   `strictNullChecks`. An external role's reply is input, and always has exactly its declared type.
- */
-export function replyType(method: ts.Type, checker: ts.TypeChecker, isExact: boolean): ts.Type {
-  const result = method.getCallSignatures()[0]?.getReturnType();
-  const declared = (result && checker.getAwaitedType(result)) ?? checker.getUnknownType();
-  return isExact
-    ? declared
-    : checker.getNullableType(checker.getNullableType(declared, ts.TypeFlags.Null), ts.TypeFlags.Undefined);
 }

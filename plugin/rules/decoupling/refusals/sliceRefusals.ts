@@ -4,7 +4,7 @@ import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Access, type LocalUse, type Operand, type Region } from "../../../model/effect.ts";
-import type { Span } from "../../../model/span.ts";
+import { contains, type Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 import { describeLateThrow } from "./separatedExceptions.ts";
@@ -66,7 +66,9 @@ function reasonOf(move: Move, field: MovedFragment["field"], blocker: SliceBlock
         notes: [
           `only whole statements move, so this ${blocker.effect.kind} would also run in \`${component}\`, on the wrong state.`,
         ],
-        help: "put the two effects in separate statements.",
+        help: contains(blocker.region.span, blocker.effect.span)
+          ? "put the two effects in separate statements."
+          : `one call has both effects. Split the function that it calls in two, and call each from a statement of \`${handler}\`.`,
       };
     }
     case "exits":

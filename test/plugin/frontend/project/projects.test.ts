@@ -62,6 +62,23 @@ test("the analysis sees null in the types of a project that is not strict", () =
   expect(source?.getVariableDeclaration("name")?.getType().getText()).toBe("string | null");
 });
 
+test("generated files find each other in a project that is not strict, before their folder exists", () => {
+  writeFiles(root, {
+    "tsconfig.json": { compilerOptions: { ...OPTIONS, strict: false } },
+    "p/protocol.ts": `import { On, Role } from "riven";
+      @Role({ external: true }) export abstract class Web {}
+      @Role() export class Cohort {
+        protected entries: string[] = null;
+        private locked = true;
+        constructor() { this.entries = []; }
+        @On() commit(m: { text: string }): void { this.locked = false; this.entries.push(m.text); }
+      }`,
+    "p/riven.plan.ts": `import { plan } from "riven"; import { Cohort } from "./protocol.js";
+      export default plan(Cohort, { archive: { moves: ["entries"] } });`,
+  });
+  expect(emitted("cohort.main.ts")).toContain("./cohort.archive");
+});
+
 test("a protocol may import a package that is ESM only", () => {
   writeFiles(root, {
     "tsconfig.json": { compilerOptions: OPTIONS },

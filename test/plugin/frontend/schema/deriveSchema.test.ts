@@ -122,6 +122,7 @@ describe("deriveSchema", () => {
       @Role() export class Store {
         private readonly names: Record<string, string> = {};
         @Ask() async find(m: { id: string }): Promise<string> { return this.names[m.id]!; }
+        @Ask() vote(): { term: number; log: { by: string }[] } { return { term: 1, log: [] }; }
       }
       @Role() export class Audit { @On() record(m: { name: string }): void {} }
       @Role() export class Front {
@@ -137,6 +138,9 @@ describe("deriveSchema", () => {
       return ["a", 1, null, undefined].filter((value) => reply && findMismatch(reply, value) === undefined);
     };
     expect(admitted("Store", "find")).toEqual(strict ? ["a"] : ["a", null, undefined]);
+    const vote = roles["Store"]?.handlers["vote"]?.reply;
+    const votes = [{ term: null, log: [{}, null] }, { term: "1" }];
+    expect(votes.map((value) => vote && findMismatch(vote, value) === undefined)).toEqual([!strict, false]);
     expect(admitted("Disk", "load")).toEqual(["a"]);
     // The analysis knows that the name may be missing, so the next receiver validates it.
     expect(roles["Audit"]?.handlers["record"]?.unproven).toEqual(strict ? undefined : ["Front"]);

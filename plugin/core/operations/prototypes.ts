@@ -22,7 +22,8 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
     return unanalysed(run, WHY, [object, prototype]);
   const isKept = prototypesOf(run, object).every((own) => typeof own === "object" && own.every((one) => one === next));
   if (isKept && bitsOf(object) === OBJECT) return object;
-  if (!isOfError(prototype) || shadowsErrorProperty(run, prototype)) return unanalysed(run, WHY, [object, prototype]);
+  if (!isClassPrototype(next) || !isOfError(prototype) || shadowsErrorProperty(run, prototype))
+    return unanalysed(run, WHY, [object, prototype]);
   const own = object.kind === "local" && isUnshared(run, object.object) ? object.object.prototype : undefined;
   if (object.kind === "local" && typeof own === "object" && isOfError(own))
     changeLocal(run, object.object, own, prototype);
@@ -64,6 +65,14 @@ function isTransientError({ phase, instance: { root } }: Activation, site: HeapO
   if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object")
     return false;
   return isOfError(prototype) && !reachable(root === undefined ? [] : [root]).has(site);
+}
+
+/** Tests for the prototype of a class. The analysis assumes that objects inherit from nothing else, and that these are not frozen. */
+export function isClassPrototype(object: HeapObject | Local): boolean {
+  if (!("log" in object)) return object.flags.has("hidden") && object.properties.has("constructor");
+  return object.log.some(
+    (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === "constructor",
+  );
 }
 
 function isOfError(prototype: Value | Type): boolean {

@@ -57,3 +57,20 @@ it("does not move a change that the state decides", () => {
     const e = new Failure(); if (this.calls++ > 0) ${CHANGE} from.got({ text: String(e instanceof Missing) }); }`;
   expect(codesOf(members, '{ out: { moves: ["run -> Client.got"] } }', TOP)).not.toEqual([]);
 });
+
+it.each([
+  [
+    "a frozen instance",
+    "class Fixed extends Failure { override keyFor = (id: string) => id; } const BASE = Object.freeze(new Fixed());",
+    "Object.setPrototypeOf(e, BASE);",
+  ],
+  ["a prototype that a handler freezes", "", "Object.freeze(Failure.prototype);"],
+  ["a prototype that the module freezes", "Object.freeze(Failure.prototype);", ""],
+])("does not overlook that an assignment throws if it hides a property of %s", (_, top, change) => {
+  const members = (first: string): string =>
+    spanning(
+      `const e = new Failure(); ${first} this.rooms.forEach(() => { e.keyFor = (id) => id; }); this.rooms.clear(); return 0;`,
+    );
+  expect(codesOf(members(""), BY_ID, TOP)).toEqual([]);
+  expect(codesOf(members(change), BY_ID, `${TOP} ${top}`).slice(0, 1)).toEqual(REFUSED);
+});

@@ -73,6 +73,21 @@ export function canSplice(array: readonly unknown[], inserted: readonly unknown[
   return inserted.length <= MAX_SPREAD && array.length + inserted.length <= MAX_LENGTH;
 }
 
+/** The arrays without fixed elements. A view refuses to define one later, so each array is searched only once. */
+const movable = new WeakSet<object>();
+
+/** Tests that the engine can write and delete every element, and the length. */
+function canMoveElements(array: readonly unknown[]): boolean {
+  if (!Object.isExtensible(array)) return false;
+  if (movable.has(array)) return true;
+  const isMovable = Object.getOwnPropertyNames(array).every((name) => {
+    const { writable, configurable } = Object.getOwnPropertyDescriptor(array, name) ?? {};
+    return writable === true && (configurable === true || name === "length");
+  });
+  if (isMovable) movable.add(array);
+  return isMovable;
+}
+
 /** Converts the first argument of `splice` to an index. */
 export function spliceStart({ length }: readonly unknown[], offset: number): number {
   const relative = Math.trunc(offset) || 0;
@@ -202,8 +217,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   splice(offset: number, count: number, values: readonly unknown[]): unknown[] | undefined {
     const { raw, tracker } = this;
     const isObserved = tracker.observer !== undefined || this.place !== undefined;
-    if (isObserved || tracker.hasFixedProperties || !Object.isExtensible(raw) || !canSplice(raw, values))
-      return undefined;
+    if (isObserved || !canSplice(raw, values) || !canMoveElements(raw)) return undefined;
     const start = spliceStart(raw, offset);
     const removed = raw.slice(start, start + Math.max(0, Math.trunc(count) || 0));
     const lent = removed.map((value, i) => tracker.lend(value, raw, start + i));

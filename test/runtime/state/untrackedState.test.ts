@@ -173,6 +173,11 @@ const fixed = (value: object, name: string): object => Object.defineProperty(val
 it.each<[string, object, (value: object) => unknown]>([
   ["a write beside a fixed property", fixed({ a: 1, b: 2 }, "b"), (it) => Reflect.set(it, "a", 0)],
   ["a deletion before a fixed property", fixed({ a: 1, b: 2 }, "b"), (it) => Reflect.deleteProperty(it, "a")],
+  [
+    "a shift that fails at a fixed element",
+    fixed([1, 2, 3], "2"),
+    (it) => expect(() => (it as number[]).shift()).toThrow(TypeError),
+  ],
   ["a truncation at a fixed element", fixed([1, 2, 3], "1"), (it) => Reflect.set(it, "length", 0)],
   [
     "a deletion from an inextensible record",

@@ -73,7 +73,7 @@ function remove(holder: RawRecord, key: unknown, tracker: StateTracker): boolean
   if (Array.isArray(holder) && indexOf(name) >= 0)
     return new TrackedArray(holder, tracker, undefined).deleteProperty(holder, name);
   if (!isRecord(holder)) leave(tracker);
-  // The first deletion lists every name.
+  // Without a list, the deletion lists every name.
   if (Object.hasOwn(holder, name) && !hasNameList(holder)) reserve(tracker, Object.keys(holder).length);
   return new TrackedRecord(holder, tracker, undefined).deleteProperty(holder, name);
 }

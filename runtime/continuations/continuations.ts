@@ -22,6 +22,7 @@ export interface TimerClock {
 export class Origin implements Holder {
   pending = 0;
   mayRevive = false;
+  revival: Holder["revival"];
   held: WeakRef<object>[] = [];
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;
@@ -214,6 +215,7 @@ export class Continuations {
 
   /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */
   arm(alarm: Alarm): void {
+    if (alarm.origin.pending === 0) alarm.origin.revival = "due";
     this.#replace(alarm.key, alarm);
     this.#clockChanges.push((clock) => clock.set(alarm.handler, alarm.key, alarm.milliseconds));
   }

@@ -8,6 +8,7 @@
 import { isBound } from "../../decorators/binding.ts";
 import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
+import { forgetNameLists } from "../state/recordOrder.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
@@ -19,17 +20,24 @@ export interface Holder {
   readonly pending: number;
   /** True if it has created a timer, whose `refresh` runs the callback again even after it has fired. */
   readonly mayRevive?: boolean;
+  /**
+   * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must not
+   * receive a container in both forms. So the holder counts as dead until it resumes.
+   */
+  revival?: "due" | "resumed" | undefined;
   /** The containers without views that its locals may refer to. */
   held: WeakRef<object>[];
 }
 
 interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
-  readonly view: object;
+  view: object;
   /** Oldest first. It may repeat a holder, and list dead ones. */
   holders: Holder[];
   /** The length at which `holders` is pruned. Every pending timer may hold one record, so most changes must not visit them all. */
   limit: number;
+  /** The holders that know the container itself and are no longer listed, but may revive. */
+  dormant?: WeakSet<Holder>;
 }
 
 const MIN_LIMIT = 8;
@@ -44,6 +52,8 @@ export class HeldState {
   readonly #pins = new WeakMap<object, Pin>();
   /** The containers that the running activation may change unseen, with their earlier content. */
   readonly #watched = new Map<object, Content>();
+  /** The revived holders whose code the running activation has run. */
+  readonly #revived: Holder[] = [];
   /** A continuation is never rolled back, so its changes matter only to a log, an observer or `@Forget`. */
   readonly #needsChanges: boolean;
 
@@ -55,7 +65,12 @@ export class HeldState {
   /** Returns the object by which a continuation knows a container, if one may hold it. */
   lend(container: object): object | undefined {
     const pin = this.#pins.get(container);
-    if (pin === undefined || (pin.view === container && pin.holders.findLast(isAlive) === undefined)) return undefined;
+    if (pin === undefined) return undefined;
+    if (this.#revived.length !== 0 && this.#revived.some((holder) => pin.dormant?.has(holder))) {
+      this.#watch(container);
+      return this.#tracker.lent.get(container);
+    }
+    if (pin.view === container && pin.holders.findLast(isAlive) === undefined) return undefined;
     if (pin.view === container) this.#watch(container);
     return pin.view;
   }
@@ -63,6 +78,11 @@ export class HeldState {
   /** Prepares for the code of a suspended activation. */
   resume(holder: Holder): void {
     this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
+    if (holder.revival !== undefined) {
+      holder.revival = "resumed";
+      this.#revived.push(holder);
+      forgetNameLists();
+    }
     if (!this.#needsChanges) return;
     const seen = new Set<object>();
     holder.held = holder.held.filter((reference) => {
@@ -122,16 +142,24 @@ export class HeldState {
   keepFor(holders: readonly Holder[]): void {
     const tracker = this.#tracker;
     const alive = holders.filter(isAlive);
+    const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
     // A holder that cannot resume needs no list.
-    const listing = this.#needsChanges ? holders.filter((one) => isAlive(one) || one.mayRevive === true) : [];
+    const listing = this.#needsChanges ? [...alive, ...dormant] : [];
+    const hasRevived = this.#revived.splice(0).length !== 0;
     const stored = new Set(tracker.fresh);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
-      const current = known?.view === view ? known : { view, holders: [], limit: MIN_LIMIT };
+      // Other continuations know the view. Only the tracking of changes needs it to give way to the container.
+      if (hasRevived && !this.#needsChanges && view === container && known !== undefined && known.view !== view)
+        return retire(known, holders);
+      const current = known ?? { view, holders: [], limit: MIN_LIMIT };
+      if (current.view !== view) retire(current, current.holders.splice(0));
+      current.view = view;
       this.#pins.set(container, current);
       tracker.held = this;
       if (view !== container) return;
       addHolders(current, alive);
+      retire(current, dormant);
       if (!Object.isFrozen(container)) for (const { held } of listing) held.push(new Weak(container));
     };
     for (const container of stored) {
@@ -232,15 +260,24 @@ class Replaced implements Change {
 
 /** Also forgets dead holders. Only a commit may do that, because a rollback revives the holder of a cleared timer. */
 function addHolders(pin: Pin, added: readonly Holder[]): void {
-  while (pin.holders.at(-1)?.pending === 0) pin.holders.pop();
+  retire(pin, pin.holders.splice(pin.holders.findLastIndex(isAlive) + 1));
   for (const holder of added) pin.holders.push(holder);
   if (pin.holders.length < pin.limit) return;
+  retire(
+    pin,
+    pin.holders.filter((holder) => !isAlive(holder)),
+  );
   pin.holders = [...new Set(pin.holders.filter(isAlive))];
   pin.limit = Math.max(MIN_LIMIT, 2 * pin.holders.length);
 }
 
-function isAlive({ pending }: Holder): boolean {
-  return pending > 0;
+/** Remembers those of the unlisted holders that may revive. */
+function retire(pin: Pin, holders: readonly Holder[]): void {
+  for (const holder of holders) if (holder.mayRevive === true) (pin.dormant ??= new WeakSet()).add(holder);
+}
+
+function isAlive({ pending, revival }: Holder): boolean {
+  return pending > 0 && revival !== "due";
 }
 
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */

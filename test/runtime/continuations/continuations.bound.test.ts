@@ -267,6 +267,62 @@ describe("durability", () => {
   });
 });
 
+describe.each([true, false])("a timer that is refreshed after it has fired (volatile: %s)", (isVolatile) => {
+  const entryOf = (node: Actor): Entry => node.entries.get("a") ?? fail();
+
+  /** Stores the entry, and fires a timer that holds it. The callback runs from the second time on. */
+  function fired(entry: Entry, callback: (node: Actor) => unknown): Stage {
+    const stage = new Stage({ isVolatile });
+    let rings = 0;
+    stage.act((node) => {
+      node.entries.set("a", entry);
+      node.timer = setTimeout(() => rings++ > 0 && callback(node));
+    });
+    stage.ring();
+    return stage;
+  }
+
+  it("does not hide the later writes of the handler from a rollback", () => {
+    const stage = fired({ n: 0, list: [] }, () => undefined);
+    stage.act((node) => {
+      entryOf(node).n++;
+      node.timer?.refresh();
+      entryOf(node).list = [1];
+      fail();
+    });
+    expect(stage.read(entryOf)).toEqual({ n: 0, list: [] });
+  });
+
+  it("finds the object that it holds in the state", () => {
+    const entry = { n: 0, list: [] };
+    const seen: boolean[] = [];
+    const stage = fired(entry, (node) => seen.push(entryOf(node) === entry));
+    stage.act((node) => {
+      entryOf(node).n++;
+      node.timer?.refresh();
+      setTimeout(() => undefined);
+    });
+    stage.ring();
+    expect(seen).toEqual([true]);
+  });
+
+  it("inserts properties whose order a later rollback restores", () => {
+    const entry: Entry = {
+      n: 0,
+      list: [],
+      ...Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`k${String(i)}`, i])),
+    };
+    const stage = fired(entry, () => (entry.extra = 1));
+    stage.act((node) => Reflect.deleteProperty(entryOf(node), "k0"));
+    stage.act((node) => void node.timer?.refresh());
+    stage.ring();
+    stage.act((node) => void (entryOf(node).tags = new Set()));
+    const before = Object.keys(entry);
+    stage.act((node) => Reflect.deleteProperty(entryOf(node), "k1") && fail());
+    expect([Object.keys(entry), rolledBack(stage)]).toEqual([before, [true]]);
+  });
+});
+
 describe("state that a local holds across a suspension", () => {
   const create = (): Entry => ({ n: 0, tags: new Set(["x"]), list: [1], parts: new Map([["p", { n: 0 }]]) });
   const EDITS: readonly ((entry: Entry) => unknown)[] = [

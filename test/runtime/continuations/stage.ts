@@ -72,6 +72,8 @@ interface StageOptions extends Partial<ComponentHostOptions> {
   readonly disk?: SimulatedStorage<undefined>;
   /** Leaves the syncs to the test. */
   readonly isSlow?: true;
+  /** Stores no field, so that the host tracks no changes of continuations. */
+  readonly isVolatile?: boolean;
 }
 
 const AUDIENCE = { role: "Audience", id: "audience" };
@@ -85,12 +87,20 @@ export class Stage {
   readonly host: ComponentHost;
   readonly #isSlow: boolean;
 
-  constructor({ routes, onConstruct, disk = new SimulatedStorage(undefined), isSlow, ...options }: StageOptions = {}) {
+  constructor({
+    routes,
+    onConstruct,
+    disk = new SimulatedStorage(undefined),
+    isSlow,
+    isVolatile,
+    ...options
+  }: StageOptions = {}) {
     const roles = [instances(Actor, 1, onConstruct)];
     const rewritten = routes && { components: { Actor: { main: Actor } }, routing: { roles: { Actor: routes } } };
     const deployment = deploy(system({ name: "stage", roles, clients: { driver: Idle, nodes: ["audience"] } }), {
       rewritten,
     });
+    if (isVolatile === true) Object.assign(deployment.roles.get("Actor")?.components[0] ?? {}, { durable: [] });
     this.disk = disk;
     this.#isSlow = isSlow === true;
     this.host = new ComponentHost({

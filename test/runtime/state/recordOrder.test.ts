@@ -53,3 +53,23 @@ it("lists the names of a large record only for its first use and its first delet
   for (let i = 1; i < 100; i++) remove(i);
   expect([listings, Object.keys(entries).length]).toEqual([initially, 400]);
 });
+
+it.each([{ a: 0, b: 0, c: 0 }, LARGE])(
+  "keeps the place of a name that a closure has inserted without a view",
+  (initial) => {
+    const entries: Store["entries"] = { ...initial };
+    const membrane = createMembrane(Object.assign(new Store(), { entries }), {
+      observer: { onRead() {}, onWrite() {} },
+    });
+    const remove = (name: string, end: "commit" | "rollback"): void => {
+      membrane.begin();
+      Reflect.deleteProperty((membrane.view as Store).entries, name);
+      membrane[end]();
+    };
+    remove("a", "commit");
+    entries["late"] = 0;
+    const before = Object.keys(entries);
+    remove("b", "rollback");
+    expect(Object.keys(entries)).toEqual(before);
+  },
+);

@@ -280,6 +280,6 @@ it("recommends two calls if one call of a helper object has both effects, and ac
       ({ help }) => help,
     );
   };
-  expect(errors("this.h.commit(m.n);")).toEqual([expect.stringContaining("Split the function")]);
+  expect(errors("this.h.commit(m.n);")).toEqual([expect.stringContaining("split the function")]);
   expect(errors("this.h.add(m.n); this.h.unlock();")).toEqual([]);
 });

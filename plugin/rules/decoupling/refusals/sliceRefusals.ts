@@ -68,7 +68,7 @@ function reasonOf(move: Move, field: MovedFragment["field"], blocker: SliceBlock
         ],
         help: contains(blocker.region.span, blocker.effect.span)
           ? "put the two effects in separate statements."
-          : `one call has both effects. Split the function that it calls in two, and call each from a statement of \`${handler}\`.`,
+          : `put the two effects in separate statements of \`${handler}\`. If one call has both, split the function that it calls.`,
       };
     }
     case "exits":

@@ -183,6 +183,8 @@ export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
   /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
+  /** The value is a function that returns the prototype of its argument, which its caller may then change. */
+  readonly revealsPrototypes?: true;
   /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
   readonly keepsRoles?: true;
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */

@@ -11,7 +11,7 @@ import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
-import { escape, publish } from "../memory/publish.ts";
+import { escape, publish, ROLE_CLASS } from "../memory/publish.ts";
 import { finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
@@ -166,7 +166,7 @@ export function constructRole(
         }
       : listed;
     const target = own.foreign({
-      why: "`new.target` in a role, whose components are other classes",
+      why: ROLE_CLASS,
       span,
       reported: false,
     });
@@ -210,7 +210,12 @@ export function constructRole(
     findHomes(run, root);
   } else {
     const declared = world.globals.get(role.slot)?.value;
-    instance.unconstructed = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
+    // Unanalysed code in a base class makes the instance unknown.
+    const unknown = [root, other].find((one) => one?.escape !== undefined)?.escape;
+    const first = run.events.find((event) => event.kind === "opaque" && event.construct.why === unknown?.why);
+    instance.unconstructed =
+      (declared?.kind === "data" ? declared.objects[0]?.escape : undefined) ??
+      (first?.kind === "opaque" ? { ...first.construct, reported: false } : unknown);
   }
   return { run, initial };
 }

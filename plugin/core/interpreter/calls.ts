@@ -15,6 +15,7 @@ import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
+import { inheritedBy } from "../operations/prototypes.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
@@ -46,7 +47,8 @@ function eachCallee(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
-      unanalysedQuietly(run, operands, unknown);
+      const revealed = object.escape.revealsPrototypes === true ? [inheritedBy(run, operands)] : [];
+      unanalysedQuietly(run, [...operands, ...revealed], unknown);
       return unknown;
     }
     if (object !== undefined) inspect(run, [object], "call");

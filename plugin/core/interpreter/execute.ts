@@ -124,7 +124,11 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
     result = isPrimitive(result)
       ? self
       : bitsOf(result) & PRIMITIVE
-        ? unanalysed(run, "a constructor that may return another object", [self, result])
+        ? unanalysed(
+            run,
+            "a constructor that may return another object; instead, let the constructor only initialise `this`",
+            [self, result],
+          )
         : result;
   }
   if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);

@@ -11,6 +11,7 @@ import { isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Primitive } from "../library/row.ts";
+import { findRow } from "../library/table.ts";
 import type { Activation, Exit, Mark } from "../memory/activation.ts";
 import { subjectsOf, type Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
@@ -93,7 +94,8 @@ function decidingOperands(
     return isAll(instruction.object, isRecord) ? [instruction.object, instruction.key] : undefined;
   if (instruction.op !== "call" && instruction.op !== "construct") return undefined;
   const list = "spread" in instruction.args ? [instruction.args.spread] : [];
-  return isAll(instruction.callee, passesArguments) ? [instruction.callee, ...list] : undefined;
+  const passes = (callee: Local | HeapObject): boolean => passesArguments(callee, instruction.op === "construct");
+  return isAll(instruction.callee, passes) ? [instruction.callee, ...list] : undefined;
 }
 
 /** A property of such an object holds its value, and affects no other one. */
@@ -107,9 +109,12 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set([
 ]);
 
 /** Tests for the author's synchronous functions, whose instructions are supervised one by one, and for Riven's wrappers. */
-function passesArguments(object: Local | HeapObject): boolean {
+function passesArguments(object: Local | HeapObject, constructs: boolean): boolean {
   const callee = "log" in object ? undefined : object.callee;
-  if (callee?.kind === "library") return callee.row.class === "memory" && WRAPPERS.has(callee.row.primitive);
+  if (callee?.kind === "library") {
+    const row = constructs ? findRow(`new ${callee.name}`) : callee.row;
+    return row?.class === "memory" && WRAPPERS.has(row.primitive);
+  }
   const closure = "log" in object ? object.closure : callee?.kind === "closure" ? callee.closure : undefined;
   return closure !== undefined && closure.code().isAsync !== true;
 }

@@ -453,6 +453,9 @@ export function describeAsEmpty(run: Activation, site: HeapObject): void {
   described.add(site);
 }
 
+export const ROLE_CLASS =
+  "the class of the role itself, whose components are other classes; instead, name the class, or write its name as a string";
+
 /** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
 export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
   if (run.speculates) return;
@@ -469,6 +472,11 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
       if (object.origin !== "library") exposeObject(run, object, cause);
       if (called.has(object)) continue;
       called.add(object);
+      // `new.target` stands for the class of the role, through which code could replace a method or change a static member.
+      if (object === run.role?.target) {
+        run.instance.leaked ??= { why: ROLE_CLASS, span: run.span };
+        expose(typeOf(run.role.class));
+      }
       // Each role is analysed on its own, so its class exposes only the static members.
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       if (typeof object.prototype === "object") expose(object.prototype);
@@ -579,7 +587,10 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
   if (kind === "handle") {
     // A handler that leaks a handle is opaque itself.
     if (run.phase === "constructor" && handle?.kind !== "self")
-      run.instance.leaked ??= { why: "a `Ref`, a timer or a journal that unanalysed code can use", span: cause.span };
+      run.instance.leaked ??= {
+        why: `code that may reach a \`Ref\`, a timer or a journal: ${cause.why}`,
+        span: cause.span,
+      };
     return;
   }
   if (kind === "function") {

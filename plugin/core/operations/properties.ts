@@ -9,6 +9,7 @@ import {
   BOOLEAN,
   isEmpty,
   NOTHING,
+  NULLISH,
   NUMBER,
   present,
   primitive,
@@ -27,7 +28,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { escape, loseTrack, publish } from "../memory/publish.ts";
+import { escape, loseTrack, publish, ROLE_CLASS } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -64,7 +65,7 @@ function isIndexed(one: Case): boolean {
 }
 
 const NO_RECORD =
-  "a computed property name on a value that may be no record; instead, use a number as an index. If one property holds " +
+  "a computed property name on a value that may be no record; instead, convert an index with `Number(…)`. If one property holds " +
   "values of several kinds, as one of the type `any` may, give each kind a property and a type of its own";
 
 /** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
@@ -85,6 +86,9 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   if (isUntyped && (isNamed || (name === undefined && !isNumber))) return anyName(run, container, key, writes);
   if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
+  // In `names[order[i]]`, a missing index names a property that is no element, as NaN does.
+  if (kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
+    return run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
   if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
@@ -126,6 +130,9 @@ function located(run: Activation, one: Case): Case {
     : unanalysed(run, "a value that may be `this` or another object", [one]);
 }
 
+const ROLE_NAME =
+  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
+
 /** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
 export function access(
   run: Activation,
@@ -145,6 +152,11 @@ export function access(
       if (outside !== undefined && run.phase === "module" && one.kind === "local")
         run.heap.markEscaped(one.object.site, outside);
       const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
+      if (cause !== undefined && objectsOf(run, one).some((object) => object === run.role?.target)) {
+        if (!writes && key.kind === "data" && nameOf(key) === "name" && objectsOf(run, one).length === 1)
+          return run.meetUnknown(ROLE_NAME);
+        escape(run, [one], [], { ...cause, span: run.span });
+      }
       const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
       if (name?.objects.length === 0) return operation(one, name);
       const result = cause === undefined ? name : useEscaped(run, cause);
@@ -430,13 +442,25 @@ export function inherited(run: Activation, heir: Case, key: Data): Value | undef
       ? run.terms.pure(`prototype ${String(only?.id)}`, [])
       : run.terms.opaque("the class of an object", [peek(run, heir)]);
   const value = "kind" in prototype ? prototype : run.data(termOf(prototype), prototype);
-  if (name === "constructor" && isRolePrototype(run, objectsOf(run, value)))
-    return run.giveUp("the class of the role itself, whose components are other classes");
+  if (name === "constructor" && isRolePrototype(run, objectsOf(run, value))) return classOfRole(run, value);
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
   if (name !== undefined && isRolePrototype(run, objectsOf(run, value)))
     (run.instance.inherited ??= new Set()).add(name);
   const found = dispatch(run, value, (one) => find(run, one, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
+}
+
+/** Describes `this.constructor` in a role. While its constructor runs, that is `new.target`. */
+function classOfRole(run: Activation, prototype: Value): Value {
+  const { target, class: declared = run.never } = run.role ?? {};
+  const [own] = objectsOf(run, declared);
+  const isOwn = ({ escape: cause, properties }: HeapObject): boolean => {
+    const { bits, objects = [] } = properties.get("constructor") ?? {};
+    return cause === undefined && bits === 0 && objects.length === 1 && objects[0] === own;
+  };
+  return target?.escape !== undefined && objectsOf(run, prototype).every(isOwn)
+    ? run.foreign(target.escape)
+    : run.giveUp(ROLE_CLASS);
 }
 
 /** The members whose rows hold for elements of any type. Bytes inside an `unknown` may be any typed array. */

@@ -1,4 +1,4 @@
-/** The prototypes of the author's error classes, and `Object.setPrototypeOf` as their constructors use it. */
+/** The prototypes of the author's classes, and `Object.setPrototypeOf` as the constructors of errors use it. */
 import { leavesOf } from "../domain/choices.ts";
 import { prototypesOf as chainOf } from "../domain/classes.ts";
 import { beyond } from "../domain/guard.ts";
@@ -7,7 +7,7 @@ import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
-import { addPrototype } from "../memory/publish.ts";
+import { addPrototype, summarise } from "../memory/publish.ts";
 import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
@@ -73,6 +73,17 @@ export function isClassPrototype(object: HeapObject | Local): boolean {
   return object.log.some(
     (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === "constructor",
   );
+}
+
+/** Returns the objects of the program from which some values may inherit, at any distance. */
+export function inheritedBy(run: Activation, values: readonly Value[]): Value {
+  const basesOf = ({ prototype }: HeapObject): readonly HeapObject[] =>
+    typeof prototype === "object" ? prototype.objects : [];
+  const chain = new Set(values.flatMap((value) => summarise(run, value).objects).flatMap(basesOf));
+  for (const object of chain) for (const base of basesOf(object)) chain.add(base);
+  return chain.size === 0
+    ? run.undefined
+    : run.data(run.terms.opaque("a prototype", []), { bits: 0, objects: [...chain] });
 }
 
 function isOfError(prototype: Value | Type): boolean {

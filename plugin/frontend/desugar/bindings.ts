@@ -139,6 +139,14 @@ export class Bindings {
     return this.hidden(container.parent, isStatic(container) ? "class" : "this");
   }
 
+  /** Returns the variable of a `new.target` that belongs to the constructor of a class. */
+  targetAt(node: ts.MetaProperty): Slot | undefined {
+    const owner = node.keywordToken === ts.SyntaxKind.NewKeyword ? thisContainer(node) : undefined;
+    return owner !== undefined && ts.isConstructorDeclaration(owner)
+      ? this.hidden(owner.parent, "new.target")
+      : undefined;
+  }
+
   private lookUp(name: ts.Identifier): Binding {
     const symbol = variableSymbol(this.checker, name);
     if (name.text === "undefined" && (symbol?.declarations ?? []).length === 0) return { kind: "undefined" };

@@ -118,6 +118,7 @@ export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code
   const mentions = new Set([...parts.flatMap((part) => unit.mentions.free(part)), ...keySlots(b, fields)]);
   if (parent !== undefined) mentions.add(parent);
   mentions.delete(self);
+  mentions.delete(target);
   const kind = parent === undefined ? "base" : "derived";
   const head: Head = {
     name: nameOf(node),

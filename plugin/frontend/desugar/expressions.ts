@@ -28,11 +28,8 @@ export function expression(b: Builder, wrapped: ts.Expression): Temp {
   if (ts.isIdentifier(node)) return readBinding(b, node, b.bindings.ofName(node));
   if (isAccess(node) || ts.isCallExpression(node)) return accessOrCall(b, node);
   if (node.kind === Kind.ThisKeyword) return readThis(b, node);
-  if (ts.isMetaProperty(node) && node.keywordToken === Kind.NewKeyword) {
-    const owner = ts.findAncestor(node, (one) => ts.isFunctionLike(one) || ts.isClassLike(one));
-    if (owner !== undefined && ts.isConstructorDeclaration(owner))
-      return b.get(node, b.bindings.hidden(owner.parent, "new.target"));
-  }
+  const target = ts.isMetaProperty(node) ? b.bindings.targetAt(node) : undefined;
+  if (target !== undefined) return b.get(node, target);
   if (KEYWORDS.has(node.kind)) return b.constant(node, KEYWORDS.get(node.kind));
   if (ts.isStringLiteralLike(node)) return b.constant(node, node.text);
   if (ts.isNumericLiteral(node)) return b.constant(node, Number(node.text));

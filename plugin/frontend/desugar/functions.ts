@@ -53,7 +53,9 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
   const rest = b.bindings.hidden(node, "arguments");
   const region = b.region(() => {
     const values = [...parameters, rest].map((slot) => b.get(node, slot));
-    return b.opaque(node, why, values, [...head.mentions, ...(head.self ? [head.self] : []), ...parameters, rest]);
+    // The call of `super` passes `new.target` on, so the base classes may use it too.
+    const implicit = [head.self, head.target].filter((slot) => slot !== undefined);
+    return b.opaque(node, why, values, [...head.mentions, ...implicit, ...parameters, rest]);
   });
   return { ...head, parameters, rest, label: RETURN, region };
 }

@@ -56,6 +56,9 @@ export class Mentions {
       if (ts.isIdentifier(node) && binding.kind === "opaque") this.addImplicit(node, found);
     } else if (node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword) {
       this.addThis(node, found);
+    } else if (ts.isMetaProperty(node)) {
+      const target = bindings.targetAt(node);
+      if (target !== undefined) found.add(target);
     } else if (!ts.isDecorator(node) || !this.isRivenDecorator(node)) {
       forEachOperand(node, (child) => {
         if (isScope(child) || ts.isStatement(child)) for (const slot of this.free(child)) found.add(slot);

@@ -117,12 +117,8 @@ function describeInstance(value: object, path: string): string {
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
   const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
   const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
-  // A spread would lose the content of a URL, a RegExp or an instance with `#` members.
-  const help =
-    Object.keys(value).length === 0
-      ? "Convert it to a string or a record"
-      : `Send its fields: { ...${lastName(path)} }`;
-  return `${path} is an instance of ${name}, whose methods a message cannot carry. ${help}.`;
+  // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as a URL.
+  return `${path} is an instance of ${name}, whose methods a message cannot carry. Convert it to a string, or to a record that names each value to send.`;
 }
 
 function describeLattice(lattice: object, path: string): string {
@@ -142,10 +138,6 @@ const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
 
 function joinPath(path: string, property: string): string {
   return IDENTIFIER.test(property) ? `${path}.${property}` : `${path}[${JSON.stringify(property)}]`;
-}
-
-function lastName(path: string): string {
-  return /[\p{ID_Continue}$]+$/u.exec(path)?.[0] ?? "value";
 }
 
 function printKey(key: unknown): string {

@@ -49,6 +49,18 @@ const caughtList = (result: string): Service => ({
     ${COUNT} return 0;`,
 });
 
+const LOGGER = 'import { Logger } from "@nestjs/common";';
+
+const constructing = (statement: string): Service => ({
+  top: "class Keys { of(k: string): string { return k; } }",
+  fields: `constructor() { ${statement} } of(k: string): string { return new Keys().of(k); }`,
+  body: "this.counts.set(this.of(m.k), m.n); return this.counts.get(this.of(m.k));",
+});
+
+const indexing = (statement: string): Service => ({
+  body: `const order = [0]; ${statement} return this.counts.get(m.k);`,
+});
+
 const synchronous = (body: string): Service => ({
   fields: `@Ask() other(m: { k: string; n: number }): Promise<number> | number { ${body} }`,
   body: `${COUNT} return 0;`,
@@ -264,6 +276,35 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     { body: `${COUNT} if (!this.counts.has(m.k)) throw new Error("no"); return 0;` },
     { body: `const had = this.counts.has(m.k); ${COUNT} if (!had) throw new Error("no"); return 0;` },
     "RVN173",
+  ],
+  [
+    "a logger that is named after the class of the role",
+    {
+      top: LOGGER,
+      fields: "private readonly log = new Logger(this.constructor.name);",
+      body: `this.log.log(1); ${COUNT} return 0;`,
+    },
+    { fields: "private readonly label = this.constructor.name;", body: `${COUNT} return this.label;` },
+    "RVN315",
+  ],
+  ...[
+    "new.target.prototype",
+    "(() => new.target)().prototype",
+    "Object.getPrototypeOf(class extends (new.target as any) {}.prototype)",
+    "this.constructor.prototype",
+    "Object.getPrototypeOf(new Keys())",
+    "Reflect.getPrototypeOf(class extends Keys {}.prototype)",
+  ].map((prototype): [string, Service, Service, string] => [
+    `a constructor that leaves \`${prototype}\` alone`,
+    constructing("console.log(new.target.name);"),
+    constructing(`(${prototype} as { of: unknown }).of = () => "all";`),
+    "RVN315",
+  ]),
+  [
+    "an index that may be missing",
+    indexing("this.counts.set(m.k, [5, 6][order[m.n]!] ?? 0);"),
+    indexing("this.counts.set([m.k][order[m.n]!] ?? 'none', 1);"),
+    "RVN3",
   ],
   [
     "a list in a caught error",

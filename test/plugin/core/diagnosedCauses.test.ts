@@ -283,3 +283,12 @@ it("recommends two calls if one call of a helper object has both effects, and ac
   expect(errors("this.h.commit(m.n);")).toEqual([expect.stringContaining("split the function")]);
   expect(errors("this.h.add(m.n); this.h.unlock();")).toEqual([]);
 });
+
+it("asks for the initial value of a collection that a handler creates, and accepts that", () => {
+  const members = (field: string): string => `private ${field};
+    @Ask() connect(): void { this.polls = new Map(); }
+    @Ask() put(m: { id: string }): void { this.polls.set(m.id, 1); }`;
+  const { errors } = checkFixture(serverFixture(members("polls!: Map<string, number>"), BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("as its initial value")]);
+  expect(codesOf(members("polls = new Map<string, number>()"), BY_ID)).toEqual([]);
+});

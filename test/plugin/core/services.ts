@@ -34,7 +34,11 @@ const PACKAGES = `declare module "pino" {
 }
 declare module "node:async_hooks" { export class AsyncLocalStorage<T> { getStore(): T | undefined } }
 declare module "uuid" { export function v4(): string; }
-declare module "@nestjs/common" {
+`;
+
+/** The compiler recognises the logger of NestJS by the path of its declaration. */
+const NEST = `declare module "@nestjs/common" {
+  export class Logger { constructor(context: string); log(value: unknown): void }
   export class NotFoundException extends Error { constructor(response?: unknown); }
 }`;
 
@@ -46,7 +50,9 @@ export const COUNT = "this.counts.set(m.k, (this.counts.get(m.k) ?? 0) + 1);";
 
 export function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
   const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
-  return compileProject(openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES })).diagnostics;
+  return compileProject(
+    openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES, "@nestjs/common/index.d.ts": NEST }),
+  ).diagnostics;
 }
 
 export const clocked = (parameters: string, reading: string): Service => ({

@@ -12,7 +12,14 @@ import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findStateField, findTimer, startsEmpty, type Handler } from "../../../model/protocol.ts";
+import {
+  findHandler,
+  findStateField,
+  findTimer,
+  startsEmpty,
+  type Handler,
+  type Role,
+} from "../../../model/protocol.ts";
 import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, typeSoleParameter, verbOf } from "../../wording.ts";
@@ -295,6 +302,15 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
       help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
     };
   }
+  if (isPresenceTest(role, access))
+    return {
+      code: "RVN302",
+      summary: `\`${field}\` may be missing`,
+      span: access.span,
+      label: `whether \`${field}\` exists is shared by all keys`,
+      scenario: [`\`${access.handler}\` behaves differently while \`${field}\` is \`undefined\` or \`null\`.`],
+      help: `give \`${field}\` an empty collection as its initial value, and assign it nothing but collections.`,
+    };
   // Such a handler could run on every partition, but for its access to one entry.
   const handler = findHandler(role, access.handler);
   const effects = handler?.body?.effects ?? [];
@@ -337,6 +353,18 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     ],
     help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
   };
+}
+
+/** Tests for the read of a collection that may be missing, within an access to one of its entries. */
+function isPresenceTest(role: Role, { cell, handler, span, write }: StateAccess): boolean {
+  const shape = shapeOf(role, cell.field);
+  const initial = findStateField(role, cell.field)?.initial;
+  const mayBeMissing = initial?.kind === "literal" || (shape?.kind !== "opaque" && shape?.optional === true);
+  const code = findHandler(role, handler);
+  const isEntry = (one: StateAccess): boolean =>
+    one.cell.field === cell.field && one.cell.keys.length > 0 && contains(one.span, span);
+  const isPlainRead = write === undefined && cell.aspect === "value" && cell.keys.length === 0;
+  return mayBeMissing && isPlainRead && code !== undefined && inferFootprint(role, code).accesses.some(isEntry);
 }
 
 function explainTwoKeys(
@@ -438,8 +466,10 @@ function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" 
 
 type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
-function explainComputed(step: PartitioningStep, { kind, access, key, route }: ComputedKey): Refusal {
-  const { role } = step;
+function explainComputed(step: PartitioningStep, { kind, access, key, route: tried }: ComputedKey): Refusal {
+  const { role, by } = step;
+  // The search tries the sender if no column can be a key, which would only puzzle an author who has not named it.
+  const route = by === undefined && tried?.kind === "sender" ? undefined : tried;
   const { field } = access.cell;
   const name = access.handler;
   const handler = findHandler(role, name);

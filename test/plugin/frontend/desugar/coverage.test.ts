@@ -24,7 +24,7 @@ const OPAQUE: readonly (readonly [string, RegExp, string])[] = [
   ["({ a, __proto__: b });", /__proto__/, "a b"],
   ["({ get [a]() { return b; } });", /accessor/, "a b"],
   ["({ m() { super.m(); } });", /`super`/, "this"],
-  ["class C extends a { constructor() { if (b) super(); } }", /`super`/, "arguments b super this"],
+  ["class C extends a { constructor() { if (b) super(); } }", /`super`/, "arguments b new.target super this"],
   ["class C { accessor x = a; }", /`accessor`/, "C a"],
   ["(a?.m)(b);", /parentheses/, "a b"],
   ["const c = 1; c = a;", /assignment/, "c"],

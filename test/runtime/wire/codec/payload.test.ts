@@ -209,7 +209,7 @@ describe("a value that is not plain data", () => {
       { a: Object.assign({}, { [Symbol("s")]: 1 }), b: Symbol("x") },
       /property named by a symbol/,
     ],
-    ["a class instance", { vote: new Vote() }, /payload\.vote is an instance of Vote.*\{ \.\.\.vote \}/],
+    ["a class instance", { vote: new Vote() }, /payload\.vote is an instance of Vote.*Convert it/],
     ["an object without fields", { at: new URL("http://localhost/") }, /payload\.at is an instance of URL.*Convert it/],
     ["an Error", { error: new TypeError("x") }, /payload\.error is an Error/],
     ["a subclass of Map", new NamedMap(), /payload is an instance of NamedMap/],

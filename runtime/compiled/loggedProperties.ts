@@ -2,9 +2,8 @@
 import { isBound } from "../../decorators/binding.ts";
 import { compiledActivation, type StateTracker } from "../state/membraneTracker.ts";
 import { isView } from "../state/membraneViews.ts";
-import { hasNameList } from "../state/recordOrder.ts";
 import { indexOf, TrackedArray } from "../state/trackedArray.ts";
-import { Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
+import { hasNameList, Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 

@@ -8,7 +8,7 @@
 import { isBound } from "../../decorators/binding.ts";
 import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import { forgetNameLists } from "../state/recordOrder.ts";
+import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";

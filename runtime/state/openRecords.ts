@@ -4,8 +4,14 @@
  */
 import type { Change } from "./membraneTracker.ts";
 import { isImmutable, rawOf } from "./membraneViews.ts";
-import { hasNameList } from "./recordOrder.ts";
-import { CANNOT_FREEZE, Overwritten, restoreRecord, Restructured, type RawRecord } from "./trackedRecord.ts";
+import {
+  CANNOT_FREEZE,
+  hasNameList,
+  Overwritten,
+  restoreRecord,
+  Restructured,
+  type RawRecord,
+} from "./trackedRecord.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;

@@ -149,7 +149,6 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (property === "length") this.noteLengthRead();
     if (property === TRAPS) return this;
     const value: unknown = Reflect.get(raw, property);
-    // oxlint-disable-next-line typescript/unbound-method -- the caller supplies the receiver
     if (isMoving(property) && value === Array.prototype[property]) return MOVING[property];
     // A new array may have brought a named property into the state, such as `row[-1]`.
     return typeof value === "object" && typeof property === "string" && Object.hasOwn(raw, property)

@@ -29,7 +29,7 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
     changeLocal(run, object.object, own, prototype);
   else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
     changeSites(run, object.objects, next);
-  // Whoever holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
+  // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
   else return unanalysed(run, WHY, [object, allocate(run, "record", "error", prototype)]);
   return object;
 }

@@ -183,7 +183,9 @@ export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
   /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
-  /** The value is a function that returns the prototype of its argument, which its caller may then change. */
+  /** The code is behind a sink, so nothing that it does with a string is part of the history. */
+  readonly isSink?: true;
+  /** The value is a function that may return the class or the prototype of its argument, which its caller may then change. */
   readonly revealsPrototypes?: true;
   /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
   readonly keepsRoles?: true;

@@ -15,7 +15,7 @@ import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
-import { inheritedBy } from "../operations/prototypes.ts";
+import { revealedBy } from "../operations/prototypes.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
@@ -47,8 +47,7 @@ function eachCallee(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
-      const revealed = object.escape.revealsPrototypes === true ? [inheritedBy(run, operands)] : [];
-      unanalysedQuietly(run, [...operands, ...revealed], unknown);
+      unanalysedQuietly(run, [...operands, ...revealedBy(run, object, operands)], unknown);
       return unknown;
     }
     if (object !== undefined) inspect(run, [object], "call");

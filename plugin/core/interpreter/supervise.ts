@@ -17,6 +17,7 @@ import { subjectsOf, type Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf, peek } from "../memory/observe.ts";
 import { UNSTABLE } from "../memory/state.ts";
+import { useRoleClass } from "./roleClass.ts";
 
 /** The unknown values and conditional exits that an initialisation has encountered so far. */
 interface Met {
@@ -38,6 +39,8 @@ export function superviseInstruction(
   const deciding = decidingOperands(run, instruction, valueOf);
   if (deciding?.every((temp) => unknownsOf(run, valueOf(temp)).length === 0) === true)
     return supervise(run, undefined, execute);
+  const known = useRoleClass(run, instruction, valueOf);
+  if (known !== undefined) return supervise(run, undefined, () => known);
   const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
   const { steps } = run;
   const unknownsIn = (events: readonly Event[]): readonly Term[] => {

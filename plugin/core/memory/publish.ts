@@ -456,6 +456,13 @@ export function describeAsEmpty(run: Activation, site: HeapObject): void {
 export const ROLE_CLASS =
   "the class of the role itself, whose components are other classes; instead, name the class, or write its name as a string";
 
+export const ROLE_NAME =
+  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
+
+export function isRoleName({ kind, escape: cause }: HeapObject): boolean {
+  return kind === "foreign" && cause?.why === ROLE_NAME;
+}
+
 /** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
 export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
   if (run.speculates) return;
@@ -477,6 +484,8 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
         run.instance.leaked ??= { why: ROLE_CLASS, span: run.span };
         expose(typeOf(run.role.class));
       }
+      if (run.phase === "constructor" && isRoleName(object) && cause.isSink !== true)
+        run.instance.leaked ??= { why: ROLE_NAME, span: run.span };
       // Each role is analysed on its own, so its class exposes only the static members.
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       if (typeof object.prototype === "object") expose(object.prototype);

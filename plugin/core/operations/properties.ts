@@ -28,7 +28,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { escape, loseTrack, publish, ROLE_CLASS } from "../memory/publish.ts";
+import { escape, loseTrack, publish, ROLE_CLASS, ROLE_NAME } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -86,8 +86,9 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   if (isUntyped && (isNamed || (name === undefined && !isNumber))) return anyName(run, container, key, writes);
   if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
-  // In `names[order[i]]`, a missing index names a property that is no element, as NaN does.
-  if (kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
+  // In `names[order[i]]`, a missing index names a property that is no element, as NaN does. A write is excluded,
+  // because it would create the property `undefined` or `null`, which a read of that name would not find.
+  if (!writes && kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
     return run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
   if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
   return isRoot(run, container)
@@ -130,8 +131,10 @@ function located(run: Activation, one: Case): Case {
     : unanalysed(run, "a value that may be `this` or another object", [one]);
 }
 
-const ROLE_NAME =
-  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
+/** A static member may replace the name of a class with any value, or with a getter. */
+function hasPlainName(run: Activation): boolean {
+  return objectsOf(run, run.role?.class ?? run.never).every((one) => isEmpty(present(run.heap.lookup(one, "name"))));
+}
 
 /** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
 export function access(
@@ -153,8 +156,8 @@ export function access(
         run.heap.markEscaped(one.object.site, outside);
       const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
       if (cause !== undefined && objectsOf(run, one).some((object) => object === run.role?.target)) {
-        if (!writes && key.kind === "data" && nameOf(key) === "name" && objectsOf(run, one).length === 1)
-          return run.meetUnknown(ROLE_NAME);
+        const readsName = !writes && key.kind === "data" && nameOf(key) === "name";
+        if (readsName && objectsOf(run, one).length === 1 && hasPlainName(run)) return run.meetUnknown(ROLE_NAME);
         escape(run, [one], [], { ...cause, span: run.span });
       }
       const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
@@ -273,7 +276,8 @@ export function find(run: Activation, one: Case, key: Data): Value {
   if (first.callee?.kind === "library") {
     const own = first.callee.name;
     if (isSink(one)) return name === "then" ? run.undefined : libraryValue(run, SINK);
-    if (name !== undefined && ["call", "apply", "bind"].includes(name))
+    // A namespace need not be a function: `Reflect.apply` is a member of its own.
+    if (name !== undefined && ["call", "apply", "bind"].includes(name) && first.callee.row.class !== "namespace")
       return inherited(run, one, key) ?? run.undefined;
     const method = describeBuiltInMethod(first);
     if (method === undefined) return libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);

@@ -7,6 +7,7 @@ import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
+import { contentsOf } from "../memory/observe.ts";
 import { addPrototype, summarise } from "../memory/publish.ts";
 import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
@@ -75,15 +76,20 @@ export function isClassPrototype(object: HeapObject | Local): boolean {
   );
 }
 
-/** Returns the objects of the program from which some values may inherit, at any distance. */
-export function inheritedBy(run: Activation, values: readonly Value[]): Value {
+/** Lists the prototypes that an unanalysed call may return, if its callee or a function that it receives reveals them. */
+export function revealedBy(run: Activation, callee: HeapObject, operands: readonly Value[]): readonly Value[] {
+  const reveals = ({ escape }: HeapObject): boolean => escape?.revealsPrototypes === true;
+  const receives = operands.some((value) => objectsOf(run, value).some(reveals));
+  if (!reveals(callee) && !receives) return [];
   const basesOf = ({ prototype }: HeapObject): readonly HeapObject[] =>
     typeof prototype === "object" ? prototype.objects : [];
-  const chain = new Set(values.flatMap((value) => summarise(run, value).objects).flatMap(basesOf));
+  // `Reflect.apply` takes the arguments of such a function from a list.
+  const inner = receives ? operands.map((value) => run.probe(() => contentsOf(run, value))) : [];
+  const locals = inner.flatMap((one) => [...one.locals].map((object): Value => ({ kind: "local", object })));
+  const heirs = [...operands, ...locals].flatMap((value) => summarise(run, value).objects);
+  const chain = new Set([...heirs, ...inner.flatMap(({ objects }) => [...objects])].flatMap(basesOf));
   for (const object of chain) for (const base of basesOf(object)) chain.add(base);
-  return chain.size === 0
-    ? run.undefined
-    : run.data(run.terms.opaque("a prototype", []), { bits: 0, objects: [...chain] });
+  return chain.size === 0 ? [] : [run.data(run.terms.opaque("a prototype", []), { bits: 0, objects: [...chain] })];
 }
 
 function isOfError(prototype: Value | Type): boolean {

@@ -307,6 +307,43 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     "RVN3",
   ],
   [
+    "a read, but not a write, at an index that may be missing",
+    indexing("this.counts.set(m.k, [5][order[m.n]!] ?? 0);"),
+    indexing("const r: any = [0]; r[order[m.n]!] = 1; this.counts.set(r.undefined === 1 ? 'all' : m.k, 1);"),
+    "RVN315",
+  ],
+  ...[
+    "if (this.constructor !== Service) throw new Error('final');",
+    "if (new.target.name !== 'Service') throw new Error('final');",
+    "if (![`${new.target.name}!`].includes('Service!')) throw new Error('final');",
+    "({ Service: [1] } as Record<string, number[]>)[new.target.name]!.length;",
+    "const { name } = new.target; [...(function* () { if (name !== 'Service') throw new Error('final'); })()];",
+    "(Reflect.get(new Keys(), 'constructor') as any).prototype.of = () => 'all';",
+    "Reflect.apply(Object.getPrototypeOf, null, [new Keys()]).of = () => 'all';",
+  ].map((statement): [string, Service, Service, string] => [
+    `a constructor that only logs its class, unlike \`${statement}\``,
+    constructing(
+      "if ((new.target as unknown) === Keys) throw new Error('abstract'); console.log(`${new.target.name}!`);",
+    ),
+    constructing(statement),
+    "RVN315",
+  ]),
+  [
+    "the name of a role's class, unless a static member replaces it",
+    constructing("console.log(new.target.name);"),
+    { fields: "static name: any = {}; constructor() { console.log(new.target.name); }", body: `${COUNT} return 0;` },
+    "RVN315",
+  ],
+  [
+    "a setting that `Reflect.apply` does not receive",
+    { top: "const F = { all: false };", body: "this.counts.set(F.all ? 'all' : m.k, 1); return this.counts.get(m.k);" },
+    {
+      top: "const F = { all: false }; Reflect.apply(Object.assign, null, [F, { all: true }]);",
+      body: "this.counts.set(F.all ? 'all' : m.k, 1); return this.counts.get(m.k);",
+    },
+    "RVN315",
+  ],
+  [
     "a list in a caught error",
     caughtList("e.all.filter((x) => x < -1).map((x) => ({ x })).length"),
     caughtList("e.all.map((x) => this.counts.get(String(x))).length"),

@@ -1,0 +1,65 @@
+/**
+ * Limits what a constructor may do with `new.target` and its name. Unlike other unknown values, they differ between a role and its
+ * components in every run, so a constructor that depends on them may throw in the components alone.
+ */
+import { leavesOf } from "../domain/choices.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
+import { FUNCTION } from "../domain/types.ts";
+import type { Instruction, Temp } from "../ir/ir.ts";
+import { operandsOf } from "../ir/verify.ts";
+import type { Activation } from "../memory/activation.ts";
+import { nameOf } from "../memory/locals.ts";
+import { contentsOf } from "../memory/observe.ts";
+import { isRoleName, ROLE_CLASS, ROLE_NAME } from "../memory/publish.ts";
+import { boolean, objectsOf } from "../operations/operators.ts";
+
+/**
+ * Checks an instruction that is no mere move. The role becomes opaque unless the instruction reads the name, builds a text from it,
+ * logs it, or compares the class with another one. Returns the result if the instruction need not run.
+ */
+export function useRoleClass(
+  run: Activation,
+  instruction: Instruction,
+  valueOf: (temp: Temp) => Value,
+): Value | undefined {
+  const { role } = run;
+  if (role === undefined || run.speculates) return undefined;
+  const isTarget = (object: HeapObject): boolean => object === role.target;
+  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  // A branch or a load does not examine what an object holds.
+  const isShallow = instruction.op === "if" || instruction.op === "load";
+  const used = operands
+    .flatMap((value) => (isShallow ? objectsOf(run, value) : run.probe(() => [...contentsOf(run, value).objects])))
+    .filter((object) => isTarget(object) || isRoleName(object));
+  if (used.length === 0) return undefined;
+  const isOnly = (value: Value, test: (object: HeapObject) => boolean): boolean =>
+    leavesOf(run.terms, value).every((leaf) => leaf.kind === "data" && leaf.objects.every(test));
+  const operator = instruction.op === "unary" || instruction.op === "binary" ? instruction.operator : undefined;
+
+  if (instruction.op === "load") {
+    const key = valueOf(instruction.key);
+    if (used.every(isTarget) && key.kind === "data" && isPrimitive(key) && nameOf(key) === "name") return undefined;
+  }
+  if (instruction.op === "call" && isOnly(valueOf(instruction.callee), isLog) && used.every(isRoleName))
+    return undefined;
+  const buildsText =
+    instruction.op === "template" || operator === "string" || (instruction.op === "binary" && operator === "+");
+  if (buildsText && operands.every((value) => isOnly(value, isRoleName))) return run.meetUnknown(ROLE_NAME);
+  if (operator === "===" || operator === "!==") {
+    // `new.target === Base` guards an abstract class. Neither the role nor a component is that class.
+    const own = objectsOf(run, role.class);
+    const isOther = (value: Value): boolean =>
+      bitsOf(value) === FUNCTION && isOnly(value, (one) => one.kind === "function" && !own.includes(one));
+    const isRole = (value: Value): boolean =>
+      value.kind === "data" && value.objects.length === 1 && value.objects.every(isTarget);
+    if (operands.some(isOther) && operands.some(isRole))
+      return boolean(run, run.terms.unknown("a comparison of the role's class"));
+  }
+  run.instance.leaked ??= { why: used.some(isTarget) ? ROLE_CLASS : ROLE_NAME, span: run.span };
+  return undefined;
+}
+
+function isLog({ callee }: HeapObject): boolean {
+  return callee?.kind === "library" && callee.row.class === "sink";
+}

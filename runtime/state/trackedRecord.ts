@@ -42,9 +42,9 @@ export class Overwritten implements Change {
 }
 
 /**
- * The names from which a rollback restores the order of a record after a deletion. Saving the order at each deletion would take linear time. From its
- * first deletion on, a large record therefore lists every name that is inserted, and its order is that of the last occurrences in the
- * list.
+ * The names from which a rollback restores the order of a record. Saving the order at each deletion would take linear
+ * time. From its first deletion on, a large record therefore lists every name that is inserted, and its order is that of
+ * the last occurrences in the list.
  */
 interface NameList {
   readonly names: string[];

@@ -68,6 +68,9 @@ const NO_RECORD =
   "a computed property name on a value that may be no record; instead, convert an index with `Number(…)`. If one property holds " +
   "values of several kinds, as one of the type `any` may, give each kind a property and a type of its own";
 
+const MISSING_INDEX =
+  "a write at an index that may be `undefined` or `null`, whatever its type says; instead, convert the index with `Number(…)`";
+
 /** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
 function propertyKey(run: Activation, container: Case, given: Value, writes: boolean): Data {
   const key = operand(run, given);
@@ -88,8 +91,10 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   // In `names[order[i]]`, a missing index names a property that is no element, as NaN does. A write is excluded,
   // because it would create the property `undefined` or `null`, which a read of that name would not find.
-  if (!writes && kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
-    return run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
+  if (kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
+    return writes
+      ? unanalysed(run, MISSING_INDEX, [container])
+      : run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
   if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])

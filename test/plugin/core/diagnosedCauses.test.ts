@@ -292,3 +292,11 @@ it("asks for the initial value of a collection that a handler creates, and accep
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("as its initial value")]);
   expect(codesOf(members("polls = new Map<string, number>()"), BY_ID)).toEqual([]);
 });
+
+it("asks to convert the index of a write that may be missing, and accepts that", () => {
+  const members = (index: string): string => `private readonly votes = new Map<string, number[]>();
+    @Ask() count(m: { id: string; order: number[] }): void { const all = [0, 0]; all[${index}] = 1; this.votes.set(m.id, all); }`;
+  const { errors } = checkFixture(serverFixture(members("m.order[0]!"), BY_ID));
+  expect(errors.map(({ label }) => label)).toEqual([expect.stringContaining("may be `undefined`")]);
+  expect(codesOf(members("Number(m.order[0])"), BY_ID)).toEqual([]);
+});

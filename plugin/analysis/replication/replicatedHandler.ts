@@ -7,7 +7,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
 import { type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import type { Cell, Input, Term } from "../../model/term.ts";
+import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isAllEntries, isOwnKey } from "./entryLists.ts";
@@ -39,6 +39,8 @@ export type ReplicationProblem =
   | { readonly kind: "replica-from-entries"; readonly effect: Effect }
   /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
+  /** An effect in a loop over the entries uses a value that the analysis describes only by all that it may depend on. */
+  | { readonly kind: "unclear-entry"; readonly effect: Effect; readonly value: Span }
   /** A column of the payload aggregates entries other than by union. */
   | { readonly kind: "not-a-union"; readonly effect: SendEffect; readonly column: readonly string[] | undefined }
   /** The guard or the destination of a send depends on partitioned state. */
@@ -237,9 +239,21 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       const loop = loopAround(effect, state);
       const [key] = keys;
       const isOwn = loop !== undefined && key !== undefined && isOwnKey(key, loop, state);
-      return isOwn ? undefined : { kind: "other-entry", effect };
+      if (isOwn) return undefined;
+      return (loop === undefined ? findUnclearValue(effect, state) : undefined) ?? { kind: "other-entry", effect };
     }
   }
+}
+
+/** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */
+function findUnclearValue(effect: Effect, state: PartitionedState): ReplicationProblem | undefined {
+  const loops = effect.guard.filter(({ ofLoop }) => ofLoop === true);
+  if (entryLoop(loops, [], state) === undefined) return undefined;
+  const value = termsOf(effect)
+    .flatMap((term) => termsWithin(term))
+    .filter((term) => term.kind === "opaque")
+    .find((term) => entryLoop(loops, [term], state) === undefined);
+  return value && { kind: "unclear-entry", effect, value: value.span };
 }
 
 function checkSend(
@@ -249,6 +263,8 @@ function checkSend(
 ): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
   if (loopAround(effect, state) !== undefined) return { as: { kind: "each" }, seals: [] };
+  const unclear = findUnclearValue(effect, state);
+  if (unclear !== undefined) return { reason: unclear };
   const around = [
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),

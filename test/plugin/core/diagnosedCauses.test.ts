@@ -300,3 +300,36 @@ it("asks to convert the index of a write that may be missing, and accepts that",
   expect(errors.map(({ label }) => label)).toEqual([expect.stringContaining("may be `undefined`")]);
   expect(codesOf(members("Number(m.order[0])"), BY_ID)).toEqual([]);
 });
+
+describe("a sweep over rooms", () => {
+  const helpFor = (body: string): readonly unknown[] => {
+    const members = `private readonly rooms = new Map<string, { revision: number; seen: Map<string, number> }>();
+      @Ask() join(m: { id: string; at: number }): void { this.rooms.set(m.id, { revision: 0, seen: new Map([["a", m.at]]) }); }
+      @Ask() sweep(m: { before: number }): number {
+        let removed = 0;
+        for (const room of this.rooms.values()) { let changed = false; ${body} if (changed) room.revision += 1; }
+        return removed;
+      }`;
+    return checkFixture(serverFixture(members, BY_ID)).errors.map(({ help }) => help);
+  };
+  const removing = (extra: string): string =>
+    `for (const [user, at] of room.seen) if (at < m.before) { room.seen.delete(user); ${extra} changed = true; }`;
+
+  it("is asked to count outside its inner loop, and is accepted then", () => {
+    expect(helpFor(removing("removed += 1;"))).toEqual([expect.stringContaining("Count outside an inner loop")]);
+    expect(helpFor(`removed += [...room.seen.values()].filter((at) => at < m.before).length; ${removing("")}`)).toEqual(
+      [],
+    );
+  });
+});
+
+it("says that the elements of an array have no keys", () => {
+  const members = `private readonly seen = new Map<string, number>(); private readonly hits: number[] = [];
+    @Ask() put(m: { id: string }): void { this.seen.set(m.id, 1); }
+    @Ask() hit(m: { at: number }): void { this.hits.push(m.at); }
+    @Ask() drop(): void { this.seen.clear(); this.hits.splice(0, this.seen.size); }
+    @Ask() count(m: { at: number }): number { return this.hits.filter((at) => at > m.at).length; }`;
+  expect(checkFixture(serverFixture(members, BY_ID)).errors.map(({ message }) => message)).toContainEqual(
+    expect.stringContaining("`count` uses the array `hits`"),
+  );
+});

@@ -23,12 +23,41 @@ import { explainRecovery } from "./recoveryRefusals.ts";
 import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
 import { ALIASED, CONTINUATION, TRY } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
+import { isSameSpan } from "../../../model/span.ts";
 import { verbOf } from "../../wording.ts";
 
 export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
   const { reason, span, handler } = blocker;
   if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
-  return refuse(step, { ...explainReplication(step, division, handler, reason), span });
+  return refuse(step, {
+    ...(explainArray(division, blocker) ?? explainReplication(step, division, handler, reason)),
+    span,
+  });
+}
+
+/** No loop, list or count over an array can be divided among partitions, so the help for maps would not apply. */
+function explainArray(
+  { state }: Division,
+  { handler, span, reason }: ReplicationBlocker,
+): Omit<Refusal, "span"> | undefined {
+  const code = findHandler(state.role, handler);
+  if (code === undefined || (reason.kind !== "other-entry" && reason.kind !== "reply-aggregates")) return undefined;
+  const { field } =
+    inferFootprint(state.role, code).accesses.find(
+      (one) =>
+        isSameSpan(one.span, span) &&
+        state.fields.has(one.cell.field) &&
+        shapeOf(state.role, one.cell.field)?.kind === "array",
+    )?.cell ?? {};
+  return field === undefined
+    ? undefined
+    : {
+        code: reason.kind === "other-entry" ? "RVN334" : "RVN332",
+        summary: `\`${handler}\` uses the array \`${field}\` as a whole`,
+        label: "the elements of an array have no keys by which to divide this",
+        scenario: [`each partition would have its own \`${field}\`, and would miss the elements of the others.`],
+        help: `store the elements per key in a \`Map\`, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+      };
 }
 
 const HINTS: ReadonlyMap<string, string> = new Map([
@@ -224,6 +253,30 @@ function explainReplication(
         help: `send \`${message}\` regardless of the entries, or send one message per entry from a loop over all entries.`,
       };
     }
+    case "unclear-entry":
+      return {
+        code: reason.effect.kind === "send" ? "RVN333" : "RVN334",
+        summary: `\`${handler}\` may not treat each entry independently`,
+        label: "Riven cannot show that this depends only on the current entry",
+        ...(isSameSpan(reason.value, reason.effect.span)
+          ? {
+              scenario: [
+                everywhere,
+                "Riven cannot follow how a part of this value is built, as for a copy that is made under a condition.",
+              ],
+              help: "use only the current entry, and pass its stored values as they are. A message is a copy anyway.",
+            }
+          : {
+              related: [
+                { message: "the result of this code counts as depending on other entries", span: reason.value },
+              ],
+              scenario: [
+                everywhere,
+                "the variables that one loop changes count as depending on each other, and on whether it has ended early.",
+              ],
+              help: "use only the current entry, and do not leave the loop early. Count outside an inner loop, as in `n += list.filter(…).length`.",
+            }),
+      };
     case "other-entry":
       return {
         code: "RVN334",

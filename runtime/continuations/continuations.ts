@@ -23,7 +23,7 @@ export class Origin implements Holder {
   pending = 0;
   mayRevive = false;
   revival: Holder["revival"];
-  held: WeakRef<object>[] = [];
+  held: Holder["held"] = [];
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;
   /** Restores what the host knew about the activation when it last ran. */

@@ -25,8 +25,8 @@ export interface Holder {
    * receive a container in both forms. So the holder counts as dead until it resumes.
    */
   revival?: "due" | "resumed" | undefined;
-  /** The containers without views that its locals may refer to. */
-  held: WeakRef<object>[];
+  /** Weak references to the containers without views that its locals may refer to. An application's `lib` may lack `WeakRef`. */
+  held: { deref(): object | undefined }[];
 }
 
 interface Pin {

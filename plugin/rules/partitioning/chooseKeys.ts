@@ -42,6 +42,7 @@ import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { leavesOf } from "../../analysis/dependencies/equations.ts";
+import { shapeOf } from "../../analysis/replication/partitionedState.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { sameTerm } from "../../model/term.ts";
@@ -253,7 +254,10 @@ function mainBlocker({ role }: PartitioningStep, { refused }: KeyGroup): readonl
     const found = findHandler(role, handler);
     const cells = found === undefined ? [] : inferFootprint(role, found).accesses.map(({ cell }) => cell);
     const uses = cells.filter(({ keys }) => keys.some((one) => sameTerm(one, key))).length;
-    return blocker.kind === "keyless" || blocker.kind === "whole" ? Number.MAX_SAFE_INTEGER : uses;
+    if (blocker.kind !== "keyless" && blocker.kind !== "whole") return uses;
+    // An entry under a column lacks a routing key only because of the key that was tried for another handler.
+    const { field, keys } = blocker.access.cell;
+    return keys.length > 0 && shapeOf(role, field)?.kind !== "opaque" ? -1 : Number.MAX_SAFE_INTEGER;
   };
   return refused
     .toSorted((a, b) => weight(b) - weight(a))

@@ -333,3 +333,10 @@ it("says that the elements of an array have no keys", () => {
     expect.stringContaining("`count` uses the array `hits`"),
   );
 });
+
+it("blames the handler whose key includes the clock, also if the plan names no key", () => {
+  const members = `private readonly counts = new Map<string, number>();
+    @Ask() increment(m: { key: string }): void { this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1); }
+    @Ask() window(m: { key: string }): number { return this.counts.get(\`\${m.key}:\${Math.floor(Date.now())}\`) ?? 0; }`;
+  expect(refusalsOf(members, "{ main: { into: 3 } }")).toEqual([expect.stringContaining("Date.now()")]);
+});

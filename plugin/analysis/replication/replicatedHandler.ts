@@ -248,7 +248,10 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
 /** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */
 function findUnclearValue(effect: Effect, state: PartitionedState): ReplicationProblem | undefined {
   const loops = effect.guard.filter(({ ofLoop }) => ofLoop === true);
-  if (entryLoop(loops, [], state) === undefined) return undefined;
+  // An early exit makes an iteration depend on the earlier entries. Its condition has the span of its loop.
+  const overEntries = loops.filter((loop) => entryLoop([loop], [], state) !== undefined);
+  const mayStop = effect.guard.some((one) => one.negated && overEntries.some(({ span }) => span === one.span));
+  if (mayStop || entryLoop(loops, [], state) === undefined) return undefined;
   const value = termsOf(effect)
     .flatMap((term) => termsWithin(term))
     .filter((term) => term.kind === "opaque")

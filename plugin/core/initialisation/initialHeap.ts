@@ -215,7 +215,7 @@ export function constructRole(
     const first = run.events.find((event) => event.kind === "opaque" && event.construct.why === unknown?.why);
     instance.unconstructed =
       (declared?.kind === "data" ? declared.objects[0]?.escape : undefined) ??
-      (first?.kind === "opaque" ? { ...first.construct, reported: false } : unknown);
+      (first?.kind === "opaque" ? { ...first.construct, reported: false } : undefined);
   }
   return { run, initial };
 }

@@ -56,7 +56,10 @@ export function useRoleClass(
     if (operands.some(isOther) && operands.some(isRole))
       return boolean(run, run.terms.unknown("a comparison of the role's class"));
   }
-  run.instance.leaked ??= { why: used.some(isTarget) ? ROLE_CLASS : ROLE_NAME, span: run.span };
+  // An unknown base class receives `new.target` through `super`. The code that has made it unknown is the cause.
+  const base = instruction.op === "construct" ? objectsOf(run, valueOf(instruction.callee)) : [];
+  const cause = base.find((one) => one.escape !== undefined && !isTarget(one))?.escape;
+  run.instance.leaked ??= cause ?? { why: used.some(isTarget) ? ROLE_CLASS : ROLE_NAME, span: run.span };
   return undefined;
 }
 

@@ -323,6 +323,19 @@ describe("a sweep over rooms", () => {
   });
 });
 
+it("marks the unanalysed code in a base class", () => {
+  const { files } = serverFixture(
+    "@Ask() has(m: { id: string }): boolean { return this.keys > 0; }",
+    BY_ID,
+    "class Base { protected readonly keys = Reflect.ownKeys(this).length; }",
+  );
+  const source = (files["protocol.ts"] ?? "").replace("class Server", "class Server extends Base");
+  const { errors } = checkFixture({ files: { ...files, "protocol.ts": source } });
+  expect(errors.map(({ span }) => source.slice(span.start, span.end))).toContainEqual(
+    expect.stringContaining("Reflect.ownKeys"),
+  );
+});
+
 it("says that the elements of an array have no keys", () => {
   const members = `private readonly seen = new Map<string, number>(); private readonly hits: number[] = [];
     @Ask() put(m: { id: string }): void { this.seen.set(m.id, 1); }

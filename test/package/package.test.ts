@@ -109,12 +109,13 @@ test.each([
   expect(entryPoints.filter((name) => !exportCounts[name])).toEqual([]);
 });
 
-test("resolves its types from ES modules and from CommonJS", () => {
+test.each(["node16", "nodenext"])("resolves its types from ES modules and from CommonJS under %s", (module) => {
   const text = `
     import { On, Role, type Ref } from "riven";
     import { system } from "riven/runtime";
     import * as simulator from "riven/simulator";
     import { compile } from "riven/compiler";
+    import transformer from "riven/jest";
 
     @Role({ external: true })
     abstract class Client {
@@ -130,13 +131,12 @@ test("resolves its types from ES modules and from CommonJS", () => {
       }
     }
 
-    export const used = [Server, system, simulator, compile("folder").diagnostics.length satisfies number];
+    export const used = [Server, system, simulator, transformer.process, compile("folder").diagnostics.length satisfies number];
   `;
   writeFileSync(join(project, "consumer.mts"), text);
   writeFileSync(join(project, "consumer.cts"), text);
-  const options =
-    "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --module nodenext --types node".split(" ");
-  expect(node(tsc, ...options, "consumer.mts", "consumer.cts")).toBe("");
+  const options = "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --types node".split(" ");
+  expect(node(tsc, ...options, "--module", module, "consumer.mts", "consumer.cts")).toBe("");
 });
 
 test("installs a riven command that prints its help", () => {

@@ -15,7 +15,7 @@ export type KeySegment =
   | { readonly kind: "column"; readonly path: readonly string[] }
   | { readonly kind: "sender" }
   /** Occurs only as an argument of a function. */
-  | { readonly kind: "literal"; readonly value: string | number | boolean }
+  | { readonly kind: "literal"; readonly value: string | number | boolean | undefined }
   /** A pure function that senders evaluate. Names follow pureForm.ts. */
   | { readonly kind: "applied"; readonly name: string; readonly args: readonly KeySegment[] };
 

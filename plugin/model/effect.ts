@@ -34,6 +34,9 @@ export const ALIASED = "an object that is mutable and may be reachable in two wa
 /** The reason why a handler with a continuation is inexact. */
 export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
 
+/** The reason why an `@Ask` handler is inexact: its reply is not among its effects. */
+export const REPLY = "the reply of an `@Ask` handler";
+
 /** The reason why a body with `try` is a summary. */
 export const TRY = "a `try` statement, whose effects depend on where it throws";
 

@@ -20,7 +20,7 @@ export function loose(text: string): Printed {
   return { text, binds: LOOSE };
 }
 
-export function printLiteral(value: string | number | boolean): Printed {
+export function printLiteral(value: string | number | boolean | undefined): Printed {
   if (typeof value === "string") return tight(JSON.stringify(value));
   return { text: Object.is(value, -0) ? "-0" : String(value), binds: UNARY };
 }
@@ -63,6 +63,8 @@ export function printApplication(
       return tight(`${arg(0, TIGHT)}[${arg(1, LOOSE)}]`);
     case "tuple":
       return tight(`[${list(0)}]`);
+    case "pattern":
+      return tight(name);
     case "method":
       return tight(`${arg(0, TIGHT)}.${form.name}(${list(1)})`);
     case "property":

@@ -9,6 +9,7 @@
  * | `?:` | condition, then, else | `a ? b : c` |
  * | `[]` | object, index | `a[b]` |
  * | `array` | elements (see comprehension.ts) | `[a, b]` |
+ * | `/\s+/g` | none | the regular expression |
  * | `.slice` … (a built-in method) | receiver, arguments | `a.slice(b)` |
  * | `.length`, `.0` … (any other property) | object | `a.length`, `a[0]` |
  * | `String`, `Math.floor` … (a built-in function) | arguments | `Math.floor(a)` |
@@ -29,6 +30,7 @@ export type PureForm =
   | { readonly kind: "conditional" }
   | { readonly kind: "element" }
   | { readonly kind: "tuple" }
+  | { readonly kind: "pattern" }
   | { readonly kind: "method"; readonly name: string }
   | { readonly kind: "property"; readonly name: string }
   | { readonly kind: "language"; readonly name: string }
@@ -48,6 +50,7 @@ export function pureForm(name: string, args: number): PureForm | undefined {
     const texts = name.slice(1, -1).split("${}");
     return texts.length === args + 1 ? { kind: "template", texts } : undefined;
   }
+  if (args === 0 && name.startsWith("/")) return { kind: "pattern" };
   if (name === "array") return { kind: "tuple" };
   if (name === "[]") return args === 2 ? { kind: "element" } : undefined;
   if (name === "?:") return args === 3 ? { kind: "conditional" } : undefined;

@@ -341,7 +341,7 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
     const parts = (lookUp(inferred?.outcome.keys, name) ?? []).map((segment) => printKeySegment(segment));
     return parts.length === 0 ? [] : `${name}: ${parts.length === 1 ? parts.join() : `[${parts.join(", ")}]`}`;
   });
-  if (inferred !== undefined && routed.length > 0 && legal.length === 0)
+  if (inferred !== undefined && routed.length > 0 && !legal.some(({ routes }) => routes === chosen))
     legal.push({ by: routed.join(", "), ...describeLegal(inferred), routes: routesIn(inferred.outcome) });
   return { legal: legal.map(({ routes, ...one }) => ({ ...one, chosen: routes === chosen })), refused };
 }

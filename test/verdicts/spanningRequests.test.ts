@@ -10,7 +10,7 @@ import {
   writeToScratchFolder,
 } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
-import { serverFixture } from "../support/serverFixture.ts";
+import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -548,4 +548,40 @@ it("reports the type error behind a key function that cannot be evaluated", () =
     @On() put(m: { id: string }): void { this.n.set(m.id, 1); }`;
   const { errors } = checkFixture(serverFixture(members, "{ main: { by: (m) => m.user.id, into: 3 } }"));
   expect(errors.map(({ code }) => code)).toEqual(["RVN100"]);
+});
+
+describe("a count in nested loops", () => {
+  const counting = (
+    body: string,
+    initial = "0",
+  ): string => `private readonly rooms = new Map<string, Map<string, number>>();
+    @Ask() join(m: { id: string; user: string; at: number }): void {
+      this.rooms.set(m.id, (this.rooms.get(m.id) ?? new Map<string, number>()).set(m.user, m.at));
+    }
+    @Ask() count(m: { before: number }): number {
+      let n = ${initial};
+      for (const [id, users] of this.rooms) { ${body} }
+      return n;
+    }`;
+  const PLAN = '{ main: { by: "id", into: 3 } }';
+
+  it.each([
+    "users.forEach((at) => { if (at < m.before) n += 1; });",
+    `for (const [user, at] of users) { if (at >= m.before) continue; users.delete(user); n++; }
+      if (users.size === 0) this.rooms.delete(id);`,
+    "n++; for (const at of users.values()) if (at < m.before) n++;",
+  ])("is accepted: %s", async (body) => {
+    await expectVerified(counting(body), PLAN);
+  });
+
+  it.each([
+    ["for (const at of users.values()) if (n < 3) n++;"],
+    ["for (const other of this.rooms.values()) n++;"],
+    ["n = 0; for (const at of users.values()) n++;"],
+    ["for (const at of users.values()) { n++; if (at < m.before) return n; }"],
+    ["for (const at of users.values()) n += at;"],
+    ["for (const at of users.values()) n++;", "1"],
+  ])("is refused: %s", (body, initial = "0") => {
+    expect(codesOf(counting(body, initial), PLAN)).toEqual(["RVN332"]);
+  });
 });

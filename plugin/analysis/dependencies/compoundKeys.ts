@@ -16,6 +16,9 @@
  * A template may also begin or end with configuration, and configuration may choose between two forms of one key. Both are
  * fixed for all entries of a node, provided that every access uses the same configuration. Senders need not know it.
  *
+ * Templates may differ in a tag before or after a separator, as `hits:${user}` and `lock:${user}` do. Their segments are found
+ * by counting separators, so one function recovers them from all these keys.
+ *
  * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
 import { tupleOf } from "../../model/comprehension.ts";
@@ -27,6 +30,8 @@ import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 export interface Compound {
   /** Keys with the same id are built in the same way from segments of the same types. */
   readonly id: string;
+  /** One function recovers the segments from all keys of a family. Such keys have the same id apart from their tags. */
+  readonly family: string;
   readonly segments: readonly CompoundSegment[];
   readonly texts: readonly string[];
 }
@@ -57,7 +62,7 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
       type: primitiveOfTerm(handler, arg),
       reason: undefined,
     }));
-    return { id: term.name, segments, texts: [] };
+    return { id: term.name, family: term.name, segments, texts: [] };
   }
   const [tuple] = term.name === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
   if (tuple !== undefined) return compoundOfJson(handler, tuple);
@@ -96,15 +101,12 @@ function withoutConfiguredEnds(handler: Handler | undefined, { texts, values }: 
   const first = values.findIndex((value) => !isConfigured(value));
   const end = values.findLastIndex((value) => !isConfigured(value)) + 1;
   if (first < 0 || end - first === values.length) return undefined;
-  const { id, segments } = compoundOfTemplate(handler, {
+  const { id, family, segments } = compoundOfTemplate(handler, {
     texts: texts.slice(first, end + 1),
     values: values.slice(first, end),
   });
-  return {
-    id: `${id} within ${idOfConfigured([texts, values.slice(0, first), values.slice(end)])}`,
-    segments,
-    texts: [],
-  };
+  const ends = idOfConfigured([texts.slice(0, first), texts.slice(end + 1), values.slice(0, first), values.slice(end)]);
+  return { id: `${id} within ${ends}`, family: `${family} within ${ends}`, segments, texts: [] };
 }
 
 function compoundOfChoice(
@@ -116,6 +118,7 @@ function compoundOfChoice(
     const type = primitiveOfTerm(handler, term);
     const bare = {
       id: type,
+      family: type,
       segments: [{ term, type, reason: type === "unknown" ? "type" : undefined }],
       texts: [],
     } as const;
@@ -125,9 +128,8 @@ function compoundOfChoice(
   const agrees =
     yes.segments.length === no.segments.length &&
     yes.segments.every(({ term }, i) => sameTerm(term, no.segments[i]?.term ?? on));
-  return agrees
-    ? { id: `(${idOfConfigured(on)} ? ${yes.id} : ${no.id})`, segments: yes.segments, texts: [] }
-    : undefined;
+  const name = (kind: "id" | "family"): string => `(${idOfConfigured(on)} ? ${yes[kind]} : ${no[kind]})`;
+  return agrees ? { id: name("id"), family: name("family"), segments: yes.segments, texts: [] } : undefined;
 }
 
 function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Compound {
@@ -136,7 +138,8 @@ function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Co
     const reason = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
     return { term, type, reason };
   });
-  return { id: `JSON of ${String(args.length)}`, segments, texts: [] };
+  const id = `JSON of ${String(args.length)}`;
+  return { id, family: id, segments, texts: [] };
 }
 
 /** Alternating literal texts and values, starting and ending with a text. */
@@ -200,22 +203,65 @@ function appendHole(handler: Handler | undefined, { texts, values }: Pieces, val
 
 function compoundOfTemplate(handler: Handler | undefined, { texts, values }: Pieces): Compound {
   const types = values.map((value) => primitiveOfTerm(handler, value));
-  const id = `\`${texts.map(escapeTemplate).join("${}")}\` of ${types.join(", ")}`;
+  const spellings = values.map((term, i) => spellingOf({ term, type: types[i] ?? "unknown" }));
+  const name = (parts: readonly string[]): string =>
+    `\`${parts.map(escapeTemplate).join("${}")}\` of ${spellings.join(", ")}`;
+  const { before, after, inner } = tagsOf(texts);
+  const family = name(inner) + ((before ?? after) === undefined ? "" : ` tagged ${JSON.stringify([before, after])}`);
   const segments = values.map((term, i): CompoundSegment => ({
     term,
     type: types[i] ?? "unknown",
-    reason: findAmbiguity(texts, types, i),
+    reason: findAmbiguity(texts, spellings, i),
   }));
-  return { id, segments, texts };
+  return { id: name(texts), family, segments, texts };
+}
+
+/** The text at one end of a template, reduced to the separator that borders on the segments and the number of its occurrences. */
+interface Tag {
+  readonly separator: string;
+  readonly count: number;
+}
+
+/** Returns the tags of a template, and its texts without them. */
+function tagsOf(texts: readonly string[]): {
+  before: Tag | undefined;
+  after: Tag | undefined;
+  inner: readonly string[];
+} {
+  const tag = (text: string, separator = ""): Tag | undefined =>
+    texts.length > 1 && /^[^\da-z]$/i.test(separator)
+      ? { separator, count: text.split(separator).length - 1 }
+      : undefined;
+  const [first = "", last = ""] = [texts[0], texts.at(-1)];
+  const [before, after] = [tag(first, first.at(-1)), tag(last, last.at(0))];
+  const isTag = (i: number): boolean =>
+    (i === 0 && before !== undefined) || (i === texts.length - 1 && after !== undefined);
+  return { before, after, inner: texts.map((text, i) => (isTag(i) ? "" : text)) };
+}
+
+/** Says which characters a segment prints. A `day` is the part of an ISO date before its time, or a prefix of that. */
+type Spelling = Primitive | "day";
+
+function spellingOf({ term, type }: Pick<CompoundSegment, "term" | "type">): Spelling {
+  const argumentsOf = (of: Term | undefined, ...names: readonly string[]): readonly Term[] =>
+    of?.kind === "pure" && names.includes(of.name) ? of.args : [];
+  const valueOf = (of: Term | undefined): unknown => (of?.kind === "literal" ? of.value : undefined);
+  const [sliced, from, to] = argumentsOf(term, ".slice", ".substring");
+  const [split, separator, limit] = argumentsOf(argumentsOf(term, ".0")[0], ".split");
+  const isPrefix = valueOf(from) === 0 && [4, 7, 10].some((length) => length === valueOf(to));
+  const text = isPrefix ? sliced : valueOf(separator) === "T" && limit === undefined ? split : undefined;
+  return argumentsOf(text, ".toISOString()").length > 0 ? "day" : type;
 }
 
 /** Returns the characters that a printed value of the type may contain, or undefined if it may contain any. */
-function alphabetOf(type: Primitive): RegExp | undefined {
+function alphabetOf(type: Spelling): RegExp | undefined {
   switch (type) {
     case "number":
       return /[-+.\deInfityNa]/;
     case "bigint":
       return /[-\d]/;
+    case "day":
+      return /[-+\d]/;
     case "boolean":
       return /[truefals]/;
     case "string":
@@ -224,15 +270,15 @@ function alphabetOf(type: Primitive): RegExp | undefined {
   }
 }
 
-function findAmbiguity(texts: readonly string[], types: readonly Primitive[], index: number): Ambiguity | undefined {
+function findAmbiguity(texts: readonly string[], types: readonly Spelling[], index: number): Ambiguity | undefined {
   const free = types.flatMap((type, i) => (alphabetOf(type) === undefined ? [i] : []));
-  if (types[index] === "unknown") return "type";
+  if (types[index] === "unknown" || types[index] === "day") return "type";
   if (free.length > 1) return "two-strings";
   return pivotOf(texts, types) === undefined ? "no-separator" : undefined;
 }
 
 /** Returns the first pivot, if there is one. */
-function pivotOf(texts: readonly string[], types: readonly Primitive[]): number | undefined {
+function pivotOf(texts: readonly string[], types: readonly Spelling[]): number | undefined {
   return pivotsOf(texts, types)[0];
 }
 
@@ -241,7 +287,7 @@ function pivotOf(texts: readonly string[], types: readonly Primitive[]): number 
  * from the right. A string segment is the only possible pivot. Without one, every segment of a well-delimited template
  * is a pivot.
  */
-function pivotsOf(texts: readonly string[], types: readonly Primitive[]): readonly number[] {
+function pivotsOf(texts: readonly string[], types: readonly Spelling[]): readonly number[] {
   const endsBefore = (i: number): boolean => isDelimited(types[i], texts[i + 1]?.at(0));
   const beginsAfter = (i: number): boolean => isDelimited(types[i], texts[i]?.at(-1));
   return types.flatMap((_, i) =>
@@ -254,22 +300,26 @@ export function endsBeforeSeparator({ segments, texts }: Compound, index: number
   return isDelimited(segments[index]?.type, texts[index + 1]?.at(0));
 }
 
-function isDelimited(type: Primitive | undefined, neighbour: string | undefined): boolean {
+function isDelimited(type: Spelling | undefined, neighbour: string | undefined): boolean {
   const alphabet = type === undefined ? undefined : alphabetOf(type);
   return alphabet !== undefined && neighbour !== undefined && !alphabet.test(neighbour);
 }
 
-/** Returns a term that extracts a segment from the key `whole`, or undefined if the key is not a parsable template. */
+/** Returns a term that extracts a segment from any key `whole` of the family, or undefined if that is not a parsable template. */
 export function readSegment(compound: Compound, index: number, whole: Term): Term | undefined {
-  const [text] = segmentReaders(compound, index, whole);
+  const { before, after, inner } = tagsOf(compound.texts);
+  const keep = (text: Term, { separator }: Tag, ...range: readonly number[]): Term =>
+    pure(".join", pure(".slice", pure(".split", text, literal(separator)), ...range.map(literal)), literal(separator));
+  const rest = before === undefined ? whole : keep(whole, before, before.count);
+  const untagged = after === undefined ? rest : keep(rest, after, 0, -after.count);
+  const [text] = segmentReaders({ ...compound, texts: inner }, index, untagged);
   return text === undefined ? undefined : parseAs(text, compound.segments[index]?.type);
 }
 
 /** Returns one term per pivot that extracts the text of a segment from the key `whole`. */
 export function segmentReaders({ segments, texts }: Compound, index: number, whole: Term): readonly Term[] {
   if (texts.length === 0) return [];
-  const types = segments.map(({ type }) => type);
-  return pivotsOf(texts, types).map((pivot) => readUpTo(texts, pivot, index, whole));
+  return pivotsOf(texts, segments.map(spellingOf)).map((pivot) => readUpTo(texts, pivot, index, whole));
 }
 
 /** Removes segments from the left and from the right, towards `pivot`, until the segment at `index` is exposed. */

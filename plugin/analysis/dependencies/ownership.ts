@@ -21,7 +21,7 @@ export interface Ownership {
 }
 
 export interface SegmentIndex {
-  /** The `id` of the `Compound`. */
+  /** The `family` of the `Compound`. */
   readonly id: string;
   readonly index: number;
 }
@@ -65,7 +65,7 @@ function isOfKeyAlone(image: Term): boolean {
 
 /** Pairs each recoverable segment of a compound key with the term that extracts it from `whole`. */
 function extractions(handler: Handler | undefined, key: Term, whole: Term): readonly Equation[] {
-  const { id = "", segments = [] } = compoundOf(handler, key) ?? {};
+  const { family: id = "", segments = [] } = compoundOf(handler, key) ?? {};
   return segments.flatMap(({ term, reason }, index): readonly Equation[] => {
     // The id may be the name of a module's function, which the name must not resemble.
     const name = `segment ${String(index)} of (${id})`;
@@ -108,7 +108,7 @@ export function recoverableSegments(
         compound === undefined || segment.reason !== undefined
           ? []
           : formsOf(segment.term, equations).map((form) => ({
-              segments: [...segments, { id: compound.id, index }],
+              segments: [...segments, { id: compound.family, index }],
               term: form,
             })),
       );
@@ -176,7 +176,7 @@ export function toOwner(
   let whole: Term = column;
   let terms: readonly Term[] = formsOf(key, equations);
   for (const { id, index } of segments) {
-    const compound = terms.map((term) => compoundOf(handler, term)).find((one) => one?.id === id);
+    const compound = terms.map((term) => compoundOf(handler, term)).find((one) => one?.family === id);
     const segment: Term | undefined = compound === undefined ? undefined : readSegment(compound, index, whole);
     if (compound === undefined || segment === undefined) return undefined;
     whole = segment;

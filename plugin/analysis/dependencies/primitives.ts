@@ -51,7 +51,12 @@ const STRING_METHODS: ReadonlySet<string> = new Set([
   "padEnd",
   "padStart",
   "repeat",
+  "replace",
+  "replaceAll",
+  "concat",
 ]);
+
+const NUMBER_FORMATS: ReadonlySet<string> = new Set(["toString", "toFixed", "toPrecision", "toExponential"]);
 
 const COMPARISONS: ReadonlySet<string> = new Set(["===", "!==", "==", "!=", "<", ">", "<=", ">="]);
 const ARITHMETIC: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
@@ -66,6 +71,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       return "string";
     case "method":
       if (form.name === "join" && (isTuple(args[0]) || isTextOfList(handler, term))) return "string";
+      if (types[0] === "number" && NUMBER_FORMATS.has(form.name)) return "string";
       return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
       return types[0] === "string" && form.name === "length" ? "number" : "unknown";
@@ -76,7 +82,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       return form.name.startsWith("Math.") || form.name === "Number" ? "number" : "unknown";
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
-      if (form.operator === "??") {
+      if (form.operator === "??" || form.operator === "||") {
         const [value] = args.slice(0, 1).map((arg) => primitiveIfPresent(handler, arg));
         return common(value, types[1]);
       }
@@ -91,6 +97,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       return term.gives ?? "unknown";
     case "element":
     case "tuple":
+    case "pattern":
     case undefined:
       return "unknown";
   }

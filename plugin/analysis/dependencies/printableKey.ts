@@ -13,7 +13,7 @@ export function isPrintable(term: Term): boolean {
     case "sender":
       return true;
     case "literal":
-      return ["string", "number", "boolean"].includes(typeof term.value);
+      return typeof term.value !== "object";
     case "pure": {
       const form = pureForm(term.name, term.args.length);
       return form !== undefined && !(form.kind === "module" && !form.exported) && term.args.every(isPrintable);

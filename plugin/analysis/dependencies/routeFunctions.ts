@@ -15,8 +15,6 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { isPrintable } from "./printableKey.ts";
 import { isTextOfList, primitiveOfTerm, type Primitive } from "./primitives.ts";
 
-type Applied = Extract<Term, { readonly kind: "pure" }>;
-
 const TOTAL_METHODS: ReadonlySet<string> = new Set([
   "at",
   "charAt",
@@ -42,14 +40,17 @@ const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set(["String", "Number", "Boole
 /** Operators that never convert their operands, and so never throw. */
 const TOTAL_OPERATORS: ReadonlySet<string> = new Set(["===", "!==", "&&", "||", "??"]);
 
+const ORDERINGS: ReadonlySet<string> = new Set(["<", "<=", ">", ">="]);
+
 const TOTAL_ON_NUMBERS: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
 /** Tests whether senders can evaluate a function of columns, the sender and constants. */
-export function isRouteFunction(handler: Handler, term: Applied): boolean {
+export function isRouteFunction(handler: Handler, term: Term): boolean {
   return isPrintable(term) && isTotal(handler, term);
 }
 
 function isTotal(handler: Handler, term: Term): boolean {
+  if (term.kind === "literal") return term.value !== undefined;
   if (term.kind !== "pure" || isTextOfList(handler, term)) return true;
   const form = pureForm(term.name, term.args.length);
   if (form === undefined || !term.args.every((arg) => isTotal(handler, arg))) return false;
@@ -57,10 +58,17 @@ function isTotal(handler: Handler, term: Term): boolean {
   switch (form.kind) {
     case "template":
     case "tuple":
+    case "pattern":
       return true;
     case "module":
       return term.args.every((arg) => hasOneType(handler, arg)); // `thrownByFunctions` checks their bodies
     case "method":
+      // With constant arguments, as in `replace(/\s/g, "")` or `toFixed(2)`, no message makes a method of a primitive fail.
+      if (
+        term.args.slice(1).every(isConstant) &&
+        (types[0] !== "unknown" || (form.name === "join" && isPlainTuple(handler, term.args[0])))
+      )
+        return true;
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
     case "property":
       return (types[0] === "string" && form.name === "length") || (isList(term.args[0]) && /^\d+$/.test(form.name));
@@ -71,6 +79,7 @@ function isTotal(handler: Handler, term: Term): boolean {
       return TOTAL_FUNCTIONS.has(form.name) || (form.name.startsWith("Math.") && isOf("number", types));
     case "binary":
       if (TOTAL_OPERATORS.has(form.operator)) return true;
+      if (ORDERINGS.has(form.operator)) return isOf("string", types) || isOf("number", types);
       if (form.operator === "+") return types.includes("string") || isOf("number", types);
       return TOTAL_ON_NUMBERS.has(form.operator) && isOf("number", types);
     case "prefix":
@@ -91,6 +100,10 @@ function hasOneType(handler: Handler, term: Term): boolean {
       arg.kind === "pure" ? hasOneType(handler, arg) : primitiveOfTerm(handler, arg) !== "unknown",
     );
   return form?.kind === "language" || (form?.kind === "method" && !["at", "codePointAt"].includes(form.name));
+}
+
+function isConstant(term: Term): boolean {
+  return term.kind === "literal" || (term.kind === "pure" && pureForm(term.name, term.args.length)?.kind === "pattern");
 }
 
 function isOf(type: Primitive, types: readonly Primitive[]): boolean {

@@ -47,6 +47,7 @@ function changeOf(term: Term, variable: Term): Change {
       return form.operator === "~" || form.operator === "!" ? "none" : form.operator === "typeof" ? "none" : "sign";
     case "binary":
       return changeOfOperation(form.operator, term.args, changes);
+    case "pattern":
     case "method":
     case "property":
     case "element":

@@ -1,7 +1,7 @@
 /**
  * Removes logs and metrics from the handlers, because they are not part of the history.
  *
- * A counter is a volatile field of numbers that only inert statements access. A statement is inert if it writes nothing but
+ * A counter is a volatile field of numbers and flags that only inert statements access. A statement is inert if it writes nothing but
  * counters; see `InertStatement`. The largest sets that satisfy both conditions are correct: whatever such a statement
  * reads, the activation continues after it in the same state, apart from the counters, and no other statement reads those.
  */
@@ -45,11 +45,12 @@ function withoutSinks(role: Role, moved: ReadonlySet<string>): Role {
 }
 
 function mayCount({ is, durable }: Field): boolean {
-  const isNumeric = (shape: Shape): boolean =>
+  // A string could grow until it throws.
+  const isBounded = (shape: Shape): boolean =>
     shape.kind === "record"
-      ? shape.lattice === undefined && Object.values(shape.fields).every(isNumeric)
-      : shape.kind === "scalar" && (shape.gives === "number" || shape.gives === "bigint");
-  return !durable && is.kind === "state" && isNumeric(is.shape);
+      ? shape.lattice === undefined && Object.values(shape.fields).every(isBounded)
+      : shape.kind === "scalar" && shape.gives !== undefined && shape.gives !== "string";
+  return !durable && is.kind === "state" && isBounded(is.shape);
 }
 
 /** A partition starts without the durable entries of other partitions, even those that its type says are always there. */

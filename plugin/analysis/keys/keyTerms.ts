@@ -2,13 +2,13 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { type Field, findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
-import { pureForm } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import { isTextOfList, primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isRouteFunction, thrownByFunctions } from "../dependencies/routeFunctions.ts";
 import { unexportedIn } from "../dependencies/printableKey.ts";
+import { withFallbacks, withoutOptionalColumns } from "./optionalColumns.ts";
 
 /**
  * A term that is known when an activation is assigned to a partition. Either the sender can evaluate it without the
@@ -55,9 +55,7 @@ export function keySegmentOf(term: Term): KeySegment | undefined {
       return { kind: "column", path: term.path };
     case "literal": {
       const { value } = term;
-      return typeof value === "string" || typeof value === "number" || typeof value === "boolean"
-        ? { kind: "literal", value }
-        : undefined;
+      return typeof value === "object" ? undefined : { kind: "literal", value };
     }
     case "pure": {
       const args = term.args.flatMap((arg) => keySegmentOf(arg) ?? []);
@@ -106,7 +104,8 @@ function checkPath(handler: Handler, path: readonly string[]): RoutingProblem | 
 
 function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>): RoutingProblem | undefined {
   const leaves = leavesOf(withoutLists(handler, key));
-  const replaced = leavesOf(withDefaults(key));
+  const checked = withFallbacks(handler, key);
+  const replaced = leavesOf(withoutOptionalColumns(checked));
   const reasons = leaves.map((leaf) => {
     if (!isKeyTerm(leaf)) return { kind: "missing" as const };
     const found = findRoutingProblem(handler, leaf);
@@ -119,7 +118,7 @@ function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>
   if (leaves.some(({ kind }) => kind === "timerKey")) return undefined; // no sender evaluates it
   const hidden = unexportedIn(key);
   if (hidden.length > 0) return { kind: "unexported", functions: hidden.map(({ name }) => name) };
-  if (!isRouteFunction(handler, key)) return { kind: "not-computable" };
+  if (!isRouteFunction(handler, checked)) return { kind: "not-computable" };
   const span = thrownByFunctions(key);
   return span === undefined ? undefined : { kind: "throws", span };
 }
@@ -128,18 +127,6 @@ function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>
 function withoutLists(handler: Handler, term: Term): Term {
   if (term.kind !== "pure") return term;
   return { ...term, args: isTextOfList(handler, term) ? [] : term.args.map((arg) => withoutLists(handler, arg)) };
-}
-
-/**
- * Replaces `column ?? fallback` by the fallback, and omits the columns that a module function receives, because `thrownByFunctions`
- * covers their absence. The columns that remain are required.
- */
-function withDefaults(term: Term): Term {
-  if (term.kind !== "pure") return term;
-  const [left, right] = term.args;
-  if (term.name === "??" && left !== undefined && right !== undefined && isColumn(left)) return withDefaults(right);
-  const isModule = pureForm(term.name, term.args.length)?.kind === "module";
-  return { ...term, args: term.args.filter((arg) => !isModule || !isColumn(arg)).map(withDefaults) };
 }
 
 /** Returns the columns by which a handler's messages can be routed, in declaration order, followed by the sender. */

@@ -1,5 +1,5 @@
 /** Calls of `async` functions and of resolvers, and the replies to requests. */
-import { CONTINUATION } from "../../model/effect.ts";
+import { CONTINUATION, REPLY } from "../../model/effect.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -110,7 +110,7 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
 /** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
-  run.inexact("the reply of an `@Ask` handler", span, "reply");
+  run.inexact(REPLY, span, "reply");
   run.rejections = run.rejections.filter((one) => run.reachable && objectsOf(run, result).includes(one.promise));
   const settled = run.reachable ? awaitValue(run, result) : run.never;
   const value = run.reachable ? encoded(run, settled) : run.undefined.term;

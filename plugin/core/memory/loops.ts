@@ -42,6 +42,9 @@ const MAX_PASSES = 24;
 
 const CARRIED = "an earlier iteration";
 
+/** The function that adds 1 to a number a given number of times. It differs from `+` by rounding, unless the number is a count. */
+const INCREMENTED = "incremented";
+
 /**
  * Executes the loop of the current instruction, and remembers the variables that it has widened to any number. Widening those anew in
  * each pass of an enclosing loop would double the work at each level. Starting with more values is sound, because the passes still
@@ -248,6 +251,7 @@ function finish(
 /**
  * Describes each variable that starts as a count, and to which a loop without exits adds at most one count in each iteration. Such
  * sums are exact in any order. The result of `count++` is the length of the list that a `push` in its place would build.
+ * An inner loop does not know whether a variable of the outer loop is a count, so it only says how often it increments it.
  */
 function countsOf(
   run: Activation,
@@ -259,26 +263,32 @@ function countsOf(
   const assignments = run.since(start).filter((event) => event.kind === "assign");
   const [zero, one] = [terms.literal(0), terms.literal(1)];
   const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
+  const plus = (sum: Term, next: Term): Term => (sum === zero ? next : terms.pure("+", [sum, next]));
   const addedTo = (before: Term, after: Term): Term | undefined => {
     if (after === before) return zero;
     const [first, second, third] = after.kind === "pure" ? after.args : [];
     if (after.kind !== "pure" || first === undefined || second === undefined) return undefined;
-    if (after.name === "+") return first === before && isCount(second) ? second : undefined;
+    if (after.name === "+" || after.name === INCREMENTED) {
+      const earlier = isCount(second) ? addedTo(before, first) : undefined;
+      return earlier && plus(earlier, second);
+    }
     const [yes, no] =
       after.name === "?:" && third !== undefined ? [addedTo(before, second), addedTo(before, third)] : [];
     return yes && no && terms.pure("?:", [first, yes, no]);
   };
   return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
-    const initial = run.phase === "handler" && binding.born < start.born ? binding.value : undefined;
-    const [widening, ...steps] = assignments.filter((event) => event.binding === binding);
-    if (
-      initial?.kind !== "data" ||
-      !isCount(initial.term) ||
-      widening?.value.kind !== "data" ||
-      events.includes(widening)
-    )
-      return [];
+    const initial =
+      run.phase === "handler" && binding.born < start.born ? binding.value && run.refine(binding.value) : undefined;
+    const [widening, ...all] = assignments.filter((event) => event.binding === binding);
+    if (initial?.kind !== "data" || widening?.value.kind !== "data" || events.includes(widening)) return [];
+    const isInner = bitsOf(initial) === NUMBER && termsWithin(initial.term).some((part) => terms.isPending(part));
+    if (!isInner && !isCount(initial.term)) return [];
     const before = widening.value.term;
+    // An assignment does not matter if another always follows it, as the one after an inner loop does.
+    const steps = all.filter(
+      ({ guard }, i) =>
+        !all.slice(i + 1).some((later) => later.guard.conjuncts.every((test) => holds(terms, guard, test) === true)),
+    );
     const sums = steps.flatMap(({ guard, value }, i) => {
       const conjuncts = beyond(terms, guard, start.guard);
       const isPlain = conjuncts.every((test) => (test.iteration ?? iteration) === iteration && !isCarried(test.term));
@@ -287,12 +297,14 @@ function countsOf(
         .every((other) => other.guard.conjuncts.some((test) => holds(terms, guard, test) === false));
       const amount =
         value.kind !== "local" && isPrimitive(value) ? addedTo(before, flatten(terms, value).term) : undefined;
-      if (!isPlain || !isAlone || amount === undefined || isCarried(amount)) return [];
+      if (!isPlain || !isAlone || amount === undefined || isCarried(amount) || (isInner && amount !== one)) return [];
       const item = terms.pure("when", [amount, ...conjuncts.map((test) => termOfConjunct(terms, test))]);
       return terms.pure(amount === one ? ".length" : TOTAL_SIZE, [terms.pure("array", [item])]);
     });
     if (sums.length === 0 || sums.length < steps.length) return [];
-    const total = sums.reduce((sum, next) => (sum === zero ? next : terms.pure("+", [sum, next])), initial.term);
+    const total = isInner
+      ? terms.pure(INCREMENTED, [initial.term, sums.reduce(plus)])
+      : sums.reduce(plus, initial.term);
     return [[binding, run.data(total, primitive(NUMBER))] as const];
   });
 }

@@ -65,8 +65,8 @@ function isIndexed(one: Case): boolean {
 }
 
 const NO_RECORD =
-  "a computed property name on a value that may be no record; instead, convert an index with `Number(…)`. If one property holds " +
-  "values of several kinds, as one of the type `any` may, give each kind a property and a type of its own";
+  "a computed property name on a value that may be no record; instead, declare a dictionary as a `Record`, not as `any`, or convert " +
+  "the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own";
 
 const MISSING_INDEX =
   "a write at an index that may be `undefined` or `null`, whatever its type says; instead, convert the index with `Number(…)`";

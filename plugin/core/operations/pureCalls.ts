@@ -129,9 +129,11 @@ export function callPure(
   // A method that senders cannot print must not pass for a property.
   const isMistakable = row.getter !== true && pureForm(`.${short}`, observed.length)?.kind === "property";
   const method = isMistakable ? `.${short}()` : `.${short}`;
+  // The rules know that `String` is injective, and both spellings must name the same key.
+  const isText = short === "toString" && operands.length === 1 && isMethod && objects.length === 0;
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
-    : terms.pure(row.term ?? (isMethod ? method : name.replace("#", ".")), observed);
+    : terms.pure(isText ? "String" : (row.term ?? (isMethod ? method : name.replace("#", "."))), observed);
   if (isZoned) {
     run.inexact(ZONED);
     run.record({ kind: "zone" });

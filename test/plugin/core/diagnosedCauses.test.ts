@@ -269,10 +269,10 @@ it("reports nothing about the keys of a setting that comes from the environment"
 
 it("recommends two calls if one call of a helper object has both effects, and accepts them", () => {
   const top = `class Helper {
-    entries: number[] = []; locked = true;
+    entries: number[] = []; state = "locked";
     add(n: number): void { this.entries.push(n); }
-    unlock(): void { this.locked = false; }
-    commit(n: number): void { this.entries.push(n); this.locked = false; }
+    unlock(): void { this.state = "open"; }
+    commit(n: number): void { this.entries.push(n); this.state = "open"; }
   }`;
   const errors = (body: string): readonly unknown[] => {
     const members = `private readonly h = new Helper(); @On() commit(m: { n: number }): void { ${body} }`;
@@ -352,4 +352,47 @@ it("blames the handler whose key includes the clock, also if the plan names no k
     @Ask() increment(m: { key: string }): void { this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1); }
     @Ask() window(m: { key: string }): number { return this.counts.get(\`\${m.key}:\${Math.floor(Date.now())}\`) ?? 0; }`;
   expect(refusalsOf(members, "{ main: { into: 3 } }")).toEqual([expect.stringContaining("Date.now()")]);
+});
+
+it("says that an `@Ask` handler is never split, and accepts the same code in an `@On` handler", () => {
+  const members = (
+    decorator: string,
+  ): string => `private readonly a = new Set<string>(); private readonly b = new Set<string>();
+    ${decorator} put(m: { id: string }): void { this.a.add(m.id); this.b.add(m.id); }`;
+  const plan = '{ other: { moves: ["b"] } }';
+  const { errors } = checkFixture(serverFixture(members("@Ask()"), plan));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("`@On()`")]);
+  expect(codesOf(members("@On()"), plan)).toEqual([]);
+});
+
+it("recommends deleting in a loop in place of a filtered copy", () => {
+  const members = `private ages = new Map<string, number>();
+    @Ask() put(m: { id: string; age: number }): void { this.ages.set(m.id, m.age); }
+    @Ask() prune(): void { this.ages = new Map([...this.ages].filter(([, age]) => age < 9)); }`;
+  const { errors } = checkFixture(serverFixture(members, BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("delete its entries in a loop")]);
+});
+
+it.each([
+  ['console.warn("first");', []],
+  ["this.seen.delete(m.id);", ["RVN301"]],
+])("treats a flag that guards `%s` as a sink only if that is a log", (guarded, codes) => {
+  const members = `private readonly seen = new Set<string>(); private hasWarned = false;
+    @Ask() put(m: { id: string }): boolean {
+      this.seen.add(m.id);
+      if (!this.hasWarned) { ${guarded} this.hasWarned = true; }
+      return this.seen.has(m.id);
+    }`;
+  expect(codesOf(members, BY_ID)).toEqual(codes);
+});
+
+it("accepts a local set of objects", () => {
+  const members = `private readonly lists = new Map<string, { at: number }[]>();
+    @Ask() put(m: { id: string; at: number }): number {
+      const list = [...(this.lists.get(m.id) ?? []), { at: m.at }];
+      const old = new Set(list.filter(({ at }) => at < m.at));
+      this.lists.set(m.id, list.filter((one) => !old.has(one)));
+      return old.size;
+    }`;
+  expect(codesOf(members, BY_ID)).toEqual([]);
 });

@@ -172,27 +172,26 @@ function checkSend(call: CallExpression, { ask, report, checker }: Check): void 
     reportNotPlain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
-/** Checks local collections, which also compare object keys by identity. */
+/** Checks local collections for references as keys. Other objects keep their identity for as long as such a collection lives. */
 function checkCollection(node: Node, { ask, report, checker }: Check): void {
-  if (ask(node, "is no collection by objects", () => keyedByObjects(node, checker) === undefined)) return;
-  const problem = keyedByObjects(node, checker);
+  if (ask(node, "is no collection by references", () => keyedByReferences(node, checker) === undefined)) return;
+  const problem = keyedByReferences(node, checker);
   const name = node.getType().getSymbol()?.getName() ?? "";
-  if (problem !== undefined)
-    reportNotPlain(problem, problem.kind === "ref" ? "RVN125" : "RVN126", [`this \`${name}\``], node, report);
+  if (problem !== undefined) reportNotPlain(problem, "RVN125", [`this \`${name}\``], node, report);
 }
 
-function keyedByObjects(node: Node, checker: Check["checker"]): NotPlain | undefined {
+function keyedByReferences(node: Node, checker: Check["checker"]): NotPlain | undefined {
   if (node.getAncestors().some(Node.isPropertyDeclaration)) return undefined;
   const type = node.getType();
   const name = type.getSymbol()?.getName();
   if (name !== "Map" && name !== "Set") return undefined;
   const problem = notPlain(type, node, checker, "volatile");
-  return problem?.kind === "other" || problem?.path.length !== 0 ? undefined : problem;
+  return problem?.kind === "ref" && problem.path.length === 0 ? problem : undefined;
 }
 
 function reportNotPlain(
   problem: NotPlain,
-  otherwise: "RVN121" | "RVN122" | "RVN125" | "RVN126",
+  otherwise: "RVN121" | "RVN122" | "RVN125",
   path: readonly string[],
   place: Node,
   report: Check["report"],

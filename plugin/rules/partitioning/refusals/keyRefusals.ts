@@ -5,7 +5,7 @@ import { inferFootprint, type StateAccess } from "../../../analysis/footprints/i
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
-import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { list, names } from "../../../analysis/quote.ts";
 import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState.ts";
@@ -492,7 +492,7 @@ function explainComputed(step: PartitioningStep, { kind, access, key, route: tri
             : [
                 `Riven cannot rule out that two messages that differ in ${route === undefined ? "their routing key" : routedBy} compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
               ],
-        help: helpForDerivedKey(field, key),
+        help: helpForDerivedKey(field, key, handler),
       };
     }
     case "from-state":
@@ -568,9 +568,11 @@ function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly
 }
 
 /** The planner adds the computed key itself to the help, if it is legal. */
-function helpForDerivedKey(field: string, key: Term): string {
+function helpForDerivedKey(field: string, key: Term, handler: Handler | undefined): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
-  if (!isKeyTerm(key) || !isQuotable(key))
+  const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
+  if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it never fails.`;
+  if (!isKeyTerm(key) || !isQuotable(key) || problem === "not-computable" || problem === "optional")
     return `${asColumn}, or compute the key in an exported function whose arguments are columns of primitive types.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
   return unexported.length === 0

@@ -4,7 +4,7 @@ import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { printTerm } from "../../../model/term.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
-import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import { isWhole, shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import {
@@ -176,12 +176,12 @@ function explainReplication(
       return {
         code: "RVN332",
         summary: `the reply of \`${handler}\` aggregates entries of all partitions`,
-        label: "the reply depends on these entries, but neither lists nor counts them",
+        label: "the reply depends on these entries, and Riven does not recognise it as a list or a count of them",
         scenario: [
           everywhere,
           "each partition would answer from its own entries, and Riven can merge only sorted lists and counts.",
         ],
-        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list with one `filter`, or with one `push` in one loop, and sort it last. To count entries, return a `size`, the `length` of a filtered list, or a difference of those.",
+        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list with one `filter`, or with one `push` in one loop, and sort it last. To count entries, return a `size`, the `length` of a filtered list, a variable that counts from 0, or a sum or difference of those.",
       };
     case "reply-unclear":
       return {
@@ -278,6 +278,14 @@ function explainReplication(
             }),
       };
     case "other-entry":
+      if (reason.effect.kind === "write" && reason.effect.operation === "set" && isWhole(reason.effect.cell))
+        return {
+          code: "RVN334",
+          summary: `\`${handler}\` replaces all of \`${reason.effect.cell.field}\``,
+          label: "Riven cannot show that each partition would keep exactly its own entries here",
+          scenario: [everywhere, "the new collection could hold an entry that belongs to another partition."],
+          help: "keep the collection, and change or delete its entries in a loop over it. To empty it, call `clear()` whatever it holds.",
+        };
       return {
         code: "RVN334",
         summary: `\`${handler}\` does not update each entry independently`,
@@ -569,7 +577,7 @@ function describeSortBlocker(
     case "several":
       return {
         label: `${column} is filled in several places or in a nested loop, so Riven cannot show that the sort has no ties`,
-        help: `build ${column} with one \`filter\`, or with one \`push\` in one loop.`,
+        help: `build ${column} with one \`filter\`, or with one \`push\` in one loop. In place of a nested loop, list one record per entry, such as \`{ key, items }\`, sort by \`key\`, and let the receiver flatten them.`,
       };
     case "dropped":
       return {

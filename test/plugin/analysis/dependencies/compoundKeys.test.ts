@@ -231,6 +231,23 @@ describe("recoverable segments", () => {
       { numRuns: 2000 },
     );
   });
+
+  it("are read from every key of a family by one function", () => {
+    const tags = fc.constantFrom("", ":", "a:", "bb:", "a:b:", "::", ":a", ":bb", ":a:b", "/", "a");
+    fc.assert(
+      fc.property(sketches, tags, tags, ({ types, texts, one }, first, last) => {
+        const retagged = [first, ...texts.slice(1, -1), last];
+        const [own, other] = [texts, retagged].map((parts) => compoundOf(handlerOf(types), template(parts)));
+        if (own === undefined || own.family !== other?.family) return;
+        const key = retagged.slice(1).reduce((text, next, i) => `${text}${String(one[i])}${next}`, first);
+        own.segments.forEach(({ reason }, i) => {
+          const segment = reason === undefined ? readSegment(own, i, { kind: "payload", path: ["0"] }) : undefined;
+          if (segment !== undefined) expect(evaluate(segment, key) === one[i]).toBe(true);
+        });
+      }),
+      { numRuns: 5000 },
+    );
+  });
 });
 
 /** Evaluates a term as a repartitioning tool would. */
@@ -241,8 +258,15 @@ function evaluate(term: Term, key: string): unknown {
   const args = term.args.map((arg) => evaluate(arg, key));
   const [first, second, third] = args;
   switch (term.name) {
+    case ".split":
+      return String(first).split(String(second));
+    case ".join":
+      return (first as readonly string[]).join(String(second));
     case ".slice":
-      return String(first).slice(Number(second), third === undefined ? undefined : Number(third));
+      return (first as string | readonly string[]).slice(
+        Number(second),
+        third === undefined ? undefined : Number(third),
+      );
     case ".indexOf":
       return String(first).indexOf(String(second));
     case ".lastIndexOf":

@@ -20,7 +20,7 @@ const [A, B, N] = [column("a"), column("b"), column("n")];
 const HASH = "protocol.ts#hash";
 const COMPOUND = pure("`${}/${}`", A, N);
 
-const idOf = (term: Term): string => compoundOf(put, term)?.id ?? "";
+const idOf = (term: Term): string => compoundOf(put, term)?.family ?? "";
 const first = { segments: [{ id: idOf(COMPOUND), index: 0 }], image: KEY };
 
 describe("ownershipsFor", () => {

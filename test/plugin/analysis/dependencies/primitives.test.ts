@@ -28,6 +28,10 @@ const KNOWN: readonly (readonly [string, Primitive])[] = [
   ["Math.abs(m.n)", "number"],
   ["m.yes ? m.s : m.t", "string"],
   ["m.opt ?? 'x'", "string"],
+  ["m.opt || 'x'", "string"],
+  ["m.n || m.k", "number"],
+  ["m.s.replace(/a/g, 'b')", "string"],
+  ["m.n.toFixed(1)", "string"],
   ["m.inner?.s ?? 'x'", "string"],
 ];
 
@@ -57,7 +61,7 @@ const UNKNOWN: readonly string[] = [
   "[m.s, m.t][m.k]",
   "m.s.split('/').join('-')",
   "m.n * (m.either as number)",
-  "m.n || m.k",
+  "m.s || m.k",
 ];
 
 const { handler, termOf } = readExpressions([...KNOWN.map(([text]) => text), ...UNKNOWN]);

@@ -4,6 +4,10 @@ import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocol
 import { evaluate, MESSAGES, readExpressions } from "./expressions.ts";
 
 const COMPUTABLE: readonly string[] = [
+  "m.s < m.t",
+  "m.s.replace(/a+/g, '-')",
+  "m.n.toFixed(2)",
+  "[m.s, m.n].join(':')",
   "`${m.s}/${m.n}`",
   "`${m.either}/${m.s}`",
   "m.s.slice(m.n)",
@@ -65,7 +69,7 @@ const NOT_KNOWN: readonly string[] = [
   "JSON.stringify(m.n)",
   "JSON.stringify(m.s.split('/'))",
   "[m.s, ...m.list]",
-  "m.s < m.t",
+  "m.s < m.either",
   "m.s.split('/').length",
 ];
 

@@ -1,0 +1,67 @@
+/** Decides which columns of a computed key may be missing from a message. */
+import { findColumn, type Handler } from "../../model/protocol.ts";
+import { pureForm } from "../../model/pureForm.ts";
+import type { Term } from "../../model/term.ts";
+import { replaceTerm } from "../dependencies/equations.ts";
+
+/**
+ * Gives each column a fallback where a test has shown that it is present, as in `m.zone?.trim() ?? "none"`. The result fails for
+ * the same messages as the key, and its parts have definite types. It serves only for checks, and is never printed.
+ */
+export function withFallbacks(handler: Handler, term: Term): Term {
+  if (term.kind !== "pure") return term;
+  const [first, second, third] = term.args;
+  if (first === undefined || second === undefined) return withArguments(handler, term);
+  const [left, middle, right] = first.kind === "pure" ? first.args : [];
+  if (isFallback(term) && first.kind === "pure" && left !== undefined && middle !== undefined) {
+    if (first.name === term.name) return withFallbacks(handler, pure(term.name, left, pure(term.name, middle, second)));
+    if (first.name === "?:" && isUndefined(middle) && right !== undefined)
+      return withFallbacks(handler, pure("?:", left, second, pure(term.name, right, second)));
+  }
+  const comparesWithUndefined = left !== undefined && middle !== undefined && isUndefined(middle);
+  if (term.name === "?:" && third !== undefined && comparesWithUndefined && isEquality(first))
+    return withFallbacks(handler, pure("?:", left, third, second));
+  const sample = term.name === "?:" && first.kind === "payload" ? sampleOf(handler, first.path) : undefined;
+  if (sample === undefined || third === undefined) return withArguments(handler, term);
+  const present = replaceTerm(withFallbacks(handler, second), first, pure("??", first, sample));
+  return pure("?:", first, present, withFallbacks(handler, third));
+}
+
+/**
+ * Omits the columns that may be missing: those that have a fallback, that are only tested or printed, or that a module function
+ * receives (`thrownByFunctions` covers their absence). The columns that remain are required.
+ */
+export function withoutOptionalColumns(term: Term): Term {
+  if (term.kind !== "pure") return term;
+  const kind = pureForm(term.name, term.args.length)?.kind;
+  const takesAny = kind === "module" || kind === "template" || ["String", "!", "===", "!=="].includes(term.name);
+  const testsFirst = isFallback(term) || term.name === "?:";
+  const isRequired = (arg: Term, i: number): boolean =>
+    arg.kind !== "payload" || !(takesAny || (testsFirst && i === 0));
+  return { ...term, args: term.args.filter(isRequired).map(withoutOptionalColumns) };
+}
+
+function withArguments(handler: Handler, term: Extract<Term, { readonly kind: "pure" }>): Term {
+  return { ...term, args: term.args.map((arg) => withFallbacks(handler, arg)) };
+}
+
+function sampleOf(handler: Handler, path: readonly string[]): Term | undefined {
+  const type = findColumn(handler, path)?.gives;
+  return type === "string" || type === "number" ? { kind: "literal", value: type === "string" ? "" : 0 } : undefined;
+}
+
+function isFallback(term: Term): boolean {
+  return term.kind === "pure" && (term.name === "??" || term.name === "||");
+}
+
+function isEquality(term: Term): boolean {
+  return term.kind === "pure" && (term.name === "==" || term.name === "===");
+}
+
+function isUndefined(term: Term): boolean {
+  return term.kind === "literal" && term.value === undefined;
+}
+
+function pure(name: string, ...args: readonly Term[]): Term {
+  return { kind: "pure", name, args, injective: false };
+}

@@ -1,0 +1,80 @@
+/** Keys as application code computes them. */
+import { checkFixture } from "../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
+
+const MESSAGE = "{ k: string; n: number; zone?: string; region?: string }";
+const PLAN = "{ main: { into: 3 } }";
+const TODAY = "new Date().toISOString()";
+
+/** `hit` counts under the first key and copies the count to the second, which `get` reads. */
+function counter(first: string, second = first, decorator = ""): string {
+  return `${decorator} private readonly counts = new Map<string, number>();
+    @Ask() hit(m: ${MESSAGE}): number {
+      const count = (this.counts.get(${first}) ?? 0) + 1;
+      this.counts.set(${first}, count);
+      if (count > 1) this.counts.set(${second}, count);
+      return count;
+    }
+    @Ask() get(m: ${MESSAGE}): number | undefined { return this.counts.get(${second}); }`;
+}
+
+it.each([
+  'm.k.trim().replace(/[\\s/"]+/g, "-")',
+  "m.n.toFixed(1)",
+  'm.zone || "eu"',
+  'm.zone ?? m.region ?? "eu"',
+  "m.zone?.toLowerCase() ?? m.k",
+  "m.zone ? `${m.zone}:${m.k}` : m.k",
+  'm.zone !== undefined ? m.zone + ":" + m.k : m.k',
+  '[m.zone ?? "", m.k].join(":")',
+  "m.k.length > 1 ? m.k.slice(0, 1) : m.k",
+])("routes by %s", async (key) => {
+  await expectVerified(counter(key), PLAN);
+});
+
+it("treats `toString()` and `String` as one function", async () => {
+  await expectVerified(counter("m.n.toString()", "String(m.n)"), '{ main: { by: "n", into: 3 } }');
+});
+
+it.each([
+  ["m.n.toString()", "m.n.toString(16)"],
+  ['m.k.replace(/a/, "")', 'm.k.replace(/a/g, "")'],
+  ['m.zone || "eu"', 'm.zone ?? "eu"'],
+  ["`a:${m.k}`", "`a:b:${m.k}`"],
+  ["`a:${m.k}`", "`${m.k}:b`"],
+  ["`a${m.k}`", "`ab${m.k}`"],
+])("refuses %s beside %s", (first, second) => {
+  expect(codesOf(counter(first, second), PLAN)).not.toEqual([]);
+});
+
+it("refuses a key that may be undefined", () => {
+  expect(codesOf(counter("m.zone?.trim()!"), "{ main: { by: (m) => m.zone?.trim()!, into: 3 } }")).not.toEqual([]);
+});
+
+describe.each(["", "@Durable()"])("a segment of the key of a field with the decorator `%s`", (decorator) => {
+  const BY_K = '{ main: { by: "k", into: 3 } }';
+
+  it.each([
+    ["`hits:${m.k}`", '"lock_out:" + m.k'],
+    ["`rl:a:${m.k}:${m.n}:x`", "`rl:bb:${m.k}:${m.n}:yy`"],
+    [`\`\${m.k}:\${${TODAY}.slice(0, 10)}\``, `\`\${m.k}:\${${TODAY}.split("T")[0]}\``],
+  ])("is recovered from %s and %s", async (first, second) => {
+    await expectVerified(counter(first, second, decorator), BY_K);
+  });
+
+  it.each([`\`\${m.k}:\${${TODAY}.slice(0, 16)}\``, `\`\${m.k}-\${${TODAY}.slice(0, 10)}\``])(
+    "is not recovered from %s, whose date may contain the separator",
+    (key) => {
+      expect(codesOf(counter(key, key, decorator), BY_K)).toContain("RVN321");
+    },
+  );
+});
+
+it("leads from a key that may throw to a `pure` function", () => {
+  const helpFor = (key: string, top = ""): readonly unknown[] =>
+    checkFixture(serverFixture(counter(key), PLAN, top)).errors.map(({ help }) => help);
+  expect(helpFor("encodeURIComponent(m.k)")).toContainEqual(expect.stringContaining("an exported function"));
+  const body = "(k: string): string => encodeURIComponent(k)";
+  expect(helpFor("encode(m.k)", `export const encode = ${body};`)).toContainEqual(expect.stringContaining("`pure`"));
+  expect(helpFor("encode(m.k)", `export const encode = pure(${body});`)).toEqual([]);
+});

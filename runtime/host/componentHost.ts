@@ -173,7 +173,7 @@ export class ComponentHost {
 
     const configuration = role.configurations.get(instance.id) ?? [];
     const initial = new InitialTimers(role, instance);
-    const construct = (): object => constructComponent(deployed, configuration, role.external);
+    const construct = (): object => constructComponent(deployed, configuration, role);
     const object = withBinding(
       {
         selfId: instance.id,
@@ -197,7 +197,7 @@ export class ComponentHost {
     const here = triggers.filter((timer) => timer.component === instance.component);
     const coordinated = role.components[deployed.coordinates ?? -1];
     if (coordinated !== undefined && here.some(({ handler }) => isInitialTimer(handler)))
-      this.#learnPeriods(() => constructComponent(coordinated, configuration), initial);
+      this.#learnPeriods(() => constructComponent(coordinated, configuration, role), initial);
     this.startTimers = continuations.postponeTimers();
     for (const error of continuations.commit()) throw error;
     this.#journals.nameAfterFields(object);

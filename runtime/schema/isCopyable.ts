@@ -2,6 +2,7 @@ import { isDate } from "../wire/codec/dates.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../decorators/binding.ts";
+import { alternativesOf, type Definitions, type Schema } from "../../decorators/schema.ts";
 
 /**
  * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would keep
@@ -35,4 +36,31 @@ export function findInstanceOf(names: readonly string[], root: unknown): string 
 function hasHashMembers(prototype: object | undefined): boolean {
   if (prototype === undefined) return false;
   return /\.#[\p{ID_Start}$_]/u.test(String(prototype.constructor)) || hasHashMembers(classOf(prototype));
+}
+
+/**
+ * Lists the instances in a value whose types the compiler does not analyse, such as the classes of libraries. No rewrite relies on
+ * a copy of one, and the application may depend on its identity, as for a registry of metrics.
+ */
+export function findCollaborators(schema: Schema, root: unknown, definitions: Definitions): readonly object[] {
+  const search = (declared: Schema, value: unknown, ancestors: readonly object[]): readonly object[] => {
+    if (typeof value !== "object" || value === null || ancestors.includes(value)) return [];
+    const members = alternativesOf(declared, definitions);
+    const isAnalysed = members.some(({ kind }) => kind === "object" || kind === "unknown");
+    if (
+      !isAnalysed &&
+      classOf(value) !== undefined &&
+      isInstance(value) &&
+      members.some(({ kind }) => kind === "opaque")
+    )
+      return [value];
+    const [only, other] = members.filter(({ kind }) => kind === "object" || kind === "array" || kind === "unknown");
+    const inside = (part: Schema, one: unknown): readonly object[] => search(part, one, [...ancestors, value]);
+    if (other !== undefined) return [];
+    if (only?.kind === "array") return Array.isArray(value) ? value.flatMap((one) => inside(only.element, one)) : [];
+    return only?.kind === "object"
+      ? only.properties.flatMap((one) => inside(one.schema, Reflect.get(value, one.name)))
+      : [];
+  };
+  return search(schema, root, []);
 }

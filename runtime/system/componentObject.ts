@@ -3,7 +3,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable, type Trigger } from "../../decorators/markers.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
-import type { DeployedComponent } from "./deployment.ts";
+import type { DeployedComponent, DeployedRole } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import type { NodeReference } from "./references.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
@@ -58,6 +58,7 @@ export function takingPayload(method: Method, parameters: readonly string[] | un
 
 interface Copying {
   readonly className: string;
+  readonly collaborators: ReadonlySet<object>;
   /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
   readonly instances: Set<object> | undefined;
 }
@@ -66,10 +67,14 @@ interface Copying {
 export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
-  isExternal = false,
+  { external: isExternal, collaborators }: Pick<DeployedRole, "external" | "collaborators">,
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
-  const copying = { className: componentClass.name, instances: isExternal ? undefined : new Set<object>() };
+  const copying = {
+    className: componentClass.name,
+    collaborators,
+    instances: isExternal ? undefined : new Set<object>(),
+  };
   const object = new constructor(...configuration.map((value) => copyTree(value, [], copying)));
   if (!isExternal) refuseDurableHelpers(object, componentClass);
   return object;
@@ -97,11 +102,11 @@ function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
 /**
  * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
  * compiler assumes that no two paths, arguments or instances share a mutable object, and that no part is frozen. An injected instance of a class
- * is copied too. Functions, and instances that cannot be copied, are passed by reference.
+ * is copied too. Functions, collaborators and instances that cannot be copied are passed by reference.
  */
 function copyTree(value: unknown, ancestors: readonly object[], copying: Copying): unknown {
-  const { className, instances } = copying;
-  if (typeof value !== "object" || value === null) return value;
+  const { className, instances, collaborators } = copying;
+  if (typeof value !== "object" || value === null || collaborators.has(value)) return value;
   if (ancestors.includes(value))
     throw new Error(`${className} cannot be constructed: an argument contains itself. Remove the cycle.`);
   const path = [...ancestors, value];

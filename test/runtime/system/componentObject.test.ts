@@ -1,6 +1,11 @@
-import { Durable } from "../../../decorators/index.ts";
+import { Registry } from "prom-client";
+import { Durable, Role } from "../../../decorators/index.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { instances, system } from "../../../runtime/system/system.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
 import { findArgumentProblem } from "../../../runtime/schema/inputRules.ts";
+
+const ROLE = { external: false, collaborators: new Set<object>() };
 
 class Holder {
   readonly values: readonly unknown[];
@@ -11,7 +16,7 @@ class Holder {
 }
 
 function construct(...configuration: readonly unknown[]): readonly unknown[] {
-  return (constructComponent({ componentClass: Holder }, configuration) as Holder).values;
+  return (constructComponent({ componentClass: Holder }, configuration, ROLE) as Holder).values;
 }
 
 /** Lists the object at the end of every path. */
@@ -94,6 +99,21 @@ it("refuses a helper with a durable field, unless the role stores the whole help
     @Durable() readonly table = new Table();
     readonly back = { owner: this };
   }
-  expect(() => constructComponent({ componentClass: Forgetful }, [])).toThrow(/Table\.rows.*Forgetful\.tables/);
-  expect(() => constructComponent({ componentClass: Storing }, [])).not.toThrow();
+  expect(() => constructComponent({ componentClass: Forgetful }, [], ROLE)).toThrow(/Table\.rows.*Forgetful\.tables/);
+  expect(() => constructComponent({ componentClass: Storing }, [], ROLE)).not.toThrow();
+});
+
+it("passes an instance of a library's class by reference, and copies the options around it", () => {
+  @Role()
+  class Meter {
+    constructor(readonly options: { readonly registry?: Registry }) {}
+  }
+  const options = { registry: new Registry() };
+  const properties = [{ name: "registry", optional: true, schema: { kind: "opaque", type: "Registry" } }] as const;
+  const parameters = [{ name: "options", schema: { kind: "object", properties } }] as const;
+  const schema = { roles: { Meter: { external: false, parameters, durable: {}, handlers: {} } }, definitions: {} };
+  const [role] = deploy(system({ name: "meters", roles: [instances(Meter, 1, options)] }), { schema }).roles.values();
+  const meter = constructComponent({ componentClass: Meter }, [options], role ?? ROLE) as Meter;
+  expect(meter.options).not.toBe(options);
+  expect(meter.options.registry).toBe(options.registry);
 });

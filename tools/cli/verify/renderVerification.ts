@@ -88,6 +88,9 @@ function renderCoverage(coverage: Coverage): readonly string[] {
     ...renderCoordination(coverage),
     `${coverage.instancesTouched} of ${count(coverage.instances, "instance")} of rewritten roles exercised`,
     `${count(distinctTraces, "distinct trace")}${distinctStates === undefined ? "" : `, ${count(distinctStates, "distinct global state")}`}`,
+    ...(distinctStates === 1
+      ? ["no run changed any state; if a role has state, write a client in run.ts that does"]
+      : []),
     ...renderFaults(coverage),
     ...(coverage.idleRuns === 0 ? [] : [`${count(coverage.idleRuns, "idle run")} not counted`]),
   ].map((line) => `  ${line}`);

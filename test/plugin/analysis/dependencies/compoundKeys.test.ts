@@ -239,7 +239,7 @@ describe("recoverable segments", () => {
         const retagged = [first, ...texts.slice(1, -1), last];
         const [own, other] = [texts, retagged].map((parts) => compoundOf(handlerOf(types), template(parts)));
         if (own === undefined || own.family !== other?.family) return;
-        const key = retagged.slice(1).reduce((text, next, i) => `${text}${String(one[i])}${next}`, first);
+        const key = retagged.slice(1).reduce<string>((text, next, i) => `${text}${String(one[i])}${next}`, first);
         own.segments.forEach(({ reason }, i) => {
           const segment = reason === undefined ? readSegment(own, i, { kind: "payload", path: ["0"] }) : undefined;
           if (segment !== undefined) expect(evaluate(segment, key) === one[i]).toBe(true);

@@ -1,42 +1,47 @@
-import type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
+import type { Diagnostic, Edit, Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { edited, textsOf } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
-import { compileProject, type CompileResult } from "./pipeline.ts";
-import { fixChecker, type Compile } from "./fixes/checkFix.ts";
+import { compileProject, type CompileOptions, type CompileResult } from "./pipeline.ts";
+import { fixChecker, isOfLanguage, type Compile } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
 const MAX_APPLIED = 50;
+
+export interface AppliedFix {
+  readonly diagnostic: Diagnostic;
+  readonly fix: Fix;
+}
 
 export interface FixResult {
   /** The compilation of the fixed protocol. */
   readonly result: CompileResult;
   /** The fixes in order of application. Each span refers to the source as it was at that point. */
-  readonly applied: readonly { readonly diagnostic: Diagnostic; readonly fix: Fix }[];
+  readonly applied: readonly AppliedFix[];
   /** The changed files, with paths relative to the project's root. */
   readonly changed: readonly { readonly path: string; readonly before: string; readonly text: string }[];
 }
 
 /**
- * Applies fixes one at a time until none is left, validating each first and recompiling after it. This edits the open project
- * in memory and writes no file.
+ * Applies fixes until none is left, validating each first and recompiling after it. This edits the open project in memory and
+ * writes no file.
  */
-export function applyFixes(project: OpenProject): FixResult {
+export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "fixes"> = {}): FixResult {
   let open = project;
   const before = textsOf(open);
-  const applied: { readonly diagnostic: Diagnostic; readonly fix: Fix }[] = [];
+  const applied: AppliedFix[] = [];
   const applyOne = (diagnostics: readonly Diagnostic[], compile: Compile): boolean => {
-    const next = applied.length < MAX_APPLIED ? findValidFix(open, diagnostics, compile) : undefined;
-    if (next === undefined) return false;
-    open = edited(open, next.fix.edits);
-    applied.push(next);
+    const next = applied.length < MAX_APPLIED ? findValidFixes(open, diagnostics, compile) : [];
+    if (next.length === 0) return false;
+    open = edited(open, editsOf(next));
+    applied.push(...next);
     return true;
   };
   // The analysis is the same with and without these lists, so their fixes need none.
   while (applyOne(validateParameterLists(open), validateParameterLists));
-  let result = compileProject(open, { fixes: true });
+  let result = compileProject(open, { ...options, fixes: true });
   while (applyOne(result.diagnostics, (changed) => compileProject(changed).diagnostics))
-    result = compileProject(open, { fixes: true });
+    result = compileProject(open, { ...options, fixes: true });
   const changed = [...textsOf(open)].flatMap(([path, text]) => {
     const old = before.get(path);
     return old === undefined || old === text ? [] : [{ path, before: old, text }];
@@ -46,21 +51,31 @@ export function applyFixes(project: OpenProject): FixResult {
 
 /**
  * Finds the first valid fix of the first diagnostic that has one. It skips fixes that add an assumption or suppress a
- * diagnostic, because only the author can make those decisions.
+ * diagnostic, because only the author can make those decisions. The fixes of one rule of the language are tried together first,
+ * because a compilation for each would take minutes on a large class.
  */
-function findValidFix(
+function findValidFixes(
   open: OpenProject,
   diagnostics: readonly Diagnostic[],
   compile: Compile,
-): { readonly diagnostic: Diagnostic; readonly fix: Fix } | undefined {
-  if (diagnostics.every(({ fixes }) => fixes.length === 0)) return undefined;
+): readonly AppliedFix[] {
+  const candidates = diagnostics.map((diagnostic) =>
+    diagnostic.fixes
+      .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
+      .map((fix) => ({ diagnostic, fix })),
+  );
+  const firsts = candidates.flatMap((fixes) => fixes.slice(0, 1));
+  if (firsts.length === 0) return [];
   const works = fixChecker(open, diagnostics, compile);
-  for (const diagnostic of diagnostics) {
-    const fixes = diagnostic.fixes.filter(
-      ({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true,
-    );
-    const fix = fixes.find((one) => works(diagnostic, one));
-    if (fix !== undefined) return { diagnostic, fix };
-  }
-  return undefined;
+  const batch = firsts.filter(
+    ({ diagnostic }) => isOfLanguage(diagnostic) && diagnostic.code === firsts[0]?.diagnostic.code,
+  );
+  const edits = editsOf(batch);
+  if (batch.length > 0 && batch.every(({ diagnostic, fix }) => works(diagnostic, { ...fix, edits }))) return batch;
+  const single = candidates.flat().find(({ diagnostic, fix }) => works(diagnostic, fix));
+  return single === undefined ? [] : [single];
+}
+
+function editsOf(fixes: readonly AppliedFix[]): readonly Edit[] {
+  return fixes.flatMap(({ fix }) => fix.edits);
 }

@@ -48,7 +48,7 @@ export function addsNoError(
   return after.filter(isError).every((one) => errors.some((error) => isSame(error, one, edits)));
 }
 
-function isOfLanguage({ code }: Diagnostic): boolean {
+export function isOfLanguage({ code }: Diagnostic): boolean {
   return catalog[code].group === "language";
 }
 

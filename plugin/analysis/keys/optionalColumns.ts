@@ -18,8 +18,7 @@ export function withFallbacks(handler: Handler, term: Term): Term {
     if (first.name === "?:" && isUndefined(middle) && right !== undefined)
       return withFallbacks(handler, pure("?:", left, second, pure(term.name, right, second)));
   }
-  const comparesWithUndefined = left !== undefined && middle !== undefined && isUndefined(middle);
-  if (term.name === "?:" && third !== undefined && comparesWithUndefined && isEquality(first))
+  if (term.name === "?:" && third !== undefined && left !== undefined && testsAbsence(handler, first))
     return withFallbacks(handler, pure("?:", left, third, second));
   const sample = term.name === "?:" && first.kind === "payload" ? sampleOf(handler, first.path) : undefined;
   if (sample === undefined || third === undefined) return withArguments(handler, term);
@@ -54,8 +53,11 @@ function isFallback(term: Term): boolean {
   return term.kind === "pure" && (term.name === "??" || term.name === "||");
 }
 
-function isEquality(term: Term): boolean {
-  return term.kind === "pure" && (term.name === "==" || term.name === "===");
+/** Recognises a test that fails only if a column is neither undefined nor null. */
+function testsAbsence(handler: Handler, term: Term): boolean {
+  const [column, other] = term.kind === "pure" ? term.args : [];
+  if (term.kind !== "pure" || column?.kind !== "payload" || other === undefined || !isUndefined(other)) return false;
+  return term.name === "==" || (term.name === "===" && findColumn(handler, column.path)?.orNull !== true);
 }
 
 function isUndefined(term: Term): boolean {

@@ -50,7 +50,7 @@ function checkAndFix(folder: string, context: Context): Outcome {
   const path = existingFolder(folder, cwd);
   const opened = openProject(path);
   if (opened.diagnostics !== undefined) return check(folder, context);
-  const fixResult = applyFixes(opened.project);
+  const fixResult = applyFixes(opened.project, compilerProgress(context.progress));
   write(fixResult, cwd);
   const place = (file: string): string => displayPath(join(fixResult.result.root, file), cwd);
   const fixed = fixResult.applied.map(({ diagnostic, fix }) => ({

@@ -78,10 +78,13 @@ it.each(inBatches(range(byTier({ standard: 2, long: 200 }), 20), 25))(
   },
 );
 
+/** Few roles from the whole grammar run as compiled code, so the sample favours accesses to maps, sets and records. */
+const PLAIN_ACCESSES = /^@s[MTR]\b/;
+
 it.each(inBatches(range(byTier({ standard: 72, long: 4000 })), 250))(
   "agrees on roles from the grammar (batch %i)",
   (_, seeds) => {
-    expectAgreement(seeds, (seed) => programSubject(printProgram(sketchOf(seed)), seed % 2 === 1), 0.1);
+    expectAgreement(seeds, (seed) => programSubject(printProgram(sketchOf(seed, PLAIN_ACCESSES)), seed % 2 === 1), 0.1);
   },
 );
 

@@ -4,6 +4,22 @@
  */
 type Declarations = Readonly<Record<string, string | readonly string[]>>;
 
+function failure(statements: string): string {
+  return `class Failure extends Error {
+    constructor(readonly all: number[]) { super("failed"); ${statements} }
+    get code(): number { return this.all.length; }
+    keyFor(key: string): string { return key; }
+  }`;
+}
+
+function missing(statements: string): string {
+  return `class Missing extends Failure {
+    constructor(all: number[]) { super(all); ${statements} }
+    override get code(): number { return -1; }
+    override keyFor(_: string): string { return "a"; }
+  }`;
+}
+
 export const MODULE: Declarations = {
   randomUUID: 'import { randomUUID } from "node:crypto";',
   createHash: 'import { createHash } from "node:crypto";',
@@ -83,6 +99,25 @@ export const MODULE: Declarations = {
   Refusal: `class Refusal extends Error {
     constructor(readonly code: number) { super("refused"); Object.setPrototypeOf(this, new.target.prototype); Error.captureStackTrace(this); }
   }`,
+  Failure: [
+    failure("Object.setPrototypeOf(this, Failure.prototype);"),
+    failure("Object.setPrototypeOf(this, new.target.prototype); this.name = new.target.name;"),
+    failure("this.name = this.constructor.name; Object.setPrototypeOf(this, Failure.prototype);"),
+    failure("Object.setPrototypeOf(this, (() => new.target)().prototype);"),
+  ],
+  Missing: [
+    missing("Object.setPrototypeOf(this, Missing.prototype);"),
+    missing("Object.setPrototypeOf(this, new.target.prototype); this.name = this.constructor.name;"),
+    missing("if (all.length > 1) Object.setPrototypeOf(this, Missing.prototype);"),
+    missing(
+      "this.name = this.keyFor(this.name); Object.setPrototypeOf(this, Missing.prototype); this.name += this.code;",
+    ),
+    missing(""),
+  ],
+  Expired: [
+    "class Expired extends Missing { override keyFor(key: string): string { return super.keyFor(key) + key; } }",
+    'class Expired extends Missing { constructor(all: number[]) { super(all); Object.setPrototypeOf(this, Expired.prototype); } override keyFor(): string { return "b"; } }',
+  ],
   Gauge: `class Gauge extends Meter {
     constructor(start: number, private readonly history: number[]) { super(start); }
     override add(x: number): number { this.history.push(x); return super.add(x); }
@@ -106,6 +141,8 @@ export const MEMBERS: Declarations = {
     "constructor(private limit: number = 3) {}",
     "private limit: number; constructor(make: () => number = () => LIMIT) { this.limit = make(); }",
     "private limit: number; constructor() { this.limit = LIMIT + 1; }",
+    "private limit = 2; constructor() { console.log(new.target.name, `${this.constructor.name}!`); }",
+    'private limit = 2; constructor() { if ((new.target as unknown) === Meter) throw new Error("abstract"); }',
   ],
   ...field("weights", "Map<string, number>", 'new Map([["a", 1], ["b", 2]])'),
   ...field("fallback", "Entry", 'newEntry("f")', "DEFAULT_ENTRY"),
@@ -165,6 +202,7 @@ export const MEMBERS: Declarations = {
   highest: "private readonly highest = new GrowMap<string, MaxReg<number>>(() => new MaxReg<number>(0));",
   shares: "private readonly shares = new GrowMap<string, Counter>(() => new Counter());",
   ...field("callbacks", "Map<string, (x: number) => number>", "new Map()"),
+  ...field("faults", "Map<string, Failure>", "new Map()", 'new Map([["a", new Failure([1])]])'),
   ...field("total", "number", "0"),
   ...field("last", "string", '"a"'),
   ...field("open", "boolean", "false"),
@@ -216,6 +254,12 @@ export const COLUMNS: Readonly<Record<string, readonly [type: string, ...values:
   names: ["names: string[]", '["b", "a"]', "[]", '["c"]'],
   numbers: ["numbers: number[]", "[1, 2]", "[]", "[3, 0, 1]"],
   bytes: ["bytes: Uint8Array", "new Uint8Array([97, 1])"],
+  data: [
+    "data: any",
+    ...["[1, 2]", "new Float64Array([0.5, 2])", "new Uint8Array([3, 0])", "new BigInt64Array([1n])"],
+    ...['["a", [1]]', "[]", "{ length: 1 }"],
+  ],
+  pair: ["pair: [string, number]", '["a", 1]', '["b", 0]'],
   entries: [
     "entries: Entry[]",
     '[{ name: "b", count: 1, tags: [] }, { name: "a", count: 2, tags: ["c"] }, { name: "c", count: 0, tags: [], note: "a" }]',

@@ -95,7 +95,7 @@ export function simplest(sort: string): Derivation {
 }
 
 /** Each program draws on its own part of the grammar, so that its handlers meet in the same few containers. */
-function generateSketch(random: fc.Random): Sketch {
+function generateSketch(random: fc.Random, favoured: RegExp | undefined): Sketch {
   const below = (limit: number): number => random.nextInt(0, limit - 1);
   const pick = <T>(all: readonly T[]): T => all[below(all.length)] as T;
   const chosen = [pick(COLLECTIONS), pick(LATTICES), pick(COLLECTIONS), pick(COLLECTIONS)].slice(below(4));
@@ -123,7 +123,12 @@ function generateSketch(random: fc.Random): Sketch {
       let rest =
         (random.nextInt(0, 2 ** 30 - 1) / 2 ** 30) *
         [...groups.keys()].reduce((sum, group) => sum + weightOf(group), 0);
-      const production = pick([...groups].find(([group]) => (rest -= weightOf(group)) < 0)?.[1] ?? []);
+      const group = [...groups].find(([one]) => (rest -= weightOf(one)) < 0)?.[1] ?? [];
+      const preferred =
+        favoured !== undefined && weightOf("common") > 0 && below(3) === 0
+          ? [...groups.values()].flat().filter(({ template }) => favoured.test(template))
+          : [];
+      const production = pick(preferred.length > 0 ? preferred : group);
       if (production.template === ";" || !fits(production, scope)) continue;
       if (!production.containers.every((container) => chosen.includes(container))) continue;
       return fill(sort, production, scope, size);
@@ -180,8 +185,15 @@ function smallerSketches(sketch: Sketch): readonly Sketch[] {
 }
 
 class Sketches extends fc.Arbitrary<Sketch> {
+  readonly #favoured: RegExp | undefined;
+
+  constructor(favoured: RegExp | undefined) {
+    super();
+    this.#favoured = favoured;
+  }
+
   generate(random: fc.Random): fc.Value<Sketch> {
-    return new fc.Value(generateSketch(random), 0);
+    return new fc.Value(generateSketch(random, this.#favoured), 0);
   }
 
   canShrinkWithoutContext(_: unknown): _ is Sketch {
@@ -195,8 +207,11 @@ class Sketches extends fc.Arbitrary<Sketch> {
   }
 }
 
-export const sketches: fc.Arbitrary<Sketch> = new Sketches();
+/** @param favoured The productions whose text matches get a third of the choices for their sort. */
+export function sketches(favoured?: RegExp): fc.Arbitrary<Sketch> {
+  return new Sketches(favoured);
+}
 
-export function sketchOf(seed: number): Sketch {
-  return fc.sample(sketches, { seed, numRuns: 1 })[0] as Sketch;
+export function sketchOf(seed: number, favoured?: RegExp): Sketch {
+  return fc.sample(sketches(favoured), { seed, numRuns: 1 })[0] as Sketch;
 }

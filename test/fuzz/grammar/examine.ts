@@ -114,10 +114,11 @@ export function shrink(
   kind: string,
   options: Options,
   milliseconds: number,
+  favoured?: RegExp,
 ): { readonly program: FuzzedProgram; readonly fault: Fault } | undefined {
   let smallest: ReturnType<typeof shrink>;
   const passed = new Set<string>();
-  const hasNoFault = fc.property(sketches, (sketch) => {
+  const hasNoFault = fc.property(sketches(favoured), (sketch) => {
     const program = printProgram(sketch);
     const text = JSON.stringify(program);
     if (passed.has(text)) return true;

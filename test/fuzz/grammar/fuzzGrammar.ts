@@ -13,6 +13,7 @@ const HELP = `Derives role classes from a typed grammar, and tests the compiler'
   --count <n>     number of programs (default: 5000)
   --seed <n>      seed of the first program; later programs use consecutive seeds (default: random)
   --check <name>  run only this check; may be repeated: ${CHECKS.join(", ")}
+  --favour <text> prefer the productions that match this regular expression; a seed then gives another program
   --shrink <n>    seconds spent shrinking the smallest failure of each kind (default: 20)
   --help          print this help
 
@@ -27,6 +28,7 @@ const FLAGS = {
   count: { type: "string", default: "5000" },
   seed: { type: "string", default: String(Date.now() % 1_000_000_000) },
   check: { type: "string", multiple: true },
+  favour: { type: "string" },
   shrink: { type: "string", default: "20" },
   help: { type: "boolean", default: false },
 } as const;
@@ -58,13 +60,14 @@ function main(): number {
   });
   const checks = CHECKS.filter((check) => values.check?.includes(check) ?? true);
   if (checks.length < new Set(values.check).size) throw new UsageError(`--check takes one of ${CHECKS.join(", ")}.`);
+  const favoured = values.favour === undefined ? undefined : new RegExp(values.favour);
 
   const totals = new Map<string, number>();
   const add = (name: string, amount = 1): void => void totals.set(name, (totals.get(name) ?? 0) + amount);
   const failures: { readonly seed: number; readonly size: number; readonly fault: Fault }[] = [];
   for (let done = 0; done < count; done += BATCH) {
     const seeds = Array.from({ length: Math.min(BATCH, count - done) }, (_, i) => firstSeed + done + i);
-    const programs = seeds.map((seed) => printProgram(sketchOf(seed), String(seed)));
+    const programs = seeds.map((seed) => printProgram(sketchOf(seed, favoured), String(seed)));
     const { examine, close } = openPrograms(programs);
     for (const program of programs) {
       const fault = withTimeLimit(() => examine(program, { checks }, add));
@@ -81,8 +84,9 @@ function main(): number {
   for (const kind of new Set(failures.map(({ fault }) => fault.kind))) {
     const [smallest] = failures.filter(({ fault }) => fault.kind === kind).sort((a, b) => a.size - b.size);
     if (smallest === undefined) continue;
-    const shrunk = seconds > 0 && kind !== HANG ? shrink(smallest.seed, kind, { checks }, seconds * 1000) : undefined;
-    const { source, messages } = shrunk?.program ?? printProgram(sketchOf(smallest.seed));
+    const shrunk =
+      seconds > 0 && kind !== HANG ? shrink(smallest.seed, kind, { checks }, seconds * 1000, favoured) : undefined;
+    const { source, messages } = shrunk?.program ?? printProgram(sketchOf(smallest.seed, favoured));
     const { details } = shrunk?.fault ?? smallest.fault;
     console.log(
       ["", `Seed ${smallest.seed}: ${kind}`, source, ...messages.map((one) => `// ${printMessage(one)}`), details].join(

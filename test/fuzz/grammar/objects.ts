@@ -25,7 +25,7 @@ const anything: Alternatives = {
     "this.clerk.count(@k)",
   ],
   rare: [
-    ...each("g y L E M T R", (sort) => `@${sort}`),
+    ...each("g z y L E M T R", (sort) => `@${sort}`),
     ...[
       "[@u, @u]",
       "{ a: @u, [@s]: @u }",
@@ -59,6 +59,7 @@ const entries: Alternatives = {
       "{ note: @s, ...@e }",
       "@b ? @e : @e",
       "@E[@i] ?? @e",
+      "@E[@N[@i]!] ?? @e",
       "@E.at(-1)!",
       "@E.pop() ?? @e",
       "@E.find(($x) => @b<x:e>) ?? @e",
@@ -101,6 +102,30 @@ const functions: Alternatives = {
 const meters: Alternatives = {
   leaf: ["new Meter(1)"],
   common: ["new Meter(@n)", "new Gauge(@n, @N)", "new (class extends Meter {})(@n)"],
+};
+
+const errors: Alternatives = {
+  leaf: ["new Failure([1])", "new Missing([2, 1])", "new Expired([])"],
+  common: [...each("Failure Missing Expired", (name) => `new ${name}(@N)`), "@b ? @x : @x"],
+  rare: [
+    ...each("Failure Missing Expired", (name) => `Object.setPrototypeOf(@x, ${name}.prototype) as Failure`),
+    ...["identity(@x)", "[@x, @x][@i] ?? @x", "Object.freeze(@x) as Failure", "this.faults.get(@k) ?? @x"],
+    "((): Failure => { try { throw @x; } catch ($y) { if ($y instanceof Failure) return $y; throw $y; } })()",
+  ],
+};
+
+const untyped: Alternatives = {
+  leaf: ['JSON.parse("[1, 2]")', "m.data", "m.data"],
+  common: [
+    "@z.map(($x: number, $i: number) => @n<x:n,i:i>)",
+    "@z.filter(($x: number, $i: number) => @b<x:n,i:i>)",
+    "JSON.parse(JSON.stringify(@N))",
+  ],
+  rare: [
+    ...each("N y", (sort) => `@${sort} as any`),
+    ...each("map filter", (name) => `@z.${name}(($x: unknown, $i: number, $all: any) => @u<x:u,i:i,all:z>)`),
+    ...["@z.map(@f)", "@z.filter(Boolean)", "structuredClone(@z)", "@b ? @z : @z"],
+  ],
 };
 
 const bytes: Alternatives = {
@@ -169,6 +194,7 @@ function arrays(list: string, item: string, type: string): Required<Pick<Alterna
         "Array.from({ length: @i }, (_, $i) => @a<i:i>)",
         "new Array<A>(@i).fill(@a)",
         "Array<A>(2)",
+        "Array<A>(2).slice()",
         "Array<A>(1).concat(@A)",
         "[...new Set(@A)]",
         "[...@A.values()]",
@@ -192,6 +218,8 @@ const numberLists = extended(arrays("N", "n", "number"), {
     "[...@M.values()]",
     "Object.values(@R)",
     "[...@y]",
+    "[...@z] as number[]",
+    "@x.all",
     "[...@L.keys()]",
     "@L.map(Number)",
     "@N.map(@f)",
@@ -277,6 +305,8 @@ export const OBJECTS = {
   e: entries,
   f: functions,
   c: meters,
+  x: errors,
+  z: untyped,
   y: bytes,
   N: numberLists,
   L: stringLists,

@@ -29,6 +29,10 @@ export const TYPES = {
   c: "Meter",
   /** An instance that is usually a helper object of the role. */
   h: "Shelf",
+  /** An error whose class may differ from that of its `new` expression. */
+  x: "Failure",
+  /** A value without a declared type, which is usually an array or a typed array. */
+  z: "any",
   y: "Uint8Array",
   N: "number[]",
   L: "string[]",

@@ -26,9 +26,10 @@ function handlerWith(sort: string, production: Production): Derivation {
 }
 
 const HANDLERS_PER_PROGRAM = 20;
-const handlers = [...GRAMMAR].flatMap(([sort, groups]) =>
-  [...new Set([...groups.values()].flat())].map((one) => handlerWith(sort, one)),
+const productions = [...GRAMMAR].flatMap(([sort, groups]) =>
+  [...new Set([...groups.values()].flat())].map((one) => [sort, one] as const),
 );
+const handlers = productions.map(([sort, one]) => handlerWith(sort, one));
 const programs = Array.from({ length: Math.ceil(handlers.length / HANDLERS_PER_PROGRAM) }, (_, i) => {
   const own = handlers.slice(i * HANDLERS_PER_PROGRAM, (i + 1) * HANDLERS_PER_PROGRAM);
   return printProgram({ handlers: own, variant: i, isObserved: false, messages: [...own.keys()] }, String(i));
@@ -45,7 +46,7 @@ const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", 
 
 /** These families have productions for only some of their members, or none. The tests of the library compare each with V8. */
 const SAMPLED_ROWS =
-  /^(Date\.|Buffer\.|TypedArray\.|(Hash|Hmac|Verify|KeyObject)\.|crypto#|util#|assert|console\.|Reflect\.|(new )?@nestjs|NestHttpError\.|riven#inert)/;
+  /^(Date\.|Buffer\.|(Hash|Hmac|Verify|KeyObject)\.|crypto#|util#|assert|console\.|Reflect\.|(new )?@nestjs|NestHttpError\.|riven#inert)/;
 
 describe("the grammar", () => {
   const open = openInMemory(Object.fromEntries(programs.map((one) => [fileOf(one), one.source])));
@@ -87,6 +88,8 @@ describe("the grammar", () => {
     };
     const ownersOf = (access: ts.PropertyAccessExpression): readonly string[] => {
       const receiver = checker.getApparentType(checker.getTypeAtLocation(access.expression).getNonNullableType());
+      // The analysis assumes that a value without a type may be a typed array of any class.
+      if (receiver.flags & ts.TypeFlags.Any) return ["TypedArray"];
       const declaration = checker.getSymbolAtLocation(access.name)?.declarations?.[0]?.parent as
         ts.NamedDeclaration | undefined;
       return [receiver.getSymbol()?.name ?? "", declaration?.name?.getText() ?? ""].map((name) => owners[name] ?? name);
@@ -120,5 +123,30 @@ describe("the grammar", () => {
     const count = (name: string, amount = 1): void => void (activations += name === "activations" ? amount : 0);
     expect(programs.flatMap((program) => examine(program, { checks: ["desugaring"] }, count) ?? [])).toEqual([]);
     expect(activations).toBe(handlers.length);
+  });
+
+  // An opaque handler passes the other checks trivially.
+  it.each([
+    ["errors that set their prototypes", /@x\b|Failure|Missing|Expired/],
+    ["values of the type `any`", /@z\b|m\.data/],
+    ["indices that may be missing", /!\]/],
+    ["the names of classes", /constructor\.name/],
+    ["tests for members of the library", /" in (Error|Number|\$t)/],
+  ])("has productions for %s that the compiler analyses", (_, pattern) => {
+    const own = productions
+      .filter(([, { template }]) => pattern.test(template))
+      .map(([sort, one], i) =>
+        printProgram(
+          { handlers: [handlerWith(sort, one)], variant: 0, isObserved: false, messages: [1, 2, 3] },
+          `N${i}`,
+        ),
+      );
+    const { examine, close } = openPrograms(own);
+    const opaque: string[] = [];
+    const count = (name: string): void => void (name.startsWith("opaque: ") && opaque.push(name));
+    const faults = own.flatMap((program) => examine(program, { checks: ["values"] }, count) ?? []);
+    close();
+    expect(own.length).toBeGreaterThan(0);
+    expect([...faults, ...opaque]).toEqual([]);
   });
 });

@@ -108,11 +108,12 @@ class Interpreter {
       };
       return Reflect.get(holder, "method");
     }
-    return function (this: unknown, ...args: unknown[]) {
+    const constructs = function (this: unknown, ...args: unknown[]): unknown {
       const target: unknown = new.target;
       if (code.kind !== "function" && target === undefined) throw new TypeError("A class requires `new`.");
       return invoke(this, args, target);
     };
+    return Object.defineProperty(constructs, "name", { value: code.name === "(anonymous)" ? "" : code.name });
   }
 
   invoke(code: Code, captured: Bindings, self: unknown, args: readonly unknown[], target?: unknown): unknown {

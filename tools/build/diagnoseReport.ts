@@ -97,7 +97,9 @@ function diagnoseCounterexample(
   const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const help = isProtocolsFault
     ? "correct the protocol, its clients in `run.ts`, or the declaration."
-    : "remove the step from the plan, or simplify the handlers involved.";
+    : problem.kind === "crash" && history.length === 0
+      ? "follow the note if it names a call to avoid. Otherwise, remove the step from the plan."
+      : "remove the step from the plan, or simplify the handlers involved.";
   return createDiagnostic("RVN432", headline, planSpan(compiled, handlers.at(-1)), {
     related: handlers.flatMap((handler) => {
       const span = handlerSpan(compiled, handler);

@@ -22,11 +22,23 @@ export class HostCallError extends Error {
   /** The handler that made the call, or undefined if the handler caught the error. */
   site: { readonly role: string; readonly handler: string } | undefined;
 
-  constructor(readonly call: string) {
-    super(
-      `${call} was called by a handler or a constructor. Both must be deterministic: only Riven's loaders make the clock, timers and randomness available.`,
-    );
+  /** @param caller The package whose code made the call, if it was not the project's own. */
+  constructor(
+    readonly call: string,
+    caller?: string,
+  ) {
+    const reason =
+      caller === undefined
+        ? "only Riven's loaders make the clock, timers and randomness available"
+        : `the call is in the package ${caller}, whose inputs Riven cannot record, so use that package in a way that avoids it`;
+    super(`${call} was called by a handler or a constructor. Both must be deterministic: ${reason}.`);
   }
+}
+
+/** Names the package that has called a trap, from the first frame of a stack that lies outside this module. */
+function callingPackage(stack = ""): string | undefined {
+  const frame = stack.split("\n").find((line) => /:\d+:\d+\)?$/.test(line) && !/[\\/]hostCalls\.[jt]s:/.test(line));
+  return /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(frame ?? "")?.[1];
 }
 
 /**
@@ -48,7 +60,7 @@ export function withoutHostCalls<T>(simulation: () => T): T {
     let trapped: HostCallError | undefined;
     const before = refuse;
     refuse = (call) => {
-      trapped ??= new HostCallError(call);
+      trapped ??= new HostCallError(call, callingPackage(new Error().stack));
       throw trapped;
     };
     let result: T;

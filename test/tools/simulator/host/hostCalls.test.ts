@@ -11,6 +11,7 @@ import { connect, Socket } from "node:net";
 import { hostname, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
+import { runInThisContext } from "node:vm";
 import { HostCallError, withHostTraps, withoutHostCalls } from "../../../../tools/simulator/index.ts";
 
 /** Calls with side effects run only while they are trapped. */
@@ -138,4 +139,10 @@ it("discards the console output of a simulation, and only that", () => {
   console.debug("outside");
   expect(log.mock.calls).toEqual([["outside"]]);
   log.mockRestore();
+});
+
+it("names the package that makes a call", () => {
+  const filename = "/app/node_modules/@cron/parser/index.js";
+  const draw = runInThisContext("(math) => math.random()", { filename }) as (math: Math) => number;
+  expect(() => withoutHostCalls(() => draw(Math))).toThrow("the package @cron/parser,");
 });

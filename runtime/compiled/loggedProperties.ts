@@ -2,8 +2,8 @@
 import { isBound } from "../../decorators/binding.ts";
 import { compiledActivation, type StateTracker } from "../state/membraneTracker.ts";
 import { isView } from "../state/membraneViews.ts";
-import { indexOf, TrackedArray } from "../state/trackedArray.ts";
-import { hasNameList, Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
+import { TrackedArray } from "../state/trackedArray.ts";
+import { hasNameList, indexOf, Overwritten, TrackedRecord, type RawRecord } from "../state/trackedRecord.ts";
 import { isRecord } from "./compiledClasses.ts";
 import { leave, reserve } from "./leaveCompiled.ts";
 

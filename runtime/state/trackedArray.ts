@@ -3,7 +3,7 @@ import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
 import { printable } from "./plainView.ts";
-import { REFUSING_TRAPS } from "./trackedRecord.ts";
+import { indexOf, REFUSING_TRAPS } from "./trackedRecord.ts";
 
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {
@@ -279,13 +279,4 @@ function endOfDense(array: readonly unknown[], from: number): number {
 
 function refuseName(property: string | symbol): never {
   throw new TypeError(`An array in the state cannot have a property ${String(property)}. Store it in a field.`);
-}
-
-/** Returns the array index that a property name denotes, or -1. */
-export function indexOf(property: string | symbol): number {
-  if (typeof property !== "string" || property.length > 10) return -1;
-  const first = property.charCodeAt(0);
-  if (!(first >= 0x30 && first <= 0x39)) return -1;
-  const index = Number(property);
-  return Number.isInteger(index) && index < 0xffff_ffff && String(index) === property ? index : -1;
 }

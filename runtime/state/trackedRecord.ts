@@ -42,14 +42,17 @@ export class Overwritten implements Change {
 }
 
 /**
- * The names from which a rollback restores the order of a record. Saving the order at each deletion would take linear
- * time. From its first deletion on, a large record therefore lists every name that is inserted, and its order is that of
- * the last occurrences in the list.
+ * The places at which a rollback puts the deleted properties of a record back. Saving the order at each deletion would take
+ * linear time. From its first deletion on, a large record therefore ranks its names in the order of their insertion.
  */
 interface NameList {
-  readonly names: string[];
-  /** The length above which the list is discarded, because most of it may be obsolete. */
-  readonly limit: number;
+  /** It lacks the names that a closure has inserted without the view. */
+  readonly ranks: Map<string, number>;
+  /** The number of names at the time of the listing. */
+  readonly listed: number;
+  next: number;
+  /** The names that a rollback has appended to the record, and has yet to move. */
+  readonly restored: Set<string>;
 }
 
 const SLACK = 32;
@@ -58,22 +61,31 @@ const FEW_NAMES = 16;
 
 let lists: WeakMap<object, NameList> | undefined;
 
-/** Tests whether a record has a list. Code must then not receive it without a view, which sees each insertion. */
+/** Tests whether a record has a list. Code should then receive it with a view, which sees each insertion. */
 export function hasNameList(record: object): boolean {
   return lists?.has(record) === true;
 }
 
-/** Returns the list of a record. Call it before the deletion. */
-function nameListOf(record: object): NameList {
-  const known = lists?.get(record);
-  if (known !== undefined) return known;
-  const names = Object.keys(record);
-  return keep(record, { names, limit: 2 * names.length + SLACK });
+/** Returns the array index that a property name denotes, or -1. */
+export function indexOf(property: string | symbol): number {
+  if (typeof property !== "string" || property.length > 10) return -1;
+  const first = property.charCodeAt(0);
+  if (!(first >= 0x30 && first <= 0x39)) return -1;
+  const index = Number(property);
+  return Number.isInteger(index) && index < 0xffff_ffff && String(index) === property ? index : -1;
+}
+
+function listNames(record: object): NameList {
+  const ranks = new Map(Object.keys(record).map((name, rank) => [name, rank]));
+  return { ranks, listed: ranks.size, next: ranks.size, restored: new Set() };
 }
 
 function noteName(record: object, name: string): void {
   const list = lists?.get(record);
-  if (list !== undefined && list.names.push(name) > list.limit) lists?.delete(record);
+  if (list === undefined) return;
+  list.ranks.set(name, list.next++);
+  // The list keeps the names that a rollback or a closure has removed, so most of it may be obsolete by now.
+  if (list.next > 2 * list.listed + SLACK) lists?.delete(record);
 }
 
 /** Discards all lists. Call it before code runs that may hold a listed record without its view. */
@@ -81,44 +93,54 @@ export function forgetNameLists(): void {
   lists = undefined;
 }
 
-/** Moves each property to the end once for each of its occurrences among the first `count` names, and forgets the others. */
-function restoreOrder(record: object, list: NameList, count: number): void {
-  list.names.length = count;
-  // A closure that has captured the record inserts without the view. Such names are newer than the list.
-  const listed = new Set(list.names);
-  for (const name of Object.keys(record)) if (!listed.has(name)) list.names.push(name);
-  keep(record, list);
-  if (!Object.isExtensible(record)) return; // a `pure` function has frozen its result
-  for (const name of list.names) {
+/** Moves the restored properties to their places. The others keep their order, whether or not the list knows them. */
+function restoreOrder(record: object, { ranks, listed, restored }: NameList): void {
+  lists?.delete(record);
+  if (restored.size === 0 || !Object.isExtensible(record)) return; // a `pure` function has frozen its result
+  let reached = 0;
+  // The engine sorts the indices, whatever their ranks.
+  const names = Object.keys(record).filter((name) => indexOf(name) < 0);
+  const places = names.map((name) => {
+    // A name without a rank is newer than the listing.
+    const rank = ranks.get(name) ?? listed - 0.5;
+    return { name, rank: restored.has(name) ? rank : (reached = Math.max(reached, rank)) };
+  });
+  restored.clear();
+  for (const { name } of places.sort((a, b) => a.rank - b.rank)) {
     const property = Object.getOwnPropertyDescriptor(record, name);
     if (property !== undefined && Reflect.deleteProperty(record, name)) Reflect.defineProperty(record, name, property);
   }
 }
 
-function keep(record: object, list: NameList): NameList {
-  if (list.names.length > FEW_NAMES) (lists ??= new WeakMap()).set(record, list);
-  else lists?.delete(record);
-  return list;
-}
-
+/** Create it before the deletion. */
 class Deleted implements Change {
   private readonly property: PropertyDescriptor;
   private readonly list: NameList;
-  private readonly listed: number;
+  private readonly rank: number;
+  private readonly isFirst: boolean;
 
   constructor(
     private readonly record: RawRecord,
     private readonly name: string,
   ) {
     this.property = Object.getOwnPropertyDescriptor(record, name) ?? {};
-    this.list = nameListOf(record);
-    this.listed = this.list.names.length;
+    const known = lists?.get(record);
+    this.list = known?.ranks.has(name) === true ? known : listNames(record);
+    this.isFirst = this.list !== known;
+    this.rank = this.list.ranks.get(name) ?? 0;
+    this.list.ranks.delete(name);
+    if (this.list.ranks.size < FEW_NAMES) lists?.delete(record);
+    else if (this.isFirst) (lists ??= new WeakMap()).set(record, this.list);
   }
 
   undo(afterwards: Map<object, () => void>): void {
-    const { record, list, listed } = this;
-    Reflect.defineProperty(record, this.name, this.property);
-    afterwards.set(record, () => restoreOrder(record, list, listed));
+    const { record, name, list } = this;
+    Reflect.defineProperty(record, name, this.property);
+    list.ranks.set(name, this.rank);
+    list.restored.add(name);
+    // Earlier deletions have their ranks in another list.
+    if (this.isFirst) restoreOrder(record, list);
+    else afterwards.set(record, () => restoreOrder(record, list));
   }
 
   report(to: ChangeListener): void {

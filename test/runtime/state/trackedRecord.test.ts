@@ -73,3 +73,22 @@ it.each([{ a: 0, b: 0, c: 0 }, LARGE])(
     expect(Object.keys(entries)).toEqual(before);
   },
 );
+
+it.each(["b", "t", "late", "last", "b late c later"])(
+  "keeps such a name before later ones if the deletion of %s is rolled back",
+  (names) => {
+    const entries: Store["entries"] = { ...LARGE };
+    const membrane = createMembrane(Object.assign(new Store(), { entries }), {});
+    const view = membrane.view as Store;
+    membrane.begin();
+    Reflect.deleteProperty(view.entries, "a");
+    entries["late"] = 0;
+    Object.assign(view.entries, { 9: 0, later: 0, last: 0 });
+    membrane.commit();
+    const before = Object.keys(entries);
+    membrane.begin();
+    for (const name of names.split(" ")) Reflect.deleteProperty(view.entries, name);
+    membrane.rollback();
+    expect(Object.keys(entries)).toEqual(before);
+  },
+);

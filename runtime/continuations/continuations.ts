@@ -311,6 +311,7 @@ export class Continuations {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     this.#origin = origin;
     origin.restore?.();
+    this.held?.switchTo(origin);
     if (origin.ranIn === this.#activation) return;
     this.hasResumed = true;
     this.#noteRun(origin);

@@ -52,8 +52,10 @@ export class HeldState {
   readonly #pins = new WeakMap<object, Pin>();
   /** The containers that the running activation may change unseen, with their earlier content. */
   readonly #watched = new Map<object, Content>();
-  /** The revived holders whose code the running activation has run. */
-  readonly #revived: Holder[] = [];
+  /** The holder whose code is running, if it has revived. */
+  #revived: Holder | undefined;
+  /** True if the running activation has run the code of any such holder. */
+  #hasRevived = false;
   /** A continuation is never rolled back, so its changes matter only to a log, an observer or `@Forget`. */
   readonly #needsChanges: boolean;
 
@@ -66,13 +68,18 @@ export class HeldState {
   lend(container: object): object | undefined {
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
-    if (this.#revived.length !== 0 && this.#revived.some((holder) => pin.dormant?.has(holder))) {
+    if (this.#revived !== undefined && pin.dormant?.has(this.#revived) === true) {
       this.#watch(container);
-      return this.#tracker.lent.get(container);
+      return container;
     }
     if (pin.view === container && pin.holders.findLast(isAlive) === undefined) return undefined;
     if (pin.view === container) this.#watch(container);
     return pin.view;
+  }
+
+  /** Notes whose code runs next. A revived holder may know a container itself, although the others know its view. */
+  switchTo(holder: Holder): void {
+    this.#revived = holder.revival === undefined ? undefined : holder;
   }
 
   /** Prepares for the code of a suspended activation. */
@@ -80,7 +87,7 @@ export class HeldState {
     this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
     if (holder.revival !== undefined) {
       holder.revival = "resumed";
-      this.#revived.push(holder);
+      this.#hasRevived = true;
       forgetNameLists();
     }
     if (!this.#needsChanges) return;
@@ -145,13 +152,13 @@ export class HeldState {
     const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
     // A holder that cannot resume needs no list.
     const listing = this.#needsChanges ? [...alive, ...dormant] : [];
-    const hasRevived = this.#revived.splice(0).length !== 0;
+    const hasRevived = this.#hasRevived;
+    [this.#revived, this.#hasRevived] = [undefined, false];
     const stored = new Set(tracker.fresh);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
-      // Other continuations know the view. Only the tracking of changes needs it to give way to the container.
-      if (hasRevived && !this.#needsChanges && view === container && known !== undefined && known.view !== view)
-        return retire(known, holders);
+      // Other continuations know the view, and the revived holder has listed the container already.
+      if (hasRevived && view === container && known !== undefined && known.view !== view) return;
       const current = known ?? { view, holders: [], limit: MIN_LIMIT };
       if (current.view !== view) retire(current, current.holders.splice(0));
       current.view = view;

@@ -60,7 +60,7 @@ function withNullableParts(schema: Schema): Schema {
     case "set":
       return { ...schema, element: nullable(schema.element) };
     case "map":
-      return { ...schema, value: nullable(schema.value) };
+      return { ...schema, key: nullable(schema.key), value: nullable(schema.value) };
     case "tuple": {
       const { elements, rest } = schema;
       const more = rest && { element: nullable(rest.element), trailing: rest.trailing.map(nullable) };

@@ -122,6 +122,7 @@ describe("deriveSchema", () => {
       @Role() export class Store {
         private readonly names: Record<string, string> = {};
         @Ask() async find(m: { id: string }): Promise<string> { return this.names[m.id]!; }
+        @Ask() tally(): Map<string, number> { return new Map(); }
         @Ask() vote(): { term: number; log: { by: string }[] } { return { term: 1, log: [] }; }
       }
       @Role() export class Audit { @On() record(m: { name: string }): void {} }
@@ -141,6 +142,8 @@ describe("deriveSchema", () => {
     const vote = roles["Store"]?.handlers["vote"]?.reply;
     const votes = [{ term: null, log: [{}, null] }, { term: "1" }];
     expect(votes.map((value) => vote && findMismatch(vote, value) === undefined)).toEqual([!strict, false]);
+    const tally = roles["Store"]?.handlers["tally"]?.reply;
+    expect(tally && findMismatch(tally, new Map([[null, 1]])) === undefined).toBe(!strict);
     expect(admitted("Disk", "load")).toEqual(["a"]);
     // The analysis knows that the name may be missing, so the next receiver validates it.
     expect(roles["Audit"]?.handlers["record"]?.unproven).toEqual(strict ? undefined : ["Front"]);

@@ -183,10 +183,12 @@ export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
   /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
+  /** The code neither changes nor returns the prototypes of an instance that it receives. */
+  readonly keepsPrototypes?: true;
   /** The code is behind a sink, so nothing that it does with a string is part of the history. */
   readonly isSink?: true;
-  /** The value is a function that may return the class or the prototype of its argument, which its caller may then change. */
-  readonly revealsPrototypes?: true;
+  /** The value is the role's class, or a text that contains its name. Both differ in a component. */
+  readonly ofRole?: "class" | "name";
   /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
   readonly keepsRoles?: true;
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
@@ -456,10 +458,15 @@ export function reachable(
   return found;
 }
 
+/** Tests for the prototype of a class. The analysis assumes that objects inherit from nothing else, and that these are not frozen. */
+export function isClassPrototype({ flags, properties }: HeapObject): boolean {
+  return flags.has("hidden") && properties.has("constructor");
+}
+
 /** Tests whether a property holds nothing but functions and prototypes. */
 export function holdsCode({ bits, objects }: Type): boolean {
-  const isCode = ({ kind, flags, properties }: HeapObject): boolean =>
-    kind === "function" || kind === "accessor" || (flags.has("hidden") && properties.has("constructor"));
+  const isCode = (one: HeapObject): boolean =>
+    one.kind === "function" || one.kind === "accessor" || isClassPrototype(one);
   return bits === 0 && objects.every(isCode);
 }
 

@@ -165,11 +165,7 @@ export function constructRole(
           ),
         }
       : listed;
-    const target = own.foreign({
-      why: ROLE_CLASS,
-      span,
-      reported: false,
-    });
+    const target = own.foreign({ why: ROLE_CLASS, span, reported: false, ofRole: "class" });
     const constructs = world.globals.get(role.slot)?.value ?? rest;
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));

@@ -7,7 +7,7 @@
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { ALWAYS } from "../domain/guard.ts";
-import { reachable, type Escape, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, type Type } from "../domain/types.ts";
 import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
@@ -253,7 +253,7 @@ function argumentsOf(run: Activation, { parameters, rest }: Code, typeAt: (index
 /** Lists the members for which an object may be the receiver. A prototype only holds the methods of other objects. */
 function methodsOf(owner: HeapObject): ReadonlySet<HeapObject> {
   const methods = new Set<HeapObject>();
-  if (owner.kind === "accessor" || (owner.flags.has("hidden") && owner.properties.has("constructor"))) return methods;
+  if (owner.kind === "accessor" || isClassPrototype(owner)) return methods;
   const holders = new Set([owner]);
   for (const { properties, prototype } of holders) {
     const members = [...properties.values()].flatMap(({ objects }) => objects);

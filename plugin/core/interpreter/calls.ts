@@ -15,7 +15,6 @@ import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
-import { revealedBy } from "../operations/prototypes.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
@@ -47,7 +46,7 @@ function eachCallee(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
-      unanalysedQuietly(run, [...operands, ...revealedBy(run, object, operands)], unknown);
+      unanalysedQuietly(run, operands, unknown);
       return unknown;
     }
     if (object !== undefined) inspect(run, [object], "call");

@@ -29,6 +29,7 @@ import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isQuiet, type Inline } from "./enter.ts";
+import { leadsToRole } from "./roleClass.ts";
 
 /** Tests whether the term of a value describes all of it, now and later. */
 export function isImmutable(run: Activation, value: Value): boolean {
@@ -271,7 +272,7 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 export function callTrusted(
   run: Activation,
   callInner: (args: Given) => Value,
-  { injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
+  { inner, injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
 ): Value {
@@ -285,6 +286,12 @@ export function callTrusted(
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.since(mark);
   const isFollowed = events.every(({ kind }) => kind !== "opaque");
+  // The author's word holds for the original, but the function may read the name of the class, which differs in a component.
+  if (!isFollowed && leadsToRole(run, [inner, ...allArguments(args)]))
+    run.instance.leaked ??= {
+      why: "a `pure` function that cannot be analysed and can reach the role; instead, pass it only the values that it needs",
+      span: run.span,
+    };
   const isAnalysed = isFollowed && run.reachable;
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.

@@ -10,7 +10,7 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { isWritten, reachable, type Flag, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, isWritten, reachable, type Flag, type HeapObject } from "../domain/heap.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { ownedBy, partsOfHelper, usableFrom } from "../memory/helpers.ts";
@@ -165,7 +165,7 @@ function keepsProperties(object: HeapObject): boolean {
       return (
         !flags.has("hidden") &&
         names.every((name) => !name.startsWith(WELL_KNOWN)) &&
-        (typeof prototype !== "object" || prototype.objects.every(isPrototypeOfClass))
+        (typeof prototype !== "object" || prototype.objects.every(isClassPrototype))
       );
     case "array":
     case "bytes":
@@ -185,10 +185,6 @@ function keepsProperties(object: HeapObject): boolean {
     case "foreign":
       return true;
   }
-}
-
-function isPrototypeOfClass({ flags, properties }: HeapObject): boolean {
-  return flags.has("hidden") && properties.has("constructor");
 }
 
 function isNumber(name: string): boolean {

@@ -11,8 +11,8 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
 import { contentsOf } from "../memory/observe.ts";
-import { isRoleName, ROLE_CLASS, ROLE_NAME } from "../memory/publish.ts";
-import { boolean, objectsOf } from "../operations/operators.ts";
+import { isRoleName, ROLE_CLASS, ROLE_NAME, roleName } from "../memory/publish.ts";
+import { boolean, mayBeRole, objectsOf } from "../operations/operators.ts";
 
 /**
  * Checks an instruction that is no mere move. The role becomes opaque unless the instruction reads the name, builds a text from it,
@@ -45,7 +45,7 @@ export function useRoleClass(
     return undefined;
   const buildsText =
     instruction.op === "template" || operator === "string" || (instruction.op === "binary" && operator === "+");
-  if (buildsText && operands.every((value) => isOnly(value, isRoleName))) return run.meetUnknown(ROLE_NAME);
+  if (buildsText && operands.every((value) => isOnly(value, isRoleName))) return roleName(run);
   if (operator === "===" || operator === "!==") {
     // `new.target === Base` guards an abstract class. Neither the role nor a component is that class.
     const own = objectsOf(run, role.class);
@@ -61,6 +61,26 @@ export function useRoleClass(
   const cause = base.find((one) => one.escape !== undefined && !isTarget(one))?.escape;
   run.instance.leaked ??= cause ?? { why: used.some(isTarget) ? ROLE_CLASS : ROLE_NAME, span: run.span };
   return undefined;
+}
+
+/** Tests whether values, or the variables that their functions have captured, lead to the role's instance, its class or its name. */
+export function leadsToRole(run: Activation, given: readonly Value[]): boolean {
+  const isRole = (object: HeapObject): boolean => object === run.instance.root || object.escape?.ofRole !== undefined;
+  const values = new Set(given);
+  for (const value of values) {
+    const { locals, objects } = run.probe(() => contentsOf(run, value));
+    if ([...objects].some(isRole) || [...locals].some((object) => mayBeRole(run, { kind: "local", object })))
+      return true;
+    const callees = [...objects].flatMap(({ callee }) => callee ?? []);
+    const closures = [
+      ...[...locals].flatMap(({ closure }) => closure ?? []),
+      ...callees.flatMap((one) => (one.kind === "closure" ? one.closure : [])),
+    ];
+    for (const one of callees) if (one.kind === "trusted") values.add(one.inner);
+    for (const { code, bindings } of closures)
+      for (const captured of code().mentions.flatMap((slot) => bindings.get(slot)?.value ?? [])) values.add(captured);
+  }
+  return false;
 }
 
 function isLog({ callee }: HeapObject): boolean {

@@ -3,11 +3,12 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
 import {
-  isOfModule,
   defaultPrototype,
   EVERY_KEY,
   holdsCode,
   INDEX,
+  isClassPrototype,
+  isOfModule,
   reachable,
   REST,
   type Escape,
@@ -460,7 +461,14 @@ export const ROLE_NAME =
   "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
 
 export function isRoleName({ kind, escape: cause }: HeapObject): boolean {
-  return kind === "foreign" && cause?.why === ROLE_NAME;
+  return kind === "foreign" && cause?.ofRole === "name";
+}
+
+/** Returns the name of the role's class, or a text that contains it. */
+export function roleName(run: Activation): Data {
+  const construct = { why: ROLE_NAME, span: run.span };
+  run.record({ kind: "opaque", construct });
+  return run.foreign({ ...construct, reported: run.phase === "handler", ofRole: "name" });
 }
 
 /** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
@@ -515,12 +523,10 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     if (binding.value !== undefined) expose(typeOf(binding.value));
   }
 
-  for (const type of values.map(typeOf)) {
-    expose(type);
-    // Code that receives a class or a prototype, and not merely an instance, may replace its members, as a mixin does.
-    const classes = cause.keepsClasses === true ? [] : [...reachable(type.objects)].filter(isClassOrPrototype);
-    for (const object of classes) heap.markEscaped(object, cause);
-  }
+  const types = values.map(typeOf);
+  const classes = types.flatMap((type) => changeableClasses(run, type, cause));
+  for (const type of types) expose(type);
+  for (const object of classes) heap.markEscaped(object, cause);
   for (const binding of bindings) exposeBinding(binding, false);
   noteUnanalysed(
     run,
@@ -533,6 +539,30 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
     exposeCode(callee.closure);
     expose(properties.get("prototype") ?? NOTHING);
   }
+}
+
+/**
+ * Lists the classes and prototypes whose members may be replaced once code has received a value. An instance leads to its
+ * prototypes, which that code may change, or return as unknown values, unless it is known to do neither.
+ */
+function changeableClasses(run: Activation, { objects }: Type, cause: Escape): readonly HeapObject[] {
+  if (cause.keepsClasses === true) return [];
+  const received = [...reachable(objects)];
+  // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
+  const isHeld = ({ escape: own }: HeapObject): boolean => own?.why === cause.why;
+  const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
+  const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
+  for (const { prototype } of chain)
+    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
+  return [...received, ...chain].filter(isClassOrPrototype);
+}
+
+/** Tests for the instance of the role. Once that escapes, the role is opaque anyway, and for a clearer reason. */
+function isRunningRole({ role, instance }: Activation, object: HeapObject): boolean {
+  const { prototype } = object;
+  if (role?.class.kind !== "data" || typeof prototype !== "object") return object === instance.root;
+  const own = role.class.objects.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
+  return prototype.objects.every((one) => own.includes(one));
 }
 
 /**
@@ -587,8 +617,8 @@ function readsTable(run: Activation, code: Code, slot: Slot): boolean {
   return value?.kind === "data" && value.objects.every(isRead);
 }
 
-function isClassOrPrototype({ flags, properties }: HeapObject): boolean {
-  return properties.has("prototype") || (flags.has("hidden") && properties.has("constructor"));
+function isClassOrPrototype(object: HeapObject): boolean {
+  return object.properties.has("prototype") || isClassPrototype(object);
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
@@ -607,8 +637,7 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
     object.exposure ??= cause;
     return;
   }
-  const isPrototype =
-    flags.has("hidden") && object.properties.has("constructor") && [...object.properties.values()].every(holdsCode);
+  const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
   // Elsewhere, the flag only says that some objects of the site may be frozen.
   const isFrozen = flags.has("frozen") && object.origin === "message";
   if (kind === "accessor" || isPrototype || isFrozen) return;

@@ -20,7 +20,7 @@ import { allocate } from "./objects.ts";
 import { binary, boolean, checkKnown, isArray, operand, prototypesOf, toText, truth, unanalysed } from "./operators.ts";
 import { has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
 import { define } from "./assignments.ts";
-import { isClassPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts";
+import { isPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts";
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
@@ -255,7 +255,7 @@ function freeze(run: Activation, value: Value): Value {
     if (leaf.kind === "data" && leaf.place !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
     // An assignment to an instance would then throw if it hides an inherited member.
-    if ((leaf.kind === "local" ? [leaf.object] : leaf.objects).some(isClassPrototype))
+    if ((leaf.kind === "local" ? [leaf.object] : leaf.objects).some(isPrototype))
       return unanalysed(run, "`Object.freeze` on the prototype of a class", [value]);
     // Freezing changes what later writes do, and matching with a regular expression may write its `lastIndex`.
     if (leaf.kind === "data" && leaf.objects.some(({ kind, origin }) => kind === "regexp" && origin !== run.phase))

@@ -28,7 +28,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { escape, loseTrack, publish, ROLE_CLASS, ROLE_NAME } from "../memory/publish.ts";
+import { escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -162,7 +162,7 @@ export function access(
       const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
       if (cause !== undefined && objectsOf(run, one).some((object) => object === run.role?.target)) {
         const readsName = !writes && key.kind === "data" && nameOf(key) === "name";
-        if (readsName && objectsOf(run, one).length === 1 && hasPlainName(run)) return run.meetUnknown(ROLE_NAME);
+        if (readsName && objectsOf(run, one).length === 1 && hasPlainName(run)) return roleName(run);
         escape(run, [one], [], { ...cause, span: run.span });
       }
       const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
@@ -318,7 +318,9 @@ export function find(run: Activation, one: Case, key: Data): Value {
   if (isEmpty(present(type)) && (base !== undefined || one.place === undefined)) {
     const cause = objects.map((object) => escapeOf(object, name)).find((one) => one !== undefined);
     inspect(run, objects, name);
-    return cause !== undefined && run.phase !== "handler" ? run.foreign(cause) : (base ?? run.undefined);
+    if (cause === undefined || run.phase === "handler") return base ?? run.undefined;
+    // The object may still inherit the property, and a write through it must reach that value.
+    return base === undefined ? run.foreign(cause) : run.anyOf([run.foreign(cause), base], []);
   }
   const pure = (term: Term): Term =>
     name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);

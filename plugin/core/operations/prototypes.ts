@@ -2,13 +2,12 @@
 import { leavesOf } from "../domain/choices.ts";
 import { prototypesOf as chainOf } from "../domain/classes.ts";
 import { beyond } from "../domain/guard.ts";
-import { reachable, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
-import { contentsOf } from "../memory/observe.ts";
-import { addPrototype, summarise } from "../memory/publish.ts";
+import { addPrototype, escape } from "../memory/publish.ts";
 import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
@@ -30,8 +29,12 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
     changeLocal(run, object.object, own, prototype);
   else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
     changeSites(run, object.objects, next);
-  // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
-  else return unanalysed(run, WHY, [object, allocate(run, "record", "error", prototype)]);
+  else {
+    // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
+    const cause = { why: WHY, span: run.span, reported: run.phase === "handler", keepsPrototypes: true } as const;
+    escape(run, [object, allocate(run, "record", "error", prototype)], [], cause);
+    return run.giveUp(WHY);
+  }
   return object;
 }
 
@@ -68,28 +71,12 @@ function isTransientError({ phase, instance: { root } }: Activation, site: HeapO
   return isOfError(prototype) && !reachable(root === undefined ? [] : [root]).has(site);
 }
 
-/** Tests for the prototype of a class. The analysis assumes that objects inherit from nothing else, and that these are not frozen. */
-export function isClassPrototype(object: HeapObject | Local): boolean {
-  if (!("log" in object)) return object.flags.has("hidden") && object.properties.has("constructor");
+/** Extends {@link isClassPrototype} to the objects that the heap does not describe yet. */
+export function isPrototype(object: HeapObject | Local): boolean {
+  if (!("log" in object)) return isClassPrototype(object);
   return object.log.some(
     (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === "constructor",
   );
-}
-
-/** Lists the prototypes that an unanalysed call may return, if its callee or a function that it receives reveals them. */
-export function revealedBy(run: Activation, callee: HeapObject, operands: readonly Value[]): readonly Value[] {
-  const reveals = ({ escape }: HeapObject): boolean => escape?.revealsPrototypes === true;
-  const receives = operands.some((value) => objectsOf(run, value).some(reveals));
-  if (!reveals(callee) && !receives) return [];
-  const basesOf = ({ prototype }: HeapObject): readonly HeapObject[] =>
-    typeof prototype === "object" ? prototype.objects : [];
-  // `Reflect.apply` takes the arguments of such a function from a list.
-  const inner = receives ? operands.map((value) => run.probe(() => contentsOf(run, value))) : [];
-  const locals = inner.flatMap((one) => [...one.locals].map((object): Value => ({ kind: "local", object })));
-  const heirs = [...operands, ...locals].flatMap((value) => summarise(run, value).objects);
-  const chain = new Set([...heirs, ...inner.flatMap(({ objects }) => [...objects])].flatMap(basesOf));
-  for (const object of chain) for (const base of basesOf(object)) chain.add(base);
-  return chain.size === 0 ? [] : [run.data(run.terms.opaque("a prototype", []), { bits: 0, objects: [...chain] })];
 }
 
 function isOfError(prototype: Value | Type): boolean {

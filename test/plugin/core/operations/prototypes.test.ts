@@ -74,3 +74,42 @@ it.each([
   expect(codesOf(members(""), BY_ID, TOP)).toEqual([]);
   expect(codesOf(members(change), BY_ID, `${TOP} ${top}`).slice(0, 1)).toEqual(REFUSED);
 });
+
+describe("a prototype that code obtains from an instance", () => {
+  const top = (statements: string): string => `import { sink } from "riven";
+    class Keys { of(id: string): string { return id; } } { const keys: any = new Keys(); ${statements} }`;
+  const members = keyed("return this.rooms.get(new Keys().of(m.id));");
+
+  it.each([
+    "Object.getPrototypeOf(Object.seal(keys))",
+    "Object.create(keys).constructor.prototype",
+    "new Proxy(keys, {}).constructor.prototype",
+    "keys.__lookupGetter__('__proto__').call(keys)",
+    "(sink(keys), keys.constructor.prototype)",
+  ])("may change through `%s`", (prototype) => {
+    expect(codesOf(members, BY_ID, top(`${prototype}.of = () => "all";`)).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each(["sink(keys);", "Reflect.ownKeys(() => new Keys());"])("stays as it is after `%s`", (statement) => {
+    expect(codesOf(members, BY_ID, top(statement))).toEqual([]);
+  });
+});
+
+describe("a `pure` function and the class of the role", () => {
+  const members = (setup: string): string =>
+    `private readonly label: () => string; constructor() { ${setup} } ${keyed("return this.rooms.get(m.id) ?? this.label();")}`;
+
+  it.each([
+    "this.label = pure(() => this.constructor.name);",
+    "this.label = pure(() => new.target.name);",
+    "const { name } = new.target; this.label = pure(() => name.toLowerCase());",
+    "const name = pure((o: object) => o.constructor.name)(this); this.label = () => name;",
+    "pure(() => { if (this.constructor.name !== 'Server') throw new Error(); })(); this.label = () => '';",
+  ])("refuses `%s`", (setup) => {
+    expect(codesOf(members(setup), BY_ID).slice(0, 1)).toEqual(["RVN315"]);
+  });
+
+  it("accepts one that cannot reach the role", () => {
+    expect(codesOf(members("this.label = pure(() => String(Reflect.get({}, 'a')));"), BY_ID)).toEqual([]);
+  });
+});

@@ -7,6 +7,7 @@
  */
 import { isBound } from "../../decorators/binding.ts";
 import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
+import { replaceKeys } from "../state/membraneSettle.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
@@ -110,13 +111,19 @@ export class HeldState {
     if (tracker.held === undefined) return value;
     if (this.#pins.has(value)) return tracker.lendAgain(value);
     const locals = new Set([value]);
+    const lendPart = (part: unknown): unknown => {
+      if (!isContainer(part)) return part;
+      if (this.#pins.has(part)) return tracker.lendAgain(part);
+      locals.add(part);
+      return part;
+    };
     for (const local of locals) {
-      if (!isContainer(local) || Object.isFrozen(local) || local instanceof Set) continue;
+      if (!isContainer(local) || Object.isFrozen(local)) continue;
       for (const [key, part] of contentOf(local)) {
-        if (!isContainer(part)) continue;
-        if (this.#pins.has(part)) put(local, key, tracker.lendAgain(part));
-        else locals.add(part);
+        const lent = lendPart(part);
+        if (!Object.is(lent, part)) put(local, key, lent);
       }
+      if (local instanceof Map || local instanceof Set) replaceKeys(local, lendPart);
     }
     return value;
   }

@@ -62,14 +62,22 @@ function settleOne(container: object, state: Settler, pending: object[]): number
 
 /** Replaces the views among the keys of a collection with their raw containers. */
 export function settleKeys(collection: Map<unknown, unknown> | Set<unknown>): void {
-  let hasView = false;
-  for (const key of collection.keys()) hasView ||= !Object.is(keyOf(key), key);
-  if (!hasView) return;
+  replaceKeys(collection, keyOf);
+}
+
+/** Replaces the keys of a collection in place, and keeps their order. */
+export function replaceKeys(
+  collection: Map<unknown, unknown> | Set<unknown>,
+  replace: (key: unknown) => unknown,
+): void {
+  let differs = false;
+  for (const key of collection.keys()) differs ||= !Object.is(replace(key), key);
+  if (!differs) return;
   const entries = [...collection.entries()];
   collection.clear();
   for (const [key, value] of entries) {
-    if (collection instanceof Map) collection.set(keyOf(key), value);
-    else collection.add(keyOf(key));
+    if (collection instanceof Map) collection.set(replace(key), value);
+    else collection.add(replace(key));
   }
 }
 

@@ -444,6 +444,39 @@ describe("state that a local holds across a suspension", () => {
     stage.act(async (node) => ((await node.promise) as Entry).list?.push(2));
     expect(stage.restart().read((node) => node.stored.get("a")?.list)).toEqual([1, 2]);
   });
+
+  describe.each<[string, (entry: Entry) => Set<unknown> | Map<unknown, unknown>, (key: unknown) => unknown]>([
+    ["a member of a set", (entry) => new Set(["first", entry, "last"]), (key) => key],
+    [
+      "a key of a map",
+      (entry) => new Map<unknown, unknown>(["first", entry, "last"].map((key, i) => [key, i])),
+      (key) => key,
+    ],
+    ["a part of a member", (entry) => new Set(["first", [entry], "last"]), (key) => (key as readonly Entry[])[0]],
+  ])("as %s", (_, collect, unwrap) => {
+    type Collection = ReturnType<typeof collect>;
+    function change(node: Actor, collection: Collection): boolean {
+      const entry = unwrap([...collection.keys()][1]) as Entry;
+      entry.n++;
+      entry.list?.push(2);
+      return entry === node.stored.get("a");
+    }
+
+    it.each(["a promise", "a timer"])("keeps its identity and is logged when it has waited in %s", (place) => {
+      const stage = new Stage();
+      stage.act((node, say) => {
+        const entry = create();
+        const collection = collect(entry);
+        node.stored.set("a", entry);
+        if (place === "a promise") node.promise = Promise.resolve(collection);
+        else setTimeout(() => say(change(node, collection)));
+      });
+      if (place === "a promise") stage.act(async (node, say) => say(change(node, (await node.promise) as Collection)));
+      else stage.ring();
+      expect(stage.said).toEqual([true]);
+      expect(stage.restart().read((node) => node.stored.get("a"))).toMatchObject({ n: 1, list: [1, 2] });
+    });
+  });
 });
 
 describe("the ownership check", () => {

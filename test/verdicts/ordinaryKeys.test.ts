@@ -2,7 +2,7 @@
 import { checkFixture } from "../support/fixtures.ts";
 import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
 
-const MESSAGE = "{ k: string; n: number; zone?: string; region?: string }";
+const MESSAGE = "{ k: string; n: number; zone?: string; region?: string; label?: string | null }";
 const PLAN = "{ main: { into: 3 } }";
 const TODAY = "new Date().toISOString()";
 
@@ -20,7 +20,9 @@ function counter(first: string, second = first, decorator = ""): string {
 
 it.each([
   'm.k.trim().replace(/[\\s/"]+/g, "-")',
+  'm.k.split(/\\s+/).join("-")',
   "m.n.toFixed(1)",
+  "m.label == null ? m.k : m.label.trim()",
   'm.zone || "eu"',
   'm.zone ?? m.region ?? "eu"',
   "m.zone?.toLowerCase() ?? m.k",
@@ -49,6 +51,16 @@ it.each([
 
 it("refuses a key that may be undefined", () => {
   expect(codesOf(counter("m.zone?.trim()!"), "{ main: { by: (m) => m.zone?.trim()!, into: 3 } }")).not.toEqual([]);
+});
+
+it("refuses a method of a column that may still be null", () => {
+  const key = "m.label === undefined ? m.k : m.label!.trim()";
+  expect(codesOf(counter(key), PLAN)).toContain("RVN306");
+});
+
+it("routes by an exported function that splits at a pattern and returns a template", async () => {
+  const top = "export function slug(k: string): string { return `page:${k.split(/\\s+/).join('-')}`; }";
+  await expectVerified(counter("slug(m.k)"), "{ main: { by: (m) => slug(m.k), into: 3 } }", top);
 });
 
 describe.each(["", "@Durable()"])("a segment of the key of a field with the decorator `%s`", (decorator) => {

@@ -66,7 +66,7 @@ function isTotal(handler: Handler, term: Term): boolean {
       // With constant arguments, as in `replace(/\s/g, "")` or `toFixed(2)`, no message makes a method of a primitive fail.
       if (
         term.args.slice(1).every(isConstant) &&
-        (types[0] !== "unknown" || (form.name === "join" && isPlainTuple(handler, term.args[0])))
+        (types[0] !== "unknown" || (form.name === "join" && holdsPrimitives(handler, term.args[0])))
       )
         return true;
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
@@ -112,6 +112,10 @@ function isOf(type: Primitive, types: readonly Primitive[]): boolean {
 
 function isList(term: Term | undefined): boolean {
   return term?.kind === "pure" && (term.name === ".split" || term.name === "array");
+}
+
+function holdsPrimitives(handler: Handler, list: Term | undefined): boolean {
+  return isPlainTuple(handler, list) || (list?.kind === "pure" && list.name === ".split");
 }
 
 function isPlainTuple(handler: Handler, term: Term | undefined): boolean {

@@ -90,3 +90,10 @@ it("leads from a key that may throw to a `pure` function", () => {
   expect(helpFor("encode(m.k)", `export const encode = ${body};`)).toContainEqual(expect.stringContaining("`pure`"));
   expect(helpFor("encode(m.k)", `export const encode = pure(${body});`)).toEqual([]);
 });
+
+it.each([
+  "export const encode = (k: string, n: number): string => `a:${k.replace(/:/, String(n))}`;",
+  "export const encode = pure((k: string, n: number): string => `${n}:${encodeURIComponent(k)}`);",
+])("routes by a function whose result senders could not compute by its parts: %s", (top) => {
+  expect(codesOf(counter("encode(m.k, m.n)"), PLAN, top)).toEqual([]);
+});

@@ -255,9 +255,12 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
  * or the function has picked it from a whole message.
  */
 function isTransparent(result: Term, args: readonly Value[], terms: readonly Term[]): boolean {
+  // Senders can evaluate few operations with a regular expression, but they can call the function that contains them.
+  const isPlainForm = ({ name, args: { length } }: Extract<Term, { readonly kind: "pure" }>): boolean =>
+    (pureForm(name, length)?.kind ?? "pattern") !== "pattern";
   const isExpressible = (term: Term): boolean =>
     term.kind === "pure"
-      ? pureForm(term.name, term.args.length) !== undefined && term.args.every(isExpressible)
+      ? isPlainForm(term) && term.args.every(isExpressible)
       : term.kind !== "opaque" && term.kind !== "element" && term.kind !== "record";
   if (!isExpressible(result)) return false;
   // A constant result may hold only for the types at this call, and another call of the function would not compare.

@@ -572,7 +572,9 @@ function helpForDerivedKey(field: string, key: Term, handler: Handler | undefine
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
   const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
   if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it never fails.`;
-  if (!isKeyTerm(key) || !isQuotable(key) || problem === "not-computable" || problem === "optional")
+  if (problem === "not-computable" || problem === "optional")
+    return `${asColumn}, or compute the key in an exported function that is wrapped in \`pure\`.`;
+  if (!isKeyTerm(key) || !isQuotable(key))
     return `${asColumn}, or compute the key in an exported function whose arguments are columns of primitive types.`;
   const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
   return unexported.length === 0

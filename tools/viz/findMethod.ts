@@ -11,7 +11,9 @@ export interface MethodPlace {
 /** Returns undefined if the file has no such class or the class does not declare the method. */
 export function findMethod(text: string, className: string, method: string): MethodPlace | undefined {
   const lines = text.split(/\r?\n/);
-  const opening = new RegExp(`^\\s*(?:export\\s+|default\\s+|abstract\\s+)*class\\s+${quoted(className)}\\b`);
+  const opening = new RegExp(
+    `^\\s*(?:@[\\w.]+(?:\\(.*?\\))?\\s+|export\\s+|default\\s+|abstract\\s+)*class\\s+${quoted(className)}\\b`,
+  );
   const begin = lines.findIndex((line) => opening.test(line));
   if (begin < 0) return undefined;
   const end = endOf(lines, begin);

@@ -71,7 +71,7 @@ export function libraryValue(run: Activation, given: string): Data {
     : own.startsWith("TypedArray.")
       ? `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array; instead, declare the type of the field or the payload that holds the value, or call the member on \`[...value]\`, and store that copy if it changes`
       : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
-  const cause: Escape = { why, span: run.span, reported: false };
+  const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.

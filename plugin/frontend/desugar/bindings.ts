@@ -76,6 +76,15 @@ export class Bindings {
     return { kind: "library", name: owner.name + node.name.text };
   }
 
+  /** Returns the value that a package declares for a member of its enumeration, such as `HttpStatus.NOT_FOUND`. */
+  packageEnumValue(node: ts.Node): string | number | undefined {
+    if (!ts.isPropertyAccessExpression(node) || ts.isOptionalChain(node)) return undefined;
+    const owner = this.ofPath(node.expression);
+    if (owner?.kind !== "library" || !owner.name.includes("#") || !ts.isIdentifier(node.expression)) return undefined;
+    const member = this.checker.getSymbolAtLocation(node.name)?.valueDeclaration;
+    return member !== undefined && ts.isEnumMember(member) ? this.checker.getConstantValue(member) : undefined;
+  }
+
   /** Returns the name in `globalThis["name"]`. It is not translated, but a loader binds it like `globalThis.name`. */
   quotedGlobal(node: ts.Node): string | undefined {
     if (!ts.isElementAccessExpression(node)) return undefined;

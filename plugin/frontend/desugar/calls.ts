@@ -46,6 +46,8 @@ function link(b: Builder, node: Link, exit: Exit | undefined): Reference {
   if (ts.isCallExpression(node)) return { value: call(b, node, exit) };
   const binding = b.bindings.ofPath(node);
   if (binding !== undefined) return { value: readBinding(b, node, binding) };
+  const declared = b.bindings.packageEnumValue(node);
+  if (declared !== undefined) return { value: b.constant(node, declared) };
   if (b.bindings.quotedGlobal(node) !== undefined) return { value: b.opaque(node, "a quoted member of `globalThis`") };
   if (isSuper(node.expression)) return loadSuper(b, node);
   const receiver = operand(b, node, exit).value;

@@ -728,3 +728,11 @@ it("accepts a function of `node:net` that only computes, behind `pure`", () => {
     'import { pure } from "riven"; import { isIP } from "node:net"; const family = pure((ip: string) => isIP(ip));';
   expect(codesOf({ top, body: `${COUNT} return family(m.k);` })).toEqual([]);
 });
+
+it.each([
+  ["HttpStatus.OK", []],
+  ["HttpStatus.UNKNOWN", ["RVN315"]],
+])("reads %s of a package only if its declaration gives the value", (member, codes) => {
+  const top = 'import { HttpStatus } from "@nestjs/common";';
+  expect(codesOf({ top, body: `${COUNT} return ${member};` })).toEqual(codes);
+});

@@ -40,6 +40,7 @@ declare module "uuid" { export function v4(): string; }
 const NEST = `declare module "@nestjs/common" {
   export class Logger { constructor(context: string); log(value: unknown): void }
   export class NotFoundException extends Error { constructor(response?: unknown); }
+  export enum HttpStatus { OK = 200, UNKNOWN }
 }`;
 
 export function codesOf(service: Service): readonly string[] {

@@ -42,3 +42,10 @@ test("returns undefined for a missing class or method", () => {
   expect(findMethod(text, "Other", "decided")).toBeUndefined();
   expect(findMethod(text, "Leader", "set")).toBeUndefined();
 });
+
+it("finds a class whose decorator is on the same line", () => {
+  expect(findMethod("@Role() export class A {\n  @On() put(): void {}\n}", "A", "put")).toEqual({
+    line: 2,
+    endLine: 2,
+  });
+});

@@ -53,7 +53,7 @@ function renderHandler({ numbers, original, fragments }: InvolvedHandler, style:
   const { colours } = style;
   const label = numbers.map((number) => `(${String(number)})`).join(" ");
   return [
-    `${colours.bold(label)} ${original === undefined ? "a handler declared outside the protocol's folder" : renderPlace(original, style)}`,
+    `${colours.bold(label)} ${original === undefined ? "a handler whose source was not found in the protocol's folder" : renderPlace(original, style)}`,
     ...fragments.map((fragment) => indented(renderFragment(fragment, style), "  ")),
   ].join("\n\n");
 }

@@ -104,12 +104,11 @@ function lastAccessBefore(accesses: readonly Access[], index: number, cell: Cell
 }
 
 /**
- * Tests whether a printed value contains a bracket. Such a value may be composite, so equal texts do not imply equal
- * values.
+ * Tests whether a printed value names a kind of container, or contains a bracket. Equal texts then do not imply equal values.
  *
  * @example
- * isContainer('["a", "b"]'); // true
+ * isContainer("a record"); // true
  */
 export function isContainer(value: string): boolean {
-  return /[[{(]/.test(value);
+  return /^an? |[[{(]/.test(value);
 }

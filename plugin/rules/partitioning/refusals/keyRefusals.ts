@@ -258,13 +258,15 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
       cells.every(({ keys, aspect }) => keys.length === 0 && (kind === "scalar" || aspect === "size"))
     );
   };
-  const isCounter = (findHandler(role, access.handler)?.body?.effects ?? []).some(
-    (effect) => effect.kind === "write" && effect.cell.keys.some(counts),
+  const effects = findHandler(role, access.handler)?.body?.effects ?? [];
+  const isCounter = effects.some((effect) => effect.kind === "write" && effect.cell.keys.some(counts));
+  const sweeps = effects.some(
+    (one) => one.kind === "write" && one.operation === "delete" && (one.iterations ?? []).length > 0,
   );
   const byKey =
     kind === "map" || kind === "set"
       ? `access single entries of \`${field}\` by the key of the message`
-      : `store \`${field}\` per key in a \`Map\``;
+      : `store \`${field}\` per key in a \`Map\`${sweeps ? ", sweep in an `@Every()` method if it only says when to sweep" : ""}`;
   return {
     code: "RVN301",
     summary: `\`${field}\` has no key`,

@@ -87,7 +87,15 @@ describe("a prototype that code obtains from an instance", () => {
     "keys.__lookupGetter__('__proto__').call(keys)",
     "(sink(keys), keys.constructor.prototype)",
   ])("may change through `%s`", (prototype) => {
-    expect(codesOf(members, BY_ID, top(`${prototype}.of = () => "all";`)).slice(0, 1)).toEqual(REFUSED);
+    const patch = `${prototype}.of = () => "all";`;
+    expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);
+    const exported = `${top("")} export const patch = (): void => { const keys: any = new Keys(); ${patch} };`;
+    expect(codesOf(members, BY_ID, exported).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("stays as it is if an exported function passes the instance to its caller's code", () => {
+    const exported = `${top("")} export const visit = (visitor: { see(keys: Keys): void }): void => { visitor.see(new Keys()); };`;
+    expect(codesOf(members, BY_ID, exported)).toEqual([]);
   });
 
   it.each(["sink(keys);", "Reflect.ownKeys(() => new Keys());"])("stays as it is after `%s`", (statement) => {

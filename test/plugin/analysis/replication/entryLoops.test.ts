@@ -20,11 +20,11 @@ it.each([
   "queue.sum = all[0]?.sum ?? 0;",
 ])("refuses a sweep that runs `%s`", (statements) => expect(codesOf(sweep(statements), BY_KEY)).toEqual(["RVN334"]));
 
-describe("collections whose keys have different prefixes", () => {
+describe("collections whose keys have different separators", () => {
   const PREFIXED = `private a = new Map<string, number>(); private b = new Map<string, number>();
     @On() putA(m: { key: string; n: number }): void { this.a.set("a:" + m.key, m.n + Math.random()); }
-    @On() putB(m: { key: string; n: number }): void { this.b.set("b:" + m.key, m.n + Math.random()); }
-    @Ask() has(m: { key: string }) { return [this.a.has("a:" + m.key), this.b.has("b:" + m.key)]; }`;
+    @On() putB(m: { key: string; n: number }): void { this.b.set("b/" + m.key, m.n + Math.random()); }
+    @Ask() has(m: { key: string }) { return [this.a.has("a:" + m.key), this.b.has("b/" + m.key)]; }`;
 
   it.each([
     "@On() sweep(): void { for (const [k, n] of this.a) if (n > 1) this.a.delete(k); for (const [k, n] of this.b) if (n < 1) this.b.delete(k); }",

@@ -69,9 +69,9 @@ test("generated files find each other in a project that is not strict, before th
       @Role({ external: true }) export abstract class Web {}
       @Role() export class Cohort {
         protected entries: string[] = null;
-        private locked = true;
+        private state = "locked";
         constructor() { this.entries = []; }
-        @On() commit(m: { text: string }): void { this.locked = false; this.entries.push(m.text); }
+        @On() commit(m: { text: string }): void { this.state = "open"; this.entries.push(m.text); }
       }`,
     "p/riven.plan.ts": `import { plan } from "riven"; import { Cohort } from "./protocol.js";
       export default plan(Cohort, { archive: { moves: ["entries"] } });`,

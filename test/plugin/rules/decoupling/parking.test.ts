@@ -43,8 +43,8 @@ it.each([
     "@On() grant(m: { car: string }): void { this.permits.set(m.car, true); }",
     ', "grant"',
   ],
-  ["the entry is read under a key that the runtime cannot compute", "m.car", "m.car.padEnd(3)", "", ""],
-  ["the entry is written under a key that the runtime cannot compute", "m.car.padEnd(3)", "m.car", "", ""],
+  ["the entry is read under a key that the runtime cannot compute", "m.car", "m.car.padEnd(m.car.length)", "", ""],
+  ["the entry is written under a key that the runtime cannot compute", "m.car.padEnd(m.car.length)", "m.car", "", ""],
 ])("refuses to park if %s", (_why, bought, boarding, more, moves) => {
   const applied = applySource(
     ferry(bought, boarding, more),

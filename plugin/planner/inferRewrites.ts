@@ -341,7 +341,8 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
     const parts = (lookUp(inferred?.outcome.keys, name) ?? []).map((segment) => printKeySegment(segment));
     return parts.length === 0 ? [] : `${name}: ${parts.length === 1 ? parts.join() : `[${parts.join(", ")}]`}`;
   });
-  if (inferred !== undefined && routed.length > 0 && !legal.some(({ routes }) => routes === chosen))
+  const isListed = legal.some(({ routes }) => routes === chosen || stateful.length === 0);
+  if (inferred !== undefined && routed.length > 0 && !isListed)
     legal.push({ by: routed.join(", "), ...describeLegal(inferred), routes: routesIn(inferred.outcome) });
   return { legal: legal.map(({ routes, ...one }) => ({ ...one, chosen: routes === chosen })), refused };
 }

@@ -3,10 +3,10 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { findRole, mayBeMissing, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains } from "../model/span.ts";
-import { memoise, sameTerm } from "../model/term.ts";
+import { memoise, sameTerm, termsWithin } from "../model/term.ts";
 import { applyPlans } from "./applyPlans.ts";
 
 /** Each key costs one application of the plan. */
@@ -59,10 +59,15 @@ function search(protocol: Protocol, plan: RequestedPlan, component: RequestedCom
 /** Lists the keys that state is accessed by, and then the other columns. */
 function candidatesIn(role: Role): readonly RouteTerm[] {
   const all = [
-    ...role.handlers.flatMap((handler) => accessedKeys(role, handler)),
+    ...role.handlers.flatMap((handler) => accessedKeys(role, handler).filter((key) => hasPlainPaths(handler, key))),
     ...role.handlers.flatMap(routableKeys),
   ];
   return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);
+}
+
+/** A term does not record `?.`, so a plan that quoted a column of an optional object would have a type error. */
+function hasPlainPaths(handler: Handler, key: RouteTerm): boolean {
+  return termsWithin(key).every((one) => one.kind !== "payload" || !mayBeMissing(handler, one.path.slice(0, -1)));
 }
 
 /** Lists the keys by which a handler accesses state, and which its senders could compute. */

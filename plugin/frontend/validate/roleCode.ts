@@ -50,7 +50,8 @@ export function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[
   const methods = new Map<string, MethodDeclaration>();
   const triggers = new Map<string, RivenDecorator>();
   for (const method of classes.flatMap((node) => node.getMethods()).filter((method) => !isInvariant(method))) {
-    const name = method.getName();
+    // A static method neither overrides nor is overridden by an instance method of its name.
+    const name = `${String(method.isStatic())} ${method.getName()}`;
     if (!methods.has(name)) methods.set(name, method);
     const trigger = rivenDecorators(method).find((decorator) => TRIGGERS.has(decorator.name));
     if (trigger !== undefined && !triggers.has(name)) triggers.set(name, trigger);

@@ -396,3 +396,10 @@ it("accepts a local set of objects", () => {
     }`;
   expect(codesOf(members, BY_ID)).toEqual([]);
 });
+
+it("does not take a static method for the handler that has its name", () => {
+  const members = `private readonly seen = new Set<string>();
+    static make(id: string): string { return "id-" + id; }
+    @Ask() make(m: { id: string }): string { this.seen.add(m.id); return Server.make(m.id); }`;
+  expect(compileProject(openInMemory(serverFixture(members, BY_ID).files)).diagnostics).toEqual([]);
+});

@@ -3,12 +3,26 @@ import { BOUND } from "../../decorators/binding.ts";
 import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 
+/** Makes its argument the `this` of a subclass, which then adds its private fields to that object. */
+const Existing = function (object: object): object {
+  return object;
+} as unknown as new (object: object) => object;
+
 /**
- * Stores the view on the Map or Set itself. This is twenty times faster than a WeakMap, and the property is not
- * enumerable.
+ * Stores the view in a private field of the Map or Set itself, where no other code can see it. This is twenty times faster than a
+ * WeakMap, and several times faster than defining a property that is not enumerable.
  */
-export const VIEW = Symbol("riven.view");
-type Viewed = { [VIEW]?: object };
+class Viewed extends Existing {
+  #view: object | undefined;
+
+  static get(raw: object): object | undefined {
+    return #view in raw ? raw.#view : undefined;
+  }
+
+  static set(raw: object, view: object | undefined): void {
+    (#view in raw ? raw : new Viewed(raw)).#view = view;
+  }
+}
 
 /** The views of lattices and of non-extensible collections. */
 const views = new WeakMap<object, object>();
@@ -21,7 +35,7 @@ export function viewOf(raw: object): object | undefined {
 
 /** The fast path of {@link viewOf}, which covers only extensible collections. */
 export function quickViewOf(raw: object): object | undefined {
-  return (raw as Viewed)[VIEW];
+  return Viewed.get(raw);
 }
 
 /** Returns the container behind a view, or undefined if `value` is not a view. */
@@ -53,11 +67,11 @@ export function isPlainRecord(value: object): value is Record<string, unknown> {
 
 /** Makes the views of an instance temporary again. */
 export function forgetView(raw: object): void {
-  Reflect.deleteProperty(raw, VIEW);
+  if (Viewed.get(raw) !== undefined) Viewed.set(raw, undefined);
 }
 
 export function rememberView(raw: object, view: object): object {
-  if (Object.isExtensible(raw)) Object.defineProperty(raw, VIEW, { value: view, writable: true, configurable: true });
+  if (Object.isExtensible(raw)) Viewed.set(raw, view);
   else views.set(raw, view);
   return view;
 }

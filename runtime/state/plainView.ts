@@ -8,7 +8,7 @@ import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { isLattice } from "../../decorators/lattice.ts";
-import { rawOf, VIEW, viewOf } from "./membraneViews.ts";
+import { rawOf, viewOf } from "./membraneViews.ts";
 import type { TrackedCollection } from "./trackedCollection.ts";
 
 /** An object that the value reaches. */
@@ -111,7 +111,6 @@ function contentOf(raw: object, source: object): Part["content"] {
   Reflect.ownKeys(source); // a view reports this as a read of the order
   return Reflect.ownKeys(raw).flatMap((name) => {
     const property = Object.getOwnPropertyDescriptor(raw, name) ?? {};
-    if (name === VIEW) return [];
     if (isStack(raw, name)) return [[name, { value: (raw as Error).stack, writable: true, configurable: true }]];
     return [[name, "value" in property ? { ...property, value: Reflect.get(source, name) as unknown } : property]];
   });

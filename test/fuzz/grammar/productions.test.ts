@@ -143,7 +143,9 @@ describe("the grammar", () => {
       );
     const { examine, close } = openPrograms(own);
     const opaque: string[] = [];
-    const count = (name: string): void => void (name.startsWith("opaque: ") && opaque.push(name));
+    const count = (name: string): void => {
+      if (name.startsWith("opaque: ")) opaque.push(name);
+    };
     const faults = own.flatMap((program) => examine(program, { checks: ["values"] }, count) ?? []);
     close();
     expect(own.length).toBeGreaterThan(0);

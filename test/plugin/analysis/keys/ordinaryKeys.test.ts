@@ -1,6 +1,6 @@
 /** Keys as application code computes them. */
-import { checkFixture } from "../support/fixtures.ts";
-import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
+import { checkFixture } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 const MESSAGE = "{ k: string; n: number; zone?: string; region?: string; label?: string | null }";
 const PLAN = "{ main: { into: 3 } }";

@@ -15,6 +15,7 @@ import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/
 import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
 import { decodeMessage, decodePayload, DecodingSite } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { PayloadError } from "../wire/codec/payloadError.ts";
 import { holdsUnread } from "../wire/codec/unread.ts";
 import type { Description } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
@@ -41,6 +42,8 @@ export class HostOutbox implements Outbox {
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
+  /** Describes the first message that the running activation could not encode. A `catch` in the handler would hide that. */
+  #unencoded: string | undefined;
   /** The next partition of each component to which messages rotate, by the number of its first instance. */
   readonly #turns = new Map<number, number>();
   /** Defined while the instance runs compiled code without views. */
@@ -107,14 +110,18 @@ export class HostOutbox implements Outbox {
     this.#messages = undefined;
   }
 
-  /** Reports the dead letters of an activation that has committed. */
+  /** Reports the messages that an activation has not sent, once it has committed. */
   commit(): void {
     if (this.#deadLetters.length > 0) for (const letter of this.#deadLetters.splice(0)) this.reportDeadLetter(letter);
+    if (this.#unencoded === undefined) return;
+    this.reportRejection(this.#unencoded);
+    this.#unencoded = undefined;
   }
 
   rollback(): void {
     this.#messages = undefined;
     this.#deadLetters = [];
+    this.#unencoded = undefined;
   }
 
   describe(): Description {
@@ -162,9 +169,7 @@ export class HostOutbox implements Outbox {
     }
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
-    const encoded =
-      this.#lastEncoding?.encode(written, handler.shapes, internal) ??
-      encodePayload(written, handler.shapes.writing, internal);
+    const encoded = this.#encode(target, handler, written);
     const isInspected = (handler.key ?? handler.above) !== undefined;
     const payload = isInspected && this.#mayHoldBytes && holdsUnread(written) ? this.#stopPassing(encoded) : written;
     const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
@@ -208,6 +213,16 @@ export class HostOutbox implements Outbox {
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);
+  }
+
+  #encode({ role }: Target, { message, shapes, internal }: DeployedHandler, payload: unknown): Uint8Array {
+    try {
+      return this.#lastEncoding?.encode(payload, shapes, internal) ?? encodePayload(payload, shapes.writing, internal);
+    } catch (error) {
+      if (error instanceof PayloadError && !this.#role.external)
+        this.#unencoded ??= `${printLogical(this.#instance)} could not send ${role}.${message}, and continued: ${error.message}`;
+      throw error;
+    }
   }
 
   /** Decodes a payload whose route depends on it. Decoding such payloads on arrival is cheaper, so that resumes. */

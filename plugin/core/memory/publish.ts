@@ -199,8 +199,8 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;
     if (isAnother || object.scope !== undefined)
       run.heap.markEscaped(site, {
-        why: "a function that one expression has created several times",
-        span: run.span,
+        why: "a stored function that one expression has created several times; instead, store the data that it captures, and call a method with that",
+        span: object.closure.code().span,
         reported: false,
       });
     site.callee = { kind: "closure", closure: object.closure };

@@ -403,3 +403,17 @@ it("does not take a static method for the handler that has its name", () => {
     @Ask() make(m: { id: string }): string { this.seen.add(m.id); return Server.make(m.id); }`;
   expect(compileProject(openInMemory(serverFixture(members, BY_ID).files)).diagnostics).toEqual([]);
 });
+
+it("marks the function that a constructor stores in a loop", () => {
+  const members = `private readonly hooks: Record<string, () => string> = {};
+    constructor() { for (const id of ["a", "b"]) this.hooks[id] = () => id + String(this.clients.size); }
+    @Ask() hit(m: { id: string }): string | undefined { return this.hooks[m.id]?.(); }`;
+  expect(refusalsOf(members, BY_ID)[0]).toBe('RVN315 at "() => id + String(this.clients.size)"');
+});
+
+it("asks for the type of the column that holds a key", () => {
+  const members = `private readonly seen = new Set<string>();
+    @Ask() hit(m: { command: string; payload: any }): void { this.seen.add(m.payload?.id); }`;
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }"));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare the type of the column")]);
+});

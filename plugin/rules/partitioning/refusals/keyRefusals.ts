@@ -13,6 +13,7 @@ import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
 import {
+  findColumn,
   findHandler,
   findStateField,
   findTimer,
@@ -573,6 +574,12 @@ function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly
 function helpForDerivedKey(field: string, key: Term, handler: Handler | undefined): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
   const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
+  const isUntyped = (one: Term): boolean =>
+    one.kind === "payload" &&
+    handler !== undefined &&
+    ["any", "unknown"].includes(findColumn(handler, one.path)?.type ?? "");
+  if (termsWithin(key).some(isUntyped))
+    return "declare the type of the column that holds the key, in place of `any` or `unknown`.";
   if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it never fails.`;
   if (problem === "not-computable" || problem === "optional")
     return `${asColumn}, or compute the key in an exported function that is wrapped in \`pure\`.`;

@@ -39,28 +39,23 @@ function hasHashMembers(prototype: object | undefined): boolean {
 }
 
 /**
- * Lists the instances in a value whose types the compiler does not analyse, such as the classes of libraries. No rewrite relies on
- * a copy of one, and the application may depend on its identity, as for a registry of metrics.
+ * Tests whether a path in a value has a type that the compiler does not analyse, such as a class of a library. No rewrite relies on
+ * a copy of an instance there, and the application may depend on its identity, as for a registry of metrics.
  */
-export function findCollaborators(schema: Schema, root: unknown, definitions: Definitions): readonly object[] {
-  const search = (declared: Schema, value: unknown, ancestors: readonly object[]): readonly object[] => {
-    if (typeof value !== "object" || value === null || ancestors.includes(value)) return [];
-    const members = alternativesOf(declared, definitions);
-    const isAnalysed = members.some(({ kind }) => kind === "object" || kind === "unknown");
-    if (
-      !isAnalysed &&
-      classOf(value) !== undefined &&
-      isInstance(value) &&
-      members.some(({ kind }) => kind === "opaque")
-    )
-      return [value];
-    const [only, other] = members.filter(({ kind }) => kind === "object" || kind === "array" || kind === "unknown");
-    const inside = (part: Schema, one: unknown): readonly object[] => search(part, one, [...ancestors, value]);
-    if (other !== undefined) return [];
-    if (only?.kind === "array") return Array.isArray(value) ? value.flatMap((one) => inside(only.element, one)) : [];
-    return only?.kind === "object"
-      ? only.properties.flatMap((one) => inside(one.schema, Reflect.get(value, one.name)))
-      : [];
-  };
-  return search(schema, root, []);
+export function isOpaqueAt(schema: Schema, path: readonly PropertyKey[], definitions: Definitions): boolean {
+  const members = alternativesOf(schema, definitions);
+  const [name, ...rest] = path;
+  if (name === undefined)
+    return (
+      members.some(({ kind }) => kind === "opaque") &&
+      !members.some(({ kind }) => kind === "object" || kind === "unknown")
+    );
+  const [only, other] = members.filter(({ kind }) => ["object", "array", "tuple", "unknown"].includes(kind));
+  const part =
+    only?.kind === "array"
+      ? only.element
+      : only?.kind === "object"
+        ? only.properties.find((one) => one.name === name)?.schema
+        : undefined;
+  return other === undefined && part !== undefined && isOpaqueAt(part, rest, definitions);
 }

@@ -58,7 +58,7 @@ export function takingPayload(method: Method, parameters: readonly string[] | un
 
 interface Copying {
   readonly className: string;
-  readonly collaborators: ReadonlySet<object>;
+  readonly isSharedAt: (path: readonly PropertyKey[]) => boolean;
   /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
   readonly instances: Set<object> | undefined;
 }
@@ -67,15 +67,14 @@ interface Copying {
 export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
-  { external: isExternal, collaborators }: Pick<DeployedRole, "external" | "collaborators">,
+  { external: isExternal, isSharedAt }: Pick<DeployedRole, "external" | "isSharedAt">,
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
-  const copying = {
-    className: componentClass.name,
-    collaborators,
-    instances: isExternal ? undefined : new Set<object>(),
-  };
-  const object = new constructor(...configuration.map((value) => copyTree(value, [], copying)));
+  const [className, instances] = [componentClass.name, isExternal ? undefined : new Set<object>()];
+  const copies = configuration.map((value, i) =>
+    copyTree(value, [], [], { className, instances, isSharedAt: (path) => isSharedAt(i, path) }),
+  );
+  const object = new constructor(...copies);
   if (!isExternal) refuseDurableHelpers(object, componentClass);
   return object;
 }
@@ -102,15 +101,24 @@ function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
 /**
  * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
  * compiler assumes that no two paths, arguments or instances share a mutable object, and that no part is frozen. An injected instance of a class
- * is copied too. Functions, collaborators and instances that cannot be copied are passed by reference.
+ * is copied too. Functions, collaborators and instances that cannot be copied are passed by reference. The path decides what is a
+ * collaborator, because the same instance may be analysed state at another.
+ *
+ * @param keys The path from the argument to the value. Undefined inside a map or a set.
  */
-function copyTree(value: unknown, ancestors: readonly object[], copying: Copying): unknown {
-  const { className, instances, collaborators } = copying;
-  if (typeof value !== "object" || value === null || collaborators.has(value)) return value;
+function copyTree(
+  value: unknown,
+  keys: readonly PropertyKey[] | undefined,
+  ancestors: readonly object[],
+  copying: Copying,
+): unknown {
+  const { className, instances, isSharedAt } = copying;
+  if (typeof value !== "object" || value === null) return value;
+  if (keys !== undefined && isInstance(value) && classOf(value) !== undefined && isSharedAt(keys)) return value;
   if (ancestors.includes(value))
     throw new Error(`${className} cannot be constructed: an argument contains itself. Remove the cycle.`);
   const path = [...ancestors, value];
-  const inner = (child: unknown): unknown => copyTree(child, path, copying);
+  const inner = (child: unknown): unknown => copyTree(child, undefined, path, copying);
   const kind = kindOf(value);
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
@@ -140,7 +148,7 @@ function copyTree(value: unknown, ancestors: readonly object[], copying: Copying
       enumerable,
       configurable,
       writable: true,
-      value: inner(Reflect.get(value, name)),
+      value: copyTree(Reflect.get(value, name), keys && [...keys, name], path, copying),
     });
   }
   return copy;

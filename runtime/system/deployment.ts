@@ -5,7 +5,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
-import { findCollaborators, findInstanceOf } from "../schema/isCopyable.ts";
+import { findInstanceOf, isOpaqueAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
   coordinationHandlers,
@@ -135,8 +135,8 @@ export interface DeployedRole {
   readonly nodes: readonly DeployedNode[];
   /** The constructor arguments of each node, by id. All its components take the same. Drivers have none. */
   readonly configurations: ReadonlyMap<string, readonly unknown[]>;
-  /** The objects in those arguments that the nodes share with the application, because their types are not analysed. */
-  readonly collaborators: ReadonlySet<object>;
+  /** Tests whether the nodes share an instance at a path of an argument with the application, because its type is not analysed. */
+  readonly isSharedAt: (argument: number, path: readonly PropertyKey[]) => boolean;
   /** The instances of each node, by node id, then component index, then partition. */
   readonly instances: ReadonlyMap<string, readonly (readonly DeployedInstance[])[]>;
 }
@@ -380,11 +380,8 @@ function deployRole(
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
-    collaborators: new Set(
-      [...configurations.values()].flatMap((values) =>
-        parameters.flatMap((one, i) => findCollaborators(one.schema, values[i], schema?.definitions ?? {})),
-      ),
-    ),
+    isSharedAt: (argument, path) =>
+      isOpaqueAt(parameters[argument]?.schema ?? { kind: "unknown" }, path, schema?.definitions ?? {}),
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
   };
 }

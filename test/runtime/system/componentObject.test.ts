@@ -5,7 +5,7 @@ import { instances, system } from "../../../runtime/system/system.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
 import { findArgumentProblem } from "../../../runtime/schema/inputRules.ts";
 
-const ROLE = { external: false, collaborators: new Set<object>() };
+const ROLE = { external: false, isSharedAt: () => false };
 
 class Holder {
   readonly values: readonly unknown[];
@@ -116,4 +116,32 @@ it("passes an instance of a library's class by reference, and copies the options
   const meter = constructComponent({ componentClass: Meter }, [options], role ?? ROLE) as Meter;
   expect(meter.options).not.toBe(options);
   expect(meter.options.registry).toBe(options.registry);
+});
+
+it("copies an instance where its type is analysed, even if it is a collaborator elsewhere", () => {
+  class Store {
+    readonly rows = new Map<string, number>();
+    count(): number {
+      return this.rows.size;
+    }
+  }
+  @Role()
+  class Shop {
+    constructor(
+      readonly store: Store,
+      readonly watched: readonly object[],
+    ) {}
+  }
+  const store = new Store();
+  const parameters = [
+    { name: "store", schema: { kind: "object", class: "Store", properties: [] } },
+    { name: "watched", schema: { kind: "array", element: { kind: "opaque", type: "Watched" } } },
+  ] as const;
+  const schema = { roles: { Shop: { external: false, parameters, durable: {}, handlers: {} } }, definitions: {} };
+  const [role] = deploy(system({ name: "shops", roles: [instances(Shop, 1, store, [store])] }), {
+    schema,
+  }).roles.values();
+  const shop = constructComponent({ componentClass: Shop }, [store, [store]], role ?? ROLE) as Shop;
+  expect(shop.store.rows).not.toBe(store.rows);
+  expect(shop.watched[0]).toBe(store);
 });

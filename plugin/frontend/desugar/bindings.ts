@@ -81,6 +81,10 @@ export class Bindings {
     if (!ts.isPropertyAccessExpression(node) || ts.isOptionalChain(node)) return undefined;
     const owner = this.ofPath(node.expression);
     if (owner?.kind !== "library" || !owner.name.includes("#") || !ts.isIdentifier(node.expression)) return undefined;
+    // A variable can have the type of an enumeration and still hold another object.
+    const symbol = this.checker.getSymbolAtLocation(node.expression);
+    const target = symbol && symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;
+    if (target === undefined || !(target.flags & ts.SymbolFlags.Enum)) return undefined;
     const member = this.checker.getSymbolAtLocation(node.name)?.valueDeclaration;
     return member !== undefined && ts.isEnumMember(member) ? this.checker.getConstantValue(member) : undefined;
   }

@@ -732,7 +732,8 @@ it("accepts a function of `node:net` that only computes, behind `pure`", () => {
 it.each([
   ["HttpStatus.OK", []],
   ["HttpStatus.UNKNOWN", ["RVN315"]],
+  ["statuses.OK", ["RVN315"]],
 ])("reads %s of a package only if its declaration gives the value", (member, codes) => {
-  const top = 'import { HttpStatus } from "@nestjs/common";';
+  const top = 'import { HttpStatus, statuses } from "@nestjs/common";';
   expect(codesOf({ top, body: `${COUNT} return ${member};` })).toEqual(codes);
 });

@@ -41,6 +41,7 @@ const NEST = `declare module "@nestjs/common" {
   export class Logger { constructor(context: string); log(value: unknown): void }
   export class NotFoundException extends Error { constructor(response?: unknown); }
   export enum HttpStatus { OK = 200, UNKNOWN }
+  export let statuses: typeof HttpStatus;
 }`;
 
 export function codesOf(service: Service): readonly string[] {

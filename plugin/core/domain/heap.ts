@@ -185,7 +185,7 @@ export interface Escape extends OpaqueConstruct {
   readonly keepsClasses?: true;
   /** The code neither changes nor returns the prototypes of an instance that it receives. */
   readonly keepsPrototypes?: true;
-  /** The code is a global function or a method of JavaScript that has no model, and so may be reflection. */
+  /** The value may be a function of JavaScript that has no model, so a call of it may be reflection. */
   readonly isBuiltIn?: true;
   /** The code is behind a sink, so nothing that it does with a string is part of the history. */
   readonly isSink?: true;

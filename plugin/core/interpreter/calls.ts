@@ -8,13 +8,13 @@ import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
-import { closuresOf, escape } from "../memory/publish.ts";
+import { closuresOf } from "../memory/publish.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
-import { kindOf, load } from "../operations/properties.ts";
+import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
@@ -46,9 +46,7 @@ function eachCallee(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
-      const { isBuiltIn } = object.escape;
-      const cause = unknown.objects[0]?.escape;
-      if (cause !== undefined) escape(run, operands, [], { ...cause, ...(isBuiltIn && { isBuiltIn }) });
+      unanalysedQuietly(run, operands, unknown);
       return unknown;
     }
     if (object !== undefined) inspect(run, [object], "call");

@@ -390,13 +390,13 @@ export class Activation {
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
   giveUp(why: string, span = this.span): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
-    return this.meetUnknown(why, span);
+    return this.meetUnknown(why, span, span, true);
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
-  meetUnknown(why: string, span = this.span, cause = span): Data {
+  meetUnknown(why: string, span = this.span, cause = span, isBuiltIn?: true): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
-    return this.foreign({ why, span: cause, reported: this.phase === "handler" });
+    return this.foreign({ why, span: cause, reported: this.phase === "handler", ...(isBuiltIn && { isBuiltIn }) });
   }
 
   foreign(escape: Escape): Data {

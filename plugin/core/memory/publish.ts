@@ -543,8 +543,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 
 /**
  * Lists the classes and prototypes whose members may be replaced once code has received a value. An instance leads to its
- * prototypes, which that code may change, or return as unknown values, unless it is known to do neither. After initialisation,
- * the code of the application and of packages is assumed to do neither, because exported functions routinely pass instances to it.
+ * prototypes, which that code may change, or return as unknown values, unless it is known to do neither.
  */
 function changeableClasses(run: Activation, { objects }: Type, cause: Escape): readonly HeapObject[] {
   if (cause.keepsClasses === true) return [];
@@ -552,8 +551,7 @@ function changeableClasses(run: Activation, { objects }: Type, cause: Escape): r
   // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
   const isHeld = ({ escape: own }: HeapObject): boolean => own?.why === cause.why;
   const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
-  const mayReflect = cause.keepsPrototypes !== true && (run.phase !== "handler" || cause.isBuiltIn === true);
-  const chain = new Set(mayReflect ? heirs : []);
+  const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
   for (const { prototype } of chain)
     if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
   return [...received, ...chain].filter(isClassOrPrototype);

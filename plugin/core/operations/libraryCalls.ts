@@ -180,7 +180,7 @@ function callPrimitive(
     case "create":
       return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)
-        : unanalysed(run, "`Object.create` with a prototype or descriptors", allArguments(args), { isBuiltIn: true });
+        : unanalysed(run, "`Object.create` with a prototype or descriptors", allArguments(args));
     case "setPrototype":
       return setPrototype(run, arg(0), arg(1));
     case "captureStack":

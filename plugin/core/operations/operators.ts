@@ -22,7 +22,7 @@ import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
-import { mayCoincide, type Escape, type HeapObject } from "../domain/heap.ts";
+import { mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
@@ -37,13 +37,8 @@ export function checkKnown(run: Activation, value: Value): void {
 }
 
 /** Gives up on a construct that may do anything with these values. */
-export function unanalysed(
-  run: Activation,
-  why: string,
-  values: readonly Value[],
-  code?: Pick<Escape, "isBuiltIn">,
-): Data {
-  escape(run, values, [], { why, span: run.span, reported: run.phase === "handler", ...code });
+export function unanalysed(run: Activation, why: string, values: readonly Value[]): Data {
+  escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
   return run.giveUp(why);
 }
 

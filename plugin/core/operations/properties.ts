@@ -175,10 +175,15 @@ export function access(
   );
 }
 
-/** Lets values escape into an unknown value that has already been reported. */
+/**
+ * Lets values escape into an unknown value that has already been reported. After initialisation, the application and packages are
+ * assumed to leave the prototypes of instances alone, because exported functions routinely pass instances to them.
+ */
 export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
   const cause = unknown?.objects[0]?.escape;
-  if (cause !== undefined) escape(run, values, [], cause);
+  if (cause === undefined) return;
+  const keepsPrototypes = run.phase === "handler" && cause.isBuiltIn !== true;
+  escape(run, values, [], { ...cause, ...(keepsPrototypes && { keepsPrototypes }) });
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {

@@ -82,6 +82,13 @@ describe("a prototype that code obtains from an instance", () => {
 
   it.each([
     "Object.getPrototypeOf(Object.seal(keys))",
+    "Object.getPrototypeOf.call(null, keys)",
+    "Object.getPrototypeOf.bind(null)(keys)",
+    "[keys].map(Object.getPrototypeOf)[0]",
+    "globalThis['Object'].getPrototypeOf(keys)",
+    "new WeakMap<object, any>().set(Math, keys).get(Math).constructor.prototype",
+    "Object(keys).constructor.prototype",
+    "Object.setPrototypeOf({}, keys).constructor.prototype",
     "Object.create(keys).constructor.prototype",
     "new Proxy(keys, {}).constructor.prototype",
     "keys.__lookupGetter__('__proto__').call(keys)",

@@ -27,7 +27,12 @@ export type Schema =
   /** A recursive type, by its key in {@link ProtocolSchema.definitions}. */
   | { readonly kind: "reference"; readonly name: string }
   /** A type that is not plain data, such as a function or a class of a library. Nothing is known about its values. */
-  | { readonly kind: "opaque"; readonly type: string };
+  | {
+      readonly kind: "opaque";
+      readonly type: string;
+      /** Set if a package declares the type. A constructor receives an instance of it by reference. */
+      readonly isOfPackage?: true;
+    };
 
 export interface TupleSchema {
   readonly kind: "tuple";

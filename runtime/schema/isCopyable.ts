@@ -39,15 +39,15 @@ function hasHashMembers(prototype: object | undefined): boolean {
 }
 
 /**
- * Tests whether a path in a value has a type that the compiler does not analyse, such as a class of a library. No rewrite relies on
+ * Tests whether a path in a value has a type from a package, which the compiler does not analyse. No rewrite relies on
  * a copy of an instance there, and the application may depend on its identity, as for a registry of metrics.
  */
-export function isOpaqueAt(schema: Schema, path: readonly PropertyKey[], definitions: Definitions): boolean {
+export function isOfPackageAt(schema: Schema, path: readonly PropertyKey[], definitions: Definitions): boolean {
   const members = alternativesOf(schema, definitions);
   const [name, ...rest] = path;
   if (name === undefined)
     return (
-      members.some(({ kind }) => kind === "opaque") &&
+      members.some((one) => one.kind === "opaque" && one.isOfPackage === true) &&
       !members.some(({ kind }) => kind === "object" || kind === "unknown")
     );
   const [only, other] = members.filter(({ kind }) => ["object", "array", "tuple", "unknown"].includes(kind));
@@ -57,5 +57,5 @@ export function isOpaqueAt(schema: Schema, path: readonly PropertyKey[], definit
       : only?.kind === "object"
         ? only.properties.find((one) => one.name === name)?.schema
         : undefined;
-  return other === undefined && part !== undefined && isOpaqueAt(part, rest, definitions);
+  return other === undefined && part !== undefined && isOfPackageAt(part, rest, definitions);
 }

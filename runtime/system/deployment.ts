@@ -5,7 +5,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
-import { findInstanceOf, isOpaqueAt } from "../schema/isCopyable.ts";
+import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
   coordinationHandlers,
@@ -381,7 +381,7 @@ function deployRole(
     nodes,
     configurations,
     isSharedAt: (argument, path) =>
-      isOpaqueAt(parameters[argument]?.schema ?? { kind: "unknown" }, path, schema?.definitions ?? {}),
+      isOfPackageAt(parameters[argument]?.schema ?? { kind: "unknown" }, path, schema?.definitions ?? {}),
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
   };
 }

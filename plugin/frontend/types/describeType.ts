@@ -329,7 +329,12 @@ export function createTypeDescriber(
   }
 
   function opaque(type: ts.Type): Schema {
-    return { kind: "opaque", type: checker.typeToString(type) };
+    const schema = { kind: "opaque", type: checker.typeToString(type) } as const;
+    const isOfPackage = (node: ts.Declaration): boolean =>
+      (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) &&
+      node.getSourceFile().isDeclarationFile &&
+      ts.isExternalModule(node.getSourceFile());
+    return type.getSymbol()?.declarations?.some(isOfPackage) === true ? { ...schema, isOfPackage: true } : schema;
   }
 
   return {

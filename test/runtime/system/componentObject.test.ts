@@ -4,6 +4,7 @@ import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
 import { findArgumentProblem } from "../../../runtime/schema/inputRules.ts";
+import { isOfPackageAt } from "../../../runtime/schema/isCopyable.ts";
 
 const ROLE = { external: false, isSharedAt: () => false };
 
@@ -109,7 +110,9 @@ it("passes an instance of a library's class by reference, and copies the options
     constructor(readonly options: { readonly registry?: Registry }) {}
   }
   const options = { registry: new Registry() };
-  const properties = [{ name: "registry", optional: true, schema: { kind: "opaque", type: "Registry" } }] as const;
+  const properties = [
+    { name: "registry", optional: true, schema: { kind: "opaque", type: "Registry", isOfPackage: true } },
+  ] as const;
   const parameters = [{ name: "options", schema: { kind: "object", properties } }] as const;
   const schema = { roles: { Meter: { external: false, parameters, durable: {}, handlers: {} } }, definitions: {} };
   const [role] = deploy(system({ name: "meters", roles: [instances(Meter, 1, options)] }), { schema }).roles.values();
@@ -135,7 +138,7 @@ it("copies an instance where its type is analysed, even if it is a collaborator 
   const store = new Store();
   const parameters = [
     { name: "store", schema: { kind: "object", class: "Store", properties: [] } },
-    { name: "watched", schema: { kind: "array", element: { kind: "opaque", type: "Watched" } } },
+    { name: "watched", schema: { kind: "array", element: { kind: "opaque", type: "Watched", isOfPackage: true } } },
   ] as const;
   const schema = { roles: { Shop: { external: false, parameters, durable: {}, handlers: {} } }, definitions: {} };
   const [role] = deploy(system({ name: "shops", roles: [instances(Shop, 1, store, [store])] }), {
@@ -144,4 +147,8 @@ it("copies an instance where its type is analysed, even if it is a collaborator 
   const shop = constructComponent({ componentClass: Shop }, [store, [store]], role ?? ROLE) as Shop;
   expect(shop.store.rows).not.toBe(store.rows);
   expect(shop.watched[0]).toBe(store);
+});
+
+it("shares no instance whose type is an interface of the project", () => {
+  expect(isOfPackageAt({ kind: "opaque", type: "Store" }, [], {})).toBe(false);
 });

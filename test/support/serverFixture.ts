@@ -1,5 +1,5 @@
 /** Builds a fixture with one role, `Server`, from its members and its plan. */
-import { checkFixture, describeDiagnostic, type Fixture } from "./fixtures.ts";
+import { checkFixture, describeDiagnostic, openFixture, type Fixture } from "./fixtures.ts";
 import { verifyGenerated } from "./generatedClients.ts";
 
 let built = 0;
@@ -41,6 +41,15 @@ export function restartOf(...args: Parameters<typeof serverFixture>): string {
 export function refusalsOf(...args: Parameters<typeof serverFixture>): readonly string[] {
   const { protocol, errors } = checkFixture(serverFixture(...args));
   return errors.map((error) => describeDiagnostic(protocol, error));
+}
+
+/** Expects the plan to be refused, and the verifier to find a counterexample if it is forced. */
+export async function expectCaught(...args: Parameters<typeof serverFixture>): Promise<void> {
+  const fixture = serverFixture(...args);
+  const compile = openFixture(fixture);
+  expect(compile(false).errors).not.toEqual([]);
+  const { counterexample } = await verifyGenerated(fixture, compile(true), 60_000);
+  expect(counterexample).toBeDefined();
 }
 
 /** Expects the plan to be accepted, its output to start, and the verifier to find no counterexample. */

@@ -193,11 +193,16 @@ function printEntry(name: string, properties: readonly string[]): readonly strin
   return [`${printTableKey(name)}: {`, ...properties.flatMap((property) => indented(`${breakArrow(property)},`)), "},"];
 }
 
-/** Breaks an overlong arrow function after the arrow. */
+/** Breaks an overlong property after its first arrow. It is parsed, because the text of an arrow may occur in a literal. */
 function breakArrow(property: string): string {
-  return property.length + 11 <= LINE_WIDTH || property.includes("\n")
-    ? property
-    : property.replace(") => ", ") =>\n  ");
+  if (property.length + 11 <= LINE_WIDTH || property.includes("\n")) return property;
+  const opening = "({";
+  const findArrow = (node: ts.Node): ts.Node | undefined =>
+    ts.isArrowFunction(node) ? node.equalsGreaterThanToken : ts.forEachChild(node, findArrow);
+  const arrow = findArrow(ts.createSourceFile("route.ts", `${opening}${property}})`, ts.ScriptTarget.Latest));
+  if (arrow === undefined) return property;
+  const end = arrow.end - opening.length;
+  return `${property.slice(0, end)}\n ${property.slice(end)}`;
 }
 
 function printTimers(role: Role, component: Component): readonly string[] {

@@ -1,6 +1,6 @@
 /** Keys as application code computes them. */
 import { checkFixture } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
+import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 const MESSAGE = "{ k: string; n: number; zone?: string; region?: string; label?: string | null }";
 const PLAN = "{ main: { into: 3 } }";
@@ -47,6 +47,22 @@ it.each([
   ["`a${m.k}`", "`ab${m.k}`"],
 ])("refuses %s beside %s", (first, second) => {
   expect(codesOf(counter(first, second), PLAN)).not.toEqual([]);
+});
+
+it.each([
+  ['m.k.replace(/[a-z\\d]/gi, "")', "k"],
+  ["(m.n / 1000).toFixed(0)", "n"],
+  ["(m.n % 1).toString()", "n"],
+  ['[m.zone ?? "", m.k.length > 99].join(":")', "k"],
+  ['m.zone || "eu"', "k"],
+  ["`hits:${m.k.slice(0, 0)}`", "k"],
+  [`\`\${m.n}:\${${TODAY}.slice(0, 10)}\``, "k"],
+])("refuses the key %s under routing by %s, and the verifier catches it", async (key, column) => {
+  await expectCaught(counter(key), `{ main: { by: "${column}", into: 3 } }`);
+});
+
+it("routes by a long key whose text resembles an arrow function", async () => {
+  await expectVerified(counter(`\`\${m.k.trim()}) => ${"long ".repeat(24)}\${m.n % 2}\`.toLowerCase()`), PLAN);
 });
 
 it("refuses a key that may be undefined", () => {

@@ -417,3 +417,13 @@ it("asks for the type of the column that holds a key", () => {
   const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }"));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare the type of the column")]);
 });
+
+it.each([
+  ['static readonly #name = "a";', 0],
+  ['#toString(): string { return "a"; }', 0],
+  ['readonly #name = "a";', 1],
+  ['static readonly #label = "a"; readonly label = "b";', 1],
+])("offers to rename `%s` only if the new name hides no member", (member, fixes) => {
+  const { errors } = checkFixture(serverFixture(`${member} @Ask() get(m: { id: string }): void {}`, BY_ID));
+  expect(errors.map((error) => [error.code, error.fixes.length])).toEqual([["RVN109", fixes]]);
+});

@@ -95,12 +95,15 @@ function isHashNamed(member: ClassMemberTypes): boolean {
 }
 
 /** @param subject Begins the headline. */
-export function checkHashNames(node: ClassDeclaration, subject: string, { report, open }: Check): void {
+export function checkHashNames(node: ClassDeclaration, subject: string, { report, open, checker }: Check): void {
   for (const member of node.getMembers()) {
     if (!Node.hasName(member) || !isHashNamed(member)) continue;
     const message = `${subject} cannot have the \`#\` member \`${member.getName()}\``;
     const bare = member.getName().slice(1);
-    const isTaken = node.getMembers().some((other) => Node.hasName(other) && other.getName() === bare);
+    // The new name must not hide an inherited member either, such as `toString` or the `name` of a class.
+    const instance = checker.getTypeAtLocation(node.compilerNode);
+    const side = Node.isStaticable(member) && member.isStatic() ? checker.getTypeOfSymbol(instance.symbol) : instance;
+    const isTaken = checker.getPropertyOfType(side, bare) !== undefined;
     const details = isTaken
       ? {
           help: `use the \`private\` modifier instead of \`#\`, and choose another name, because the class has a member \`${bare}\`.`,

@@ -10,7 +10,7 @@ import {
   writeToScratchFolder,
 } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
-import { codesOf, expectVerified, serverFixture } from "../support/serverFixture.ts";
+import { codesOf, expectCaught, expectVerified, serverFixture } from "../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -583,5 +583,9 @@ describe("a count in nested loops", () => {
     ["for (const at of users.values()) n++;", "1"],
   ])("is refused: %s", (body, initial = "0") => {
     expect(codesOf(counting(body, initial), PLAN)).toEqual(["RVN332"]);
+  });
+
+  it("is caught by the verifier if it pairs the entries of different partitions", async () => {
+    await expectCaught(counting("for (const other of this.rooms.values()) n++;"), PLAN);
   });
 });

@@ -106,6 +106,19 @@ const FORMS: { readonly [kind in Kind]: readonly string[] } = {
       "JSON.stringify(S)",
     ],
     ...["[S, S].join(T)", "[N, S].join()", "[S, T][N]!", "(S.startsWith(T) ? S : T)", "(N > L ? S : S)", "(S ? S : T)"],
+    ...[
+      "S.replace(/a/, T)",
+      "S.replace(/[a:]+/gi, T)",
+      "S.replace(/(a)|$/y, T)",
+      "S.replaceAll(T, T)",
+      "S.replace(T, S)",
+    ],
+    ...["S.split(/\\s+|:/).join(T)", "S.split(T).join(S)", "S.normalize()", "S.padEnd(L, T)", "S.repeat(L)"],
+    ...["N.toFixed(L)", "N.toFixed()", "N.toPrecision(L)", "N.toExponential(L)", "N.toString(L)", "S.toString()"],
+    // A column of either kind may be missing, whatever the cast says.
+    ...["(S ?? T)", "(S ?? S ?? T)", "(S?.trim() ?? T)", "(S?.toLowerCase() || S)", "(N?.toFixed(1) ?? S)"],
+    ...["(S === undefined ? T : S.trim())", "(S == null ? S : S.trim())", "(S !== null ? S.slice(1) : T)"],
+    ...["(S < S ? S : T)", "(S ? `${S}:${S}` : S)", '[S ?? "", S].join(T)'],
     ...["lower(S)", "same(S)", "pair(S, S)", "checked(S)", "tail(S)", "tagged(S)", "encodeURIComponent(S)"],
   ],
   number: [
@@ -131,12 +144,24 @@ const FORMS: { readonly [kind in Kind]: readonly string[] } = {
       "Math.atan2(N, L)",
       "Math.round(N)",
     ],
+    ...["(N ?? L)", "(S?.length ?? L)", "(N === undefined ? L : N)"],
     ...["S.length", "S.indexOf(T)", "S.charCodeAt(L)", "Number(S)", "parseInt(S)", "parseInt(S, 2)"],
     ...["sum(S)", "same(N)", "countDown(N)", "bits(N)", "bucket(N)", "steps(N as 1 | 2)", "stepsOf(N)"],
   ],
 };
 const STRING_LITERALS = ['""', '":"', '"a"', '"1"', '"\\n"', '"\\ud83d"', '"\\u2028"', '"`${"', '") => "', '"\\\\"'];
 const NUMBER_LITERALS = ["0", "1", "2", "(-1)", "(-0)", "0.5", "1e21", "Infinity", "(-Infinity)", "NaN"];
+
+/** The ends of a template. One collection may hold keys with several of them, some of which collide. */
+const OPENINGS = ["", "", "a:", "a:", "bb:", "a:b:", ":", "::", "a", "a/", "0:", "a-"];
+const CLOSINGS = ["", "", "", "", ":a", ":bb", ":a:b", ":", "a", "/a", "-1"];
+
+/** Segments that follow the clock or a column. `B` stands for the second column. */
+const DATES = ["Date.now()", "Number(B) * 86400000", "Number(B) * -1e14"].flatMap((time) =>
+  ["slice(0, 10)", "slice(0, 7)", "substring(0, 4)", "slice(0, 13)", 'split("T")[0]', 'split("-")[1]'].map(
+    (part) => `\${new Date(${time}).toISOString().${part}}`,
+  ),
+);
 
 /** `C` stands for a column. */
 const GUARDS = [
@@ -178,6 +203,15 @@ export function generateKeys(random: Random): KeyedProgram {
   const second = expression(anyKind(), 1, (wanted) => (wanted === kind && random.chance(0.8) ? first : column(wanted)));
   const stores = [first, second].map((key, i) => ({ name: `store${String(i)}`, key, isRecord: random.chance(0.25) }));
 
+  const hasTags = random.chance(0.3);
+  const date = random.chance(0.4) ? random.pick([":", ":", "-", ""]) + random.pick(DATES).replace("B", "m.b") : "";
+  const ends = { opening: random.pick(OPENINGS), closing: random.pick(CLOSINGS) };
+  const tag = (key: string): string => {
+    const opening = random.chance(0.5) ? ends.opening : random.pick(OPENINGS);
+    const closing = random.chance(0.8) ? ends.closing : random.pick(CLOSINGS);
+    return `\`${opening}\${${key}}${date}${closing}\``;
+  };
+
   const handlers = Array.from({ length: random.between(1, 3) }, (_, i) => {
     const types = { a: random.chance(0.2) ? random.pick(TYPES) : usual.a, b: usual.b };
     const bind = (key: string): string =>
@@ -185,7 +219,8 @@ export function generateKeys(random: Random): KeyedProgram {
         types[name].text === wanted ? `m.${name}` : `(m.${name} as unknown as ${wanted})`,
       );
     const statements = random.some(stores, random.between(1, 2)).map(({ name, key, isRecord }) => {
-      const used = bind(random.chance(0.1) ? expression(anyKind(), random.between(0, 1), column) : key);
+      const chosen = random.chance(0.1) ? expression(anyKind(), random.between(0, 1), column) : key;
+      const used = bind(hasTags ? tag(random.chance(0.7) ? (column(kind) ?? chosen) : chosen) : chosen);
       const guard = random.chance(0.25) ? `if (${random.pick(GUARDS).replaceAll("C", "m.a")}) return seen;` : "";
       const count = isRecord
         ? `this.${name}[key] = (this.${name}[key] ?? 0) + 1; seen.push(this.${name}[key]);`

@@ -115,6 +115,47 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ main: { by: "id", into: 2 } }`,
   },
+  "a count in nested loops": {
+    rule: "partial partitioning",
+    members: `
+      «¦@Durable()» private readonly rooms = new Map<string, Map<string, number>>();
+      @Ask() join(m: { id: string; user: string; at: number }): void {
+        this.rooms.set(m.id, (this.rooms.get(m.id) ?? new Map<string, number>()).set(m.user, m.at));
+      }
+      @Ask() count(m: { before: number }): number {
+        let n = «0¦0¦0¦1¦m.before»;
+        for (const [id, users] of this.rooms) {
+          «¦¦n++;¦n = 0;¦n += users.size;¦if (n > 1) continue;»
+          for (const [user, at] of «users¦users¦[...users]¦this.rooms.get("a") ?? users») {
+            if («at >= m.before¦user === id¦users.size > 1¦n > 1¦this.rooms.has(user)») «continue¦continue¦break¦return n»;
+            «¦users.delete(user);¦users.set(user, m.before);¦users.set(user, n);¦this.rooms.delete(user);»
+            «n++¦n += 1¦n += 2¦n += at¦n = n * 2 + 1¦n--»;
+          }
+          «¦if (users.size === 0) this.rooms.delete(id);¦if (n === 0) this.rooms.delete(id);»
+        }
+        return «n¦n¦n * 2¦n + this.rooms.size»;
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
+  "a flag that guards a log, and a local set of objects": {
+    rule: "co-hashing",
+    members: `
+      «¦@Durable()» private hasWarned = false;
+      private readonly lists = new Map<string, { at: number }[]>();
+      @Ask() put(m: { id: string; other: string; at: number }): number {
+        const list = [...(this.lists.get(m.id) ?? []), { at: m.at }];
+        const old = new Set(«list.filter(({ at }) => at < m.at)¦list.slice(0, 1)¦list.map((one) => ({ ...one }))¦this.lists.get(m.other)»);
+        «¦¦for (const one of old) one.at++;¦old.delete(list[0] ?? { at: 0 });»
+        this.lists.set(«m.id¦m.id¦m.other», «list.filter((one) => !old.has(one))¦[...old]»);
+        if («!this.hasWarned¦!this.hasWarned && old.size > 0¦this.hasWarned === false») {
+          «console.warn("first");¦console.warn(old.size);¦old.clear();¦this.lists.delete(m.id);¦console.warn(list.pop(), old.add({ at: 0 }));»
+          this.hasWarned = «true¦m.at > 0¦!this.hasWarned»;
+          «¦¦return -1;¦throw new Error("first");»
+        }
+        return «old.size¦old.size¦old.size + Number(this.hasWarned)»;
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
   "durable state on both sides": {
     rule: "logged forwards",
     members: `

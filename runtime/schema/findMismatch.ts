@@ -143,6 +143,8 @@ function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unk
   const kind = kindOf(value);
   if (schema.kind === "unknown" && (isDate(value) || ArrayBuffer.isView(value))) return undefined;
   if (isOpen && (kind === "other" || (schema.kind === "object" && kind !== "record"))) return notPlain(value);
+  // All partitions would share an instance that cannot be copied, even if its class has no methods.
+  if (kind === "record" && classOf(value) !== undefined && !isCopyable(value)) return notPlain(value);
   const inside = (inner: unknown): Mismatch | undefined => findUndescribed(UNKNOWN, inner, [...ancestors, value]);
   if (kind === "map" || kind === "set") {
     const entries = [...(value as Map<unknown, unknown>).entries()];

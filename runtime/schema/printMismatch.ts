@@ -1,6 +1,6 @@
 /** Describes mismatches in one line each. The text stays short, because the value may be hostile. */
 import type { Schema } from "../../decorators/schema.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { classOf, kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";
 import { isDate } from "../wire/codec/dates.ts";
 
@@ -25,6 +25,9 @@ export function printMismatch(root: string, { path, expected, found }: Mismatch)
     if (classes.includes(name)) return `${place} cannot be copied, because it holds a function or a cycle`;
     return `${place} is an instance of ${name}, but must be ${classes.length > 0 ? printSchema(expected) : "plain data"}`;
   }
+  if (expected.kind === "unknown" && typeof found === "object" && found !== null && kindOf(found) === "record")
+    if (classOf(found) !== undefined)
+      return `${place} is an instance of ${found.constructor.name} that cannot be copied, so it must be an object literal`;
   return `${place} is ${printValue(found)}, but must be ${printSchema(expected)}`;
 }
 

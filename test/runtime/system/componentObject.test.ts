@@ -152,3 +152,20 @@ it("copies an instance where its type is analysed, even if it is a collaborator 
 it("shares no instance whose type is an interface of the project", () => {
   expect(isOfPackageAt({ kind: "opaque", type: "Store" }, [], {})).toBe(false);
 });
+
+it("refuses a record of a rewritten role that is an instance and cannot be copied, because partitions would share it", () => {
+  class Dependencies {
+    count = 0;
+    constructor(readonly meter: object) {}
+  }
+  const properties = [
+    { name: "count", schema: { kind: "number" } },
+    { name: "meter", schema: { kind: "opaque", type: "Meter", isOfPackage: true } },
+  ] as const;
+  const parameters = [{ name: "given", schema: { kind: "object", properties } }] as const;
+  const schema = { roles: { R: { external: false, parameters, durable: {}, handlers: {} } }, definitions: {} };
+  const problemOf = (given: object): string | undefined => findArgumentProblem(schema, "R", [given], "analysed");
+  const meter = { collect: () => 1 };
+  expect([problemOf({ count: 0, meter }), problemOf(new Dependencies({}))]).toEqual([undefined, undefined]);
+  expect(problemOf(new Dependencies(meter))).toContain("given is an instance of Dependencies that cannot be copied");
+});

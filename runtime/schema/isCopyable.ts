@@ -50,12 +50,30 @@ export function isOfPackageAt(schema: Schema, path: readonly PropertyKey[], defi
       members.some((one) => one.kind === "opaque" && one.isOfPackage === true) &&
       !members.some(({ kind }) => kind === "object" || kind === "unknown")
     );
-  const [only, other] = members.filter(({ kind }) => ["object", "array", "tuple", "unknown"].includes(kind));
-  const part =
-    only?.kind === "array"
-      ? only.element
-      : only?.kind === "object"
-        ? only.properties.find((one) => one.name === name)?.schema
-        : undefined;
-  return other === undefined && part !== undefined && isOfPackageAt(part, rest, definitions);
+  const parts = members.flatMap((one) => partsAt(one, name));
+  return isOfPackageAt({ kind: "union", members: parts }, rest, definitions);
+}
+
+/** Lists the types that a part of a value may have. The parts of a map are named `key` and `value`. */
+function partsAt(schema: Schema, name: PropertyKey): readonly Schema[] {
+  switch (schema.kind) {
+    case "unknown":
+      return [schema];
+    case "array":
+    case "set":
+      return [schema.element];
+    case "map":
+      return [name === "key" ? schema.key : schema.value];
+    case "tuple": {
+      const leading = typeof name === "symbol" ? undefined : schema.elements[Number(name)];
+      if (leading !== undefined) return [leading];
+      return schema.rest === undefined ? [] : [schema.rest.element, ...schema.rest.trailing];
+    }
+    case "object": {
+      const part = schema.properties.find((one) => one.name === name)?.schema ?? schema.index?.value;
+      return part === undefined ? [] : [part];
+    }
+    default:
+      return [];
+  }
 }

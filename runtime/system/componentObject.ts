@@ -104,27 +104,27 @@ function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
  * is copied too. Functions, collaborators and instances that cannot be copied are passed by reference. The path decides what is a
  * collaborator, because the same instance may be analysed state at another.
  *
- * @param keys The path from the argument to the value. Undefined inside a map or a set.
+ * @param keys The path from the argument to the value.
  */
 function copyTree(
   value: unknown,
-  keys: readonly PropertyKey[] | undefined,
+  keys: readonly PropertyKey[],
   ancestors: readonly object[],
   copying: Copying,
 ): unknown {
   const { className, instances, isSharedAt } = copying;
   if (typeof value !== "object" || value === null) return value;
-  if (keys !== undefined && isInstance(value) && classOf(value) !== undefined && isSharedAt(keys)) return value;
+  if (isInstance(value) && classOf(value) !== undefined && isSharedAt(keys)) return value;
   if (ancestors.includes(value))
     throw new Error(`${className} cannot be constructed: an argument contains itself. Remove the cycle.`);
   const path = [...ancestors, value];
-  const inner = (child: unknown): unknown => copyTree(child, undefined, path, copying);
+  const inner = (child: unknown, name: PropertyKey): unknown => copyTree(child, [...keys, name], path, copying);
   const kind = kindOf(value);
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
   if (kind === "map")
-    return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key), inner(one)]));
-  if (kind === "set") return new Set([...(value as Set<unknown>)].map(inner));
+    return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key, "key"), inner(one, "value")]));
+  if (kind === "set") return new Set([...(value as Set<unknown>)].map((one) => inner(one, "value")));
   if (isDate(value)) return new Date(value);
   const prototype = kind === "array" ? undefined : classOf(value);
   if (prototype !== undefined && (instances === undefined || !isCopyable(value))) return value;
@@ -148,7 +148,7 @@ function copyTree(
       enumerable,
       configurable,
       writable: true,
-      value: copyTree(Reflect.get(value, name), keys && [...keys, name], path, copying),
+      value: inner(Reflect.get(value, name), name),
     });
   }
   return copy;

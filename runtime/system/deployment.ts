@@ -367,7 +367,7 @@ function deployRole(
   }));
   for (const component of components) checkDurableFields(name, component);
   // A subclass has its own constructor, which the schema does not describe.
-  const { parameters = [] } =
+  const { parameters = [], rest } =
     (roleClass.name === name || classes !== undefined ? roleSchemaOf(schema, name) : undefined) ?? {};
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
@@ -380,8 +380,11 @@ function deployRole(
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
-    isSharedAt: (argument, path) =>
-      isOfPackageAt(parameters[argument]?.schema ?? { kind: "unknown" }, path, schema?.definitions ?? {}),
+    isSharedAt: (argument, path) => {
+      const parameter = parameters[argument] ?? rest;
+      const steps = parameter === rest ? [argument - parameters.length, ...path] : path;
+      return parameter !== undefined && isOfPackageAt(parameter.schema, steps, schema?.definitions ?? {});
+    },
     instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
   };
 }

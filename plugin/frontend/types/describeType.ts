@@ -193,7 +193,9 @@ export function createTypeDescriber(
         ancestry(own.symbol, checker).has(type.symbol) || (!isClass && checker.isTypeAssignableTo(own, type));
       return isAdmitted ? [readAs(readingOfImplementer(node, type), () => instanceOf(own))] : [];
     });
-    return instances.length === 0 ? opaque(type) : unionOf(instances);
+    // A class of a package remains one if the project extends it.
+    const isOpaque = isOfPackage(type) ? instances.every(({ kind }) => kind === "opaque") : instances.length === 0;
+    return isOpaque ? opaque(type) : unionOf(instances);
   }
 
   function argumentsOf(type: ts.Type): readonly ts.Type[] {
@@ -330,11 +332,7 @@ export function createTypeDescriber(
 
   function opaque(type: ts.Type): Schema {
     const schema = { kind: "opaque", type: checker.typeToString(type) } as const;
-    const isOfPackage = (node: ts.Declaration): boolean =>
-      (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) &&
-      node.getSourceFile().isDeclarationFile &&
-      ts.isExternalModule(node.getSourceFile());
-    return type.getSymbol()?.declarations?.some(isOfPackage) === true ? { ...schema, isOfPackage: true } : schema;
+    return isOfPackage(type) ? { ...schema, isOfPackage: true } : schema;
   }
 
   return {
@@ -342,6 +340,15 @@ export function createTypeDescriber(
     types: () => [...new Set([...readings.flatMap(({ described }) => [...described.keys()]), ...admitted])],
     definitions: () => Object.fromEntries(definitions),
   };
+}
+
+function isOfPackage(type: ts.Type): boolean {
+  return (type.getSymbol()?.declarations ?? []).some(
+    (node) =>
+      (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) &&
+      node.getSourceFile().isDeclarationFile &&
+      ts.isExternalModule(node.getSourceFile()),
+  );
 }
 
 /** The descriptions of types as they are declared, as the constraints of type parameters, or for known type arguments. */

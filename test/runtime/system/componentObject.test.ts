@@ -169,3 +169,32 @@ it("refuses a record of a rewritten role that is an instance and cannot be copie
   expect([problemOf({ count: 0, meter }), problemOf(new Dependencies({}))]).toEqual([undefined, undefined]);
   expect(problemOf(new Dependencies(meter))).toContain("given is an instance of Dependencies that cannot be copied");
 });
+
+it("shares an instance of a package in every kind of container, and in a rest parameter", () => {
+  @Role()
+  class Meters extends Holder {}
+  const element = { kind: "opaque", type: "Registry", isOfPackage: true } as const;
+  const holding = (name: string) => ({ kind: "object", properties: [{ name, schema: element }] }) as const;
+  const parameters = (
+    [
+      { kind: "map", key: { kind: "string" }, value: element },
+      { kind: "set", element },
+      { kind: "object", properties: [], index: { key: { kind: "string" }, value: element } },
+      { kind: "union", members: [holding("a"), holding("b")] },
+      { kind: "tuple", elements: [element, { kind: "object", class: "Store", properties: [] }], required: 2 },
+    ] as const
+  ).map((schema) => ({ name: schema.kind, schema }));
+  const rest = { name: "others", schema: { kind: "array", element } } as const;
+  const schema = {
+    roles: { Meters: { external: false, parameters, rest, durable: {}, handlers: {} } },
+    definitions: {},
+  };
+  const [one, store] = [new Registry(), new Store()];
+  const values = [new Map([["a", one]]), new Set([one]), { a: one }, { b: one }, [one, store], one];
+  const [role] = deploy(system({ name: "meters", roles: [instances(Meters, 1, ...values)] }), {
+    schema,
+  }).roles.values();
+  const objects = objectsIn(constructComponent({ componentClass: Meters }, values, role ?? ROLE));
+  expect(objects.filter((object) => object === one)).toHaveLength(values.length);
+  expect(objects).not.toContain(store);
+});

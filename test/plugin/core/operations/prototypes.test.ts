@@ -93,6 +93,8 @@ describe("a prototype that code obtains from an instance", () => {
     "new Proxy(keys, {}).constructor.prototype",
     "keys.__lookupGetter__('__proto__').call(keys)",
     "(sink(keys), keys.constructor.prototype)",
+    "Object.getPrototypeOf(Reflect.apply(() => new Keys(), null, []))",
+    "Object.getPrototypeOf((function* () { yield new Keys(); })().next().value)",
   ])("may change through `%s`", (prototype) => {
     const patch = `${prototype}.of = () => "all";`;
     expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);

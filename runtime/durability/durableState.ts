@@ -89,6 +89,13 @@ export class DurableState {
     return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
   }
 
+  /** Between two activations, tests whether other code has changed durable state through a view. The log would miss that change. */
+  get isChangedFromOutside(): boolean {
+    const { changes, overlaid } = this.#activity ?? NOTHING;
+    if (changes.length === 0 && overlaid.length === 0) return false;
+    return this.#hasDurable(changes) || overlaid.some(({ raw }) => this.#numbers.get(raw) !== undefined);
+  }
+
   /**
    * Encodes the running activation's changes and journal entries, or returns undefined if there are none. It must be
    * called after the handler returns and before the commit, so that an unstorable value fails the activation.

@@ -49,6 +49,10 @@ export interface ActivationParts {
   readonly emit: Emit;
 }
 
+const STRAY_WRITE =
+  "Code has changed durable state outside an activation, so that change is undone. A native timer or promise can cause this: " +
+  "load every module that the role imports with the riven command, riven/jest, riven/unplugin, or node --import riven/register.";
+
 /** An error that a continuation has sent to an asker. */
 class Rejection {
   constructor(
@@ -85,6 +89,8 @@ export class Activations {
       this.#parts;
     if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
     if (isServer) protectBuiltIns();
+    const hasStrayWrite = durability?.state.isChangedFromOutside === true;
+    if (hasStrayWrite) membrane.rollback();
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
     const messages = outbox.open(sender, membrane.compiledLog() === undefined);
@@ -96,6 +102,7 @@ export class Activations {
     let hasEnded = false;
     continuations.enter(entry);
     try {
+      if (hasStrayWrite) throw new TypeError(STRAY_WRITE);
       const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
       if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
       const { guard } = options;

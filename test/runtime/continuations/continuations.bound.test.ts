@@ -18,6 +18,34 @@ function fail(): never {
 const rolledBack = (stage: Stage): readonly boolean[] => stage.failures.map(({ isRolledBack }) => isRolledBack);
 const wait = (node: Actor, key = "a"): Promise<unknown> => new Promise((resolve) => node.waiting.set(key, { resolve }));
 
+describe("a write outside an activation, as the native timer of an unbound module makes it", () => {
+  function afterWriting(write: (node: Actor) => unknown): Stage {
+    const stage = new Stage();
+    const held: Actor[] = [];
+    stage.act((node) => {
+      node.stored.set("a", { n: 1 });
+      held.push(node);
+    });
+    held.forEach(write);
+    for (let i = 0; i < 2; i++) stage.act((node, say) => say([...node.stored.keys(), ...node.entries.keys()]));
+    return stage;
+  }
+
+  it.each([(node: Actor) => node.stored.delete("a"), (node: Actor) => node.stored.set("b", { n: 2 })])(
+    "is undone and fails the next activation if the state is durable: %#",
+    (write) => {
+      const { said, failures } = afterWriting(write);
+      expect(failures.map(({ error }) => String(error))).toEqual([expect.stringContaining("riven/register")]);
+      expect(said).toEqual([["a"]]);
+    },
+  );
+
+  it("stays if the state is volatile, because the application may share an object with the role", () => {
+    const { said, failures } = afterWriting((node) => node.entries.set("b", { n: 2 }));
+    expect([said.at(-1), failures]).toEqual([["a", "b"], []]);
+  });
+});
+
 describe("an activation", () => {
   it("includes every reaction that needs no further message", () => {
     const stage = new Stage();

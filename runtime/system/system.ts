@@ -273,6 +273,8 @@ export function howToAddClients(role: string): string {
 function findProblemInRole(role: RoleClass, seen: Set<string>): string | undefined {
   const description = describeRole(role);
   if (description === undefined) return `${role.name} is not a role: put @Role() on the class.`;
+  if (description.name === "")
+    return "the class of a role has no name, which a bundler may have removed. Use riven/unplugin, which keeps it.";
   if (seen.has(description.name))
     return `the role ${description.name} is listed twice; give all its nodes in one entry.`;
   seen.add(description.name);

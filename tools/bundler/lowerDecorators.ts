@@ -12,7 +12,11 @@ import { compilerOptionsIn, hasDecorator, nearestConfig } from "../../plugin/int
 export async function lowerDecorators(code: string, file: string): Promise<{ code: string; map: string } | undefined> {
   const usesRiven = /["']riven["'/]/.test(code) || findProtocol(file, new Map()) !== undefined;
   if (!usesRiven || !hasDecorator(code, file)) return undefined;
-  if (compilerOptionsIn(dirname(file)).experimentalDecorators === true) return undefined;
+  return compilerOptionsIn(dirname(file)).experimentalDecorators === true ? undefined : compile(code, file);
+}
+
+/** Removes the types of a module, and compiles its decorators. */
+export async function compile(code: string, file: string): Promise<{ code: string; map: string }> {
   const tsconfig = nearestConfig(dirname(file));
   const { outputFiles } = await build({
     stdin: { contents: code, sourcefile: file, resolveDir: dirname(file), loader: file.endsWith("x") ? "tsx" : "ts" },

@@ -17,10 +17,10 @@ import {
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf } from "../../plugin/editor/index.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
-import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import { adaptGenerated, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
-import { lowerDecorators } from "./lowerDecorators.ts";
-import { nearestConfig } from "../../plugin/internal.ts";
+import { compile, lowerDecorators } from "./lowerDecorators.ts";
+import { isGenerated, nearestConfig } from "../../plugin/internal.ts";
 import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
@@ -51,6 +51,12 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
   const omitsLocation = framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
+  /** The text that `load` has returned for each module. */
+  const sources = new Map<string, string>();
+  const loaded = (file: string, code: string, map?: string): { code: string; map: SourceMapCompact | null } => {
+    sources.set(file, code);
+    return { code, map: map === undefined ? null : (JSON.parse(map) as SourceMapCompact) };
+  };
   return {
     name: "riven",
     enforce: "pre",
@@ -60,6 +66,10 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
     ...((framework === "vite" || framework === "rolldown") && {
       transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
     }),
+    // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
+    rollup: {
+      transform: { order: "post", handler: (code, file) => (sources.get(file) === code ? compile(code, file) : null) },
+    },
     // Use `load` rather than `transform`: only there do bundlers accept a source map to a different file, and preserve
     // an error's location.
     load: {
@@ -68,7 +78,11 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
         if (!existsSync(file)) return undefined; // a virtual module of another plugin
         const text = readFileSync(file, "utf8");
         const adaptation = adaptationOf(text, file, options);
-        if (adaptation === undefined) return loaded(adaptGenerated(text, file));
+        if (adaptation === undefined) {
+          // A compiler that has read the output before this build has written it would supply an earlier version.
+          const { code = text, map } = adaptGenerated(text, file) ?? {};
+          return isGenerated(text) ? loaded(file, code, map) : undefined;
+        }
         const built = adaptation.folders.map((folder) => protocols.build(folder));
         for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
@@ -82,7 +96,8 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, omitsLocation));
         }
-        return loaded(adaptation.adapt(built));
+        const { code, map } = adaptation.adapt(built);
+        return loaded(file, code, map);
       },
     },
   };
@@ -97,10 +112,6 @@ function bindModules(): UnpluginOptions {
   const last = { transform: { order: "post", handler } } as const;
   const transform = { filter: { id: { include: /\.[cm]?[jt]sx?$/, exclude: /node_modules/ } }, handler };
   return { name: "riven:bind", enforce: "post", transform, rollup: last, rolldown: last };
-}
-
-function loaded(module: AdaptedModule | undefined): { code: string; map: SourceMapCompact } | undefined {
-  return module && { code: module.code, map: JSON.parse(module.map) as SourceMapCompact };
 }
 
 /** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */

@@ -12,16 +12,20 @@ const [folder = ""] = process.argv.slice(2);
 const input = join(folder, "main.ts");
 const repository = join(import.meta.dirname, "..", "..", "..");
 
-/** Stands in for the usual Rollup plugins that resolve packages and strip types. */
-const typescript: Plugin = {
-  name: "typescript",
+async function compile(code: string, id: string): Promise<{ code: string; map: string }> {
+  const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node20" });
+  return { code: compiled.code, map: compiled.map };
+}
+
+/** Stand in for the usual Rollup plugins that strip types. The second works as `@rollup/plugin-typescript` does. */
+const transforming: Plugin = { name: "transforming", transform: compile };
+const loading: Plugin = { name: "loading", load: (id) => compile(readFileSync(id, "utf8"), id) };
+
+const packages: Plugin = {
+  name: "packages",
   resolveId: (id) => {
     if (id === "riven") return join(repository, "decorators", "index.ts");
     return id === "riven/runtime" ? join(repository, "tools", "cluster", "index.ts") : undefined;
-  },
-  transform: async (code, id) => {
-    const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node20" });
-    return { code: compiled.code, map: compiled.map };
   },
 };
 
@@ -45,12 +49,12 @@ async function withEsbuild(name: string, options?: RivenOptions): Promise<unknow
   }
 }
 
-async function withRollup(name: string): Promise<unknown> {
+async function withRollup(name: string, typescript = transforming): Promise<unknown> {
   try {
     const bundle = await rollup({
       input,
       external: (id) => !/^[./]/.test(id) && !id.startsWith("riven"),
-      plugins: [riven.rollup(), typescript],
+      plugins: [riven.rollup(), packages, typescript],
       onLog: () => undefined,
     });
     await bundle.write({ file: join(folder, `rollup-${name}.mjs`), sourcemap: true, inlineDynamicImports: true });
@@ -66,8 +70,9 @@ const both = async (name: string): Promise<unknown> => ({
   rollup: await withRollup(name),
 });
 
+const loaded = await withRollup("loaded-rewritten", loading);
 const rewritten = await both("rewritten");
 const asWritten = await withEsbuild("as-written", { rewrite: false });
 const plan = join(folder, "echo", "riven.plan.ts");
 writeFileSync(plan, readFileSync(plan, "utf8").replace('"id"', '"nothing"'));
-process.stdout.write(JSON.stringify({ rewritten, asWritten, wrong: await both("wrong") }));
+process.stdout.write(JSON.stringify({ loaded, rewritten, asWritten, wrong: await both("wrong") }));

@@ -23,11 +23,12 @@ const node = (...argv: readonly string[]): unknown =>
 test("bundles the rewritten or the original protocol, and reports plan errors at their location", () => {
   const error = { line: 4, text: expect.stringContaining("has a column `nothing`") as string };
   expect(node("--import", "tsx", join(__dirname, "bundle.ts"), folder)).toEqual({
+    loaded: null,
     rewritten: { esbuild: null, rollup: null },
     asWritten: null,
     wrong: { esbuild: [error], rollup: [error] },
   });
-  for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "esbuild-as-written"]) {
+  for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "rollup-loaded-rewritten", "esbuild-as-written"]) {
     // The output is one line of JSON, because the bundle must not start the load test of `run.ts`.
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
     const rewritten = bundle.endsWith("rewritten");

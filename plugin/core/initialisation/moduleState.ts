@@ -194,7 +194,13 @@ function callExport(
   const code = closure.code();
   const run = activationOf(world, object, code.span);
   [run.instruction, run.coverage] = [code, coverage];
-  const cause: Escape = { why: ARGUMENT, span: code.span, reported: true, ...(isHelper && { isCaller: true }) };
+  const cause: Escape = {
+    why: ARGUMENT,
+    span: code.span,
+    reported: true,
+    isArgument: true,
+    ...(isHelper && { isCaller: true }),
+  };
   for (const one of reachable(parameters.flatMap((type) => type.objects)))
     if (one.kind === "foreign" && one.origin === "restored") one.escape = cause;
   const unknown = run.foreign(cause);

@@ -177,12 +177,16 @@ export function access(
   );
 }
 
-/** Handles a function that code stores in an unknown value, which may be the prototype of an instance that unanalysed code has returned. */
+/**
+ * Handles a function that code stores in an unknown value, which may be the prototype of an instance that unanalysed code has returned.
+ * The application is assumed to pass none of the protocol's objects to a function that changes them.
+ */
 function replaceMethods({ heap, speculates }: Activation, key: Value, cause: Escape): void {
+  if (speculates || cause.isArgument === true || bitsOf(key) === NUMBER) return;
   const name = key.kind === "data" ? nameOf(key) : undefined;
-  if (name === undefined || speculates) return;
   for (const object of heap.all())
-    if (isClassPrototype(object) && object.properties.has(name)) heap.markEscaped(object, cause);
+    if (isClassPrototype(object) && (name === undefined || object.properties.has(name)))
+      heap.markEscaped(object, cause);
 }
 
 /**

@@ -102,6 +102,20 @@ describe("a prototype that code obtains from an instance", () => {
     expect(codesOf(members, BY_ID, exported).slice(0, 1)).toEqual(REFUSED);
   });
 
+  it("may change under a computed name", () => {
+    const prototype = "Object.getPrototypeOf(Reflect.apply(() => new Keys(), null, []))";
+    const patch = `${prototype}[String(Date.now() > 0 && "of")] = () => "all";`;
+    expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each(["target.of", "target[name]"])(
+    "stays as it is if an exported function stores a function in `%s`",
+    (place) => {
+      const exported = `${top("")} export const hook = (target: any, name: string): void => { ${place} = () => "all"; };`;
+      expect(codesOf(members, BY_ID, exported)).toEqual([]);
+    },
+  );
+
   it("stays as it is if an exported function passes the instance to its caller's code", () => {
     const exported = `${top("")} export const visit = (visitor: { see(keys: Keys): void }): void => { visitor.see(new Keys()); };`;
     expect(codesOf(members, BY_ID, exported)).toEqual([]);

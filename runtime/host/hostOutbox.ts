@@ -220,7 +220,7 @@ export class HostOutbox implements Outbox {
       return this.#lastEncoding?.encode(payload, shapes, internal) ?? encodePayload(payload, shapes.writing, internal);
     } catch (error) {
       if (error instanceof PayloadError && !this.#role.external)
-        this.#unencoded ??= `${printLogical(this.#instance)} could not send ${role}.${message}, and continued: ${error.message}`;
+        this.#unencoded ??= `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}`;
       throw error;
     }
   }

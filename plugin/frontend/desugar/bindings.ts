@@ -80,7 +80,10 @@ export class Bindings {
   packageEnumValue(node: ts.Node): string | number | undefined {
     if (!ts.isPropertyAccessExpression(node) || ts.isOptionalChain(node)) return undefined;
     const owner = this.ofPath(node.expression);
-    if (owner?.kind !== "library" || !owner.name.includes("#") || !ts.isIdentifier(node.expression)) return undefined;
+    if (owner?.kind !== "library" || !owner.name.includes("#")) return undefined;
+    // A cast would let the symbols describe another object.
+    const root = ts.isPropertyAccessExpression(node.expression) ? node.expression.expression : node.expression;
+    if (!ts.isIdentifier(root)) return undefined;
     // A variable can have the type of an enumeration and still hold another object.
     const symbol = this.checker.getSymbolAtLocation(node.expression);
     const target = symbol && symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;

@@ -342,12 +342,16 @@ export function createTypeDescriber(
   };
 }
 
+function isAmbientModule(node: ts.Node): boolean {
+  return ts.isModuleDeclaration(node) && ts.isStringLiteral(node.name);
+}
+
 function isOfPackage(type: ts.Type): boolean {
   return (type.getSymbol()?.declarations ?? []).some(
     (node) =>
       (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) &&
       node.getSourceFile().isDeclarationFile &&
-      ts.isExternalModule(node.getSourceFile()),
+      (ts.isExternalModule(node.getSourceFile()) || ts.findAncestor(node, isAmbientModule) !== undefined),
   );
 }
 

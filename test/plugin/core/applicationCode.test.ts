@@ -733,7 +733,10 @@ it.each([
   ["HttpStatus.OK", []],
   ["HttpStatus.UNKNOWN", ["RVN315"]],
   ["statuses.OK", ["RVN315"]],
+  ["nest.HttpStatus.OK", []],
+  ["nest.statuses.OK", ["RVN315"]],
+  ["(nest as unknown as { statuses: typeof HttpStatus }).statuses.OK", ["RVN315"]],
 ])("reads %s of a package only if its declaration gives the value", (member, codes) => {
-  const top = 'import { HttpStatus, statuses } from "@nestjs/common";';
+  const top = 'import { HttpStatus, statuses } from "@nestjs/common"; import * as nest from "@nestjs/common";';
   expect(codesOf({ top, body: `${COUNT} return ${member};` })).toEqual(codes);
 });

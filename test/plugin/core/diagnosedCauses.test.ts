@@ -427,3 +427,7 @@ it.each([
   const { errors } = checkFixture(serverFixture(`${member} @Ask() get(m: { id: string }): void {}`, BY_ID));
   expect(errors.map((error) => [error.code, error.fixes.length])).toEqual([["RVN109", fixes]]);
 });
+
+it("reports a durable field that is static, which would throw when its module loads", () => {
+  expect(codesOf("@Durable() static count = 1; @Ask() get(m: { id: string }): void {}", BY_ID)).toEqual(["RVN143"]);
+});

@@ -50,7 +50,9 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     ...unreached("forward", reach.unreachedForwards),
     ...unreached("partition", reach.unreachedPartitions),
     ...(reach.unreachedHandlers.length > 0
-      ? ["help: a client in run.ts can send the messages that reach such a handler."]
+      ? [
+          "help: a client in run.ts can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler.",
+        ]
       : []),
     ...failing,
     ...renderRejected(reach.rejected),

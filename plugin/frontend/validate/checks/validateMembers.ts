@@ -48,7 +48,12 @@ function checkStatics({ roles, find, report, analysis }: Check): void {
     roles.flatMap(({ role, units }) => (role.external ? [] : units.filter(Node.isClassDeclaration))),
   );
   for (const field of [...classes].flatMap((node) => node.getStaticProperties()).filter(Node.isPropertyDeclaration)) {
-    if (rivenDecorators(field).length > 0) continue; // reported as RVN117
+    for (const { name, node } of rivenDecorators(field))
+      report(name === "Durable" ? "RVN143" : "RVN145", `\`@${name}\` cannot mark a static field`, node, {
+        label: "this field belongs to no node",
+        help: "remove `static`, or the decorator.",
+      });
+    if (rivenDecorators(field).length > 0) continue;
     if (!assigned.includes(field) && analysis.modifiedAt(field.compilerNode) === undefined) continue;
     const owner = field.getParentIfKind(SyntaxKind.ClassDeclaration)?.getName() ?? "";
     report("RVN106", `\`${owner}.${field.getName()}\` is mutable static state`, field.getNameNode());

@@ -13,3 +13,17 @@ it("describes a class of a package as such, even if the project extends it", () 
   const { schema } = checkFixture({ files: { ...files, ...declarations } });
   expect(schema?.roles["Server"]?.parameters).toMatchObject([{ schema: { type: "Registry", isOfPackage: true } }]);
 });
+
+it("describes a class of an ambient module as one of a package", () => {
+  const members = `private readonly seen = new Set<string>();
+    constructor(registry: Registry) { sink(registry); }
+    @On() put(m: { id: string }): void { this.seen.add(m.id); }`;
+  const { files } = serverFixture(
+    members,
+    "{ main: { into: 2 } }",
+    'import { sink } from "riven"; import { Registry } from "meters";',
+  );
+  const declarations = { "meters.d.ts": 'declare module "meters" { export class Registry { clear(): void } }' };
+  const { schema } = checkFixture({ files: { ...files, ...declarations } });
+  expect(schema?.roles["Server"]?.parameters).toMatchObject([{ schema: { type: "Registry", isOfPackage: true } }]);
+});

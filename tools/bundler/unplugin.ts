@@ -66,9 +66,16 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
     ...((framework === "vite" || framework === "rolldown") && {
       transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
     }),
-    // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
     rollup: {
-      transform: { order: "post", handler: (code, file) => (sources.get(file) === code ? compile(code, file) : null) },
+      transform: {
+        order: "post",
+        handler(code, file) {
+          // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
+          if (sources.get(file) === code) return compile(code, file);
+          // Rollup would remove the unused variable that names a decorated class in the output of `tsc`.
+          return code.includes("__esDecorate") && isProjectModule(file) ? { moduleSideEffects: "no-treeshake" } : null;
+        },
+      },
     },
     // Use `load` rather than `transform`: only there do bundlers accept a source map to a different file, and preserve
     // an error's location.

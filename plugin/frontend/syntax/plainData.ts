@@ -23,6 +23,7 @@ const CONTAINERS = new Set(["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set
 const PLAIN_CLASSES = new Set(["Uint8Array", "Buffer", "Date"]);
 /** A volatile field may also hold these, which no log or message can. */
 const VOLATILE_CLASSES = /^(?:Promise|Timeout|Timer|Immediate|Function|Console|\w*Error)$/;
+const TIMER_CLASSES = new Set(["Timeout", "Timer", "Immediate"]);
 const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject"]);
 const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;
@@ -113,6 +114,11 @@ function search(
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+    if (walk.use === "durable" && TIMER_CLASSES.has(name))
+      return {
+        ...found(article(name)),
+        help: "keep timers in a field that is not durable, and set them again in an `@OnRecover` handler; or use an `@Every` handler.",
+      };
     if (/^(?:Big)?(?:Int|Uint|Float)\d+Array$/.test(name) && walk.use !== "message")
       return { ...found(article(name)), help: "use an ordinary array, or a `Uint8Array`." };
     if (symbol.getDeclarations().some(Node.isClassDeclaration) && !type.getProperties().some(isBehaviour))

@@ -431,3 +431,13 @@ it.each([
 it("reports a durable field that is static, which would throw when its module loads", () => {
   expect(codesOf("@Durable() static count = 1; @Ask() get(m: { id: string }): void {}", BY_ID)).toEqual(["RVN143"]);
 });
+
+it("says where a timer belongs that a durable field holds, and accepts it there", () => {
+  const members = (
+    decorator: string,
+  ): string => `${decorator} private readonly timers = new Map<string, ReturnType<typeof setTimeout>>();
+    @Ask() put(m: { id: string }): void { this.timers.set(m.id, setTimeout(() => this.timers.delete(m.id), 5)); }`;
+  const { errors } = checkFixture(serverFixture(members("@Durable()"), BY_ID));
+  expect(errors.map(({ help }) => help)).toContainEqual(expect.stringContaining("`@OnRecover`"));
+  expect(codesOf(members(""), BY_ID)).toEqual([]);
+});

@@ -89,6 +89,7 @@ export class Activations {
       this.#parts;
     if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
     if (isServer) protectBuiltIns();
+    if (durability !== undefined) membrane.closeRecords();
     const hasStrayWrite = durability?.state.isChangedFromOutside === true;
     if (hasStrayWrite) membrane.rollback();
     const activation = ++counters.activations;

@@ -75,6 +75,7 @@ function unwatched(instance: object): StateMembrane {
     inspect: () => instance,
     compiledLog: () => undefined,
     mustRepeat: () => false,
+    closeRecords: noop,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
 }

@@ -114,6 +114,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     inspect: (id) => inspectState(instance, tracker.slots, id),
     compiledLog: () => (tracker.isCompiled && guard?.needsViews !== true ? tracker : undefined),
     mustRepeat: () => tracker.hasLeft,
+    closeRecords: () => tracker.closeRecords(),
     fields: () => tracker.slots.values(),
   };
 }

@@ -24,6 +24,8 @@ export interface StateMembrane extends Membrane {
   compiledLog(): StateActivity | undefined;
   /** Tests whether compiled code has given up the running activation, which must be rolled back and repeated. */
   mustRepeat(): boolean;
+  /** Adds to the undo log what other code has changed in the records that it has looked up since the last activation. */
+  closeRecords(): void;
   /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;
 }

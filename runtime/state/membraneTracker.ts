@@ -149,6 +149,8 @@ export class StateTracker implements WatchedState {
     return {
       view,
       begin: () => {
+        // An overlay that code outside an activation has left would absorb later removals, which no rollback would undo.
+        if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
         this.finish();
         if (this.isCompiled && this.guard?.needsViews === true) this.isCompiled = false;
         if (this.isCompiled) compiledActivation.tracker = this;
@@ -163,7 +165,7 @@ export class StateTracker implements WatchedState {
               `${String(pattern)} in the state cannot keep a position. Remove its flag g or y, or reset its lastIndex.`,
             );
         });
-        if (this.opened.size !== 0) this.opened.close(this);
+        this.closeRecords();
       },
       commit: () => {
         this.commit();
@@ -172,6 +174,11 @@ export class StateTracker implements WatchedState {
         this.rollback();
       },
     };
+  }
+
+  /** Appends the changes of the open records to the undo log. */
+  closeRecords(): void {
+    if (this.opened.size !== 0) this.opened.close(this);
   }
 
   /** Appends a change to the undo log. */
@@ -320,7 +327,7 @@ export class StateTracker implements WatchedState {
   }
 
   private commit(): void {
-    if (this.opened.size !== 0) this.opened.close(this);
+    this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0) {
       this.noteNestedAliases();
@@ -374,7 +381,7 @@ export class StateTracker implements WatchedState {
     compiledActivation.tracker = undefined;
     if (this.hasLeft) this.hasLeft = this.isCompiled = false;
     this.writes = this.copiedWords = 0;
-    if (this.opened.size !== 0) this.opened.close(this);
+    this.closeRecords();
     // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;
     else while (this.changes.length !== 0) this.changes.pop();

@@ -40,6 +40,17 @@ describe("a write outside an activation, as the native timer of an unbound modul
     },
   );
 
+  it("is undone in a durable entry that the code has looked up", () => {
+    const stage = afterWriting((node) => Object.assign(node.stored.get("a") ?? {}, { n: 2 }));
+    expect([stage.failures.length, stage.read((node) => node.stored.get("a"))]).toEqual([1, { n: 1 }]);
+  });
+
+  it("lets a later removal from the same volatile collection be rolled back", () => {
+    const stage = afterWriting((node) => node.entries.set("b", { n: 2 }).set("c", { n: 3 }).delete("b"));
+    stage.act((node) => node.entries.delete("c") && fail());
+    expect(stage.read((node) => [...node.entries.keys()])).toEqual(["c"]);
+  });
+
   it("stays if the state is volatile, because the application may share an object with the role", () => {
     const { said, failures } = afterWriting((node) => node.entries.set("b", { n: 2 }));
     expect([said.at(-1), failures]).toEqual([["a", "b"], []]);

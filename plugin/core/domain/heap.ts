@@ -197,6 +197,8 @@ export interface Escape extends OpaqueConstruct {
   readonly isCaller?: true;
   /** The value stems from an argument of an exported function. */
   readonly isArgument?: true;
+  /** The value may be the class or the prototype of an unknown value, or a function that returns one; see reflection.ts. */
+  readonly isReflected?: boolean;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
   readonly isAfterLoading?: true;
 }

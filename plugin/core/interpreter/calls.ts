@@ -14,6 +14,7 @@ import { allArguments, argumentAt, restFrom, type Given } from "../operations/ar
 import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
+import { unknownResult } from "../memory/reflection.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
@@ -47,7 +48,8 @@ function eachCallee(
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
       unanalysedQuietly(run, operands, unknown);
-      return unknown;
+      const received = operands.flatMap((operand) => objectsOf(run, operand));
+      return unknownResult(run, objectsOf(run, one), received, unknown);
     }
     if (object !== undefined) inspect(run, [object], "call");
     const callee = calleeOf(one);

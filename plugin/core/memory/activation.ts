@@ -390,18 +390,29 @@ export class Activation {
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
   giveUp(why: string, span = this.span): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
-    return this.meetUnknown(why, span, span, true);
+    return this.meetUnknown(why, span, span, { isBuiltIn: true });
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
-  meetUnknown(why: string, span = this.span, cause = span, isBuiltIn?: true): Data {
+  meetUnknown(
+    why: string,
+    span = this.span,
+    cause = span,
+    { isBuiltIn, isReflected = false }: Partial<Escape> = {},
+  ): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
-    return this.foreign({ why, span: cause, reported: this.phase === "handler", ...(isBuiltIn && { isBuiltIn }) });
+    return this.foreign({
+      why,
+      span: cause,
+      reported: this.phase === "handler",
+      isReflected,
+      ...(isBuiltIn && { isBuiltIn }),
+    });
   }
 
   foreign(escape: Escape): Data {
-    const { span, why, reported } = escape;
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String(reported)} ${why}`;
+    const { span, why, reported, isReflected = false } = escape;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected])} ${why}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
     return this.data(this.terms.unknown(why), pointerTo(object));
   }

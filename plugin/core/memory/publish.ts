@@ -34,6 +34,7 @@ import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
+import { changeReflected, isClassOrPrototype } from "./reflection.ts";
 import { demote } from "./helpers.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -527,6 +528,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   const classes = types.flatMap((type) => changeableClasses(run, type, cause));
   for (const type of types) expose(type);
   for (const object of classes) heap.markEscaped(object, cause);
+  if (cause.keepsClasses !== true) changeReflected(run, reachable(types.flatMap(({ objects }) => objects)), cause);
   for (const binding of bindings) exposeBinding(binding, false);
   noteUnanalysed(
     run,
@@ -615,10 +617,6 @@ function readsTable(run: Activation, code: Code, slot: Slot): boolean {
     );
   };
   return value?.kind === "data" && value.objects.every(isRead);
-}
-
-function isClassOrPrototype(object: HeapObject): boolean {
-  return object.properties.has("prototype") || isClassPrototype(object);
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {

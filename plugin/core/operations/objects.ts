@@ -16,6 +16,7 @@ import type { Data, Local, Value } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
+import { REFLECTING } from "../memory/reflection.ts";
 import { addPrototype, describeAsEmpty, escape, summarise } from "../memory/publish.ts";
 
 /**
@@ -76,7 +77,11 @@ export function libraryValue(run: Activation, given: string): Data {
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
   const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
-  return run.foreign({ ...cause, ...(inspects && { keepsClasses: true, keepsRoles: true }) });
+  return run.foreign({
+    ...cause,
+    isReflected: REFLECTING.has(name),
+    ...(inspects && { keepsClasses: true, keepsRoles: true }),
+  });
 }
 
 const metadata = new WeakMap<

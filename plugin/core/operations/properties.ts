@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, prototypesOf } from "../domain/classes.ts";
-import { INDEX, isClassPrototype, isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
+import { INDEX, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -28,7 +28,8 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { closuresOf, escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
+import { escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
+import { changeReflected, unknownMember } from "../memory/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -169,24 +170,12 @@ export function access(
       if (name?.objects.length === 0) return operation(one, name);
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
-      if (cause !== undefined && writes && operands.some((value) => closuresOf(run, value).length > 0))
-        replaceMethods(run, key, cause);
-      return result ?? run.never;
+      if (cause === undefined || result === undefined) return result ?? run.never;
+      if (writes) changeReflected(run, objectsOf(run, one), cause);
+      return unknownMember(run, objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined, result);
     },
     writes,
   );
-}
-
-/**
- * Handles a function that code stores in an unknown value, which may be the prototype of an instance that unanalysed code has returned.
- * The application is assumed to pass none of the protocol's objects to a function that changes them.
- */
-function replaceMethods({ heap, speculates }: Activation, key: Value, cause: Escape): void {
-  if (speculates || cause.isArgument === true || bitsOf(key) === NUMBER) return;
-  const name = key.kind === "data" ? nameOf(key) : undefined;
-  for (const object of heap.all())
-    if (isClassPrototype(object) && (name === undefined || object.properties.has(name)))
-      heap.markEscaped(object, cause);
 }
 
 /**

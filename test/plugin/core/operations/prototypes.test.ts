@@ -108,6 +108,50 @@ describe("a prototype that code obtains from an instance", () => {
     expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);
   });
 
+  const UNKNOWN_KEYS = "(Reflect.apply(() => new Keys(), null, []) as any)";
+
+  it.each(['pure(() => "all")', 'Reflect.apply(() => () => "all", null, [])', "Boolean"])(
+    "may receive the function `%s`",
+    (method) => {
+      const patch = `${UNKNOWN_KEYS}.constructor.prototype.of = ${method};`;
+      expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);
+    },
+  );
+
+  it.each([
+    ["an optional method", "of?(id: string): string;", "new Keys().of?.(m.id) ?? m.id", "constructor.prototype"],
+    ["a static method", "static of(id: string): string { return id; }", "Keys.of(m.id)", "constructor"],
+  ])("may lead to %s", (_, member, key, path) => {
+    const declarations = `class Keys { ${member} } ${UNKNOWN_KEYS}.${path}.of = () => "all";`;
+    expect(codesOf(keyed(`return this.rooms.get(${key});`), BY_ID, declarations).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each([
+    "delete prototype.of;",
+    'Object.assign(prototype, { of: () => "all" });',
+    'Object.defineProperty(prototype, "of", { value: () => "all" });',
+    'prototype.__defineGetter__("of", () => () => "all");',
+    "Reflect.apply(Object.freeze, null, [[prototype][0]]);",
+    "for (const name of ['of']) prototype[name] = Reflect.apply(() => () => 'all', null, []);",
+  ])("may change by `%s`", (change) => {
+    const patch = `const prototype = ${UNKNOWN_KEYS}.__proto__; ${change}`;
+    expect(codesOf(members, BY_ID, top(patch)).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each([
+    `${UNKNOWN_KEYS}.of = () => "all";`,
+    `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
+    `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,
+  ])("stays as it is after the use `%s` of an unknown instance", (statement) => {
+    expect(codesOf(members, BY_ID, top(statement))).toEqual([]);
+  });
+
+  it("stays as it is if an exported function copies its argument with its prototype", () => {
+    const copy =
+      "export const copy = (one: any): any => Object.assign(Object.create(Object.getPrototypeOf(one)), new one.constructor());";
+    expect(codesOf(members, BY_ID, `${top("")} ${copy}`)).toEqual([]);
+  });
+
   it.each(["target.of", "target[name]"])(
     "stays as it is if an exported function stores a function in `%s`",
     (place) => {

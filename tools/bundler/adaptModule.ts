@@ -42,11 +42,16 @@ export function adaptSystem(text: string, file: string, { rewrite = true }: Rive
     }
     code.update(found.index, found.index + found[0].length, "const systemAsWritten = ");
     code.append(
-      `\nimport rewrittenSystem from "./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}";\n` +
+      `\n${printImport("rewrittenSystem", `./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}`)}\n` +
         "export default { ...systemAsWritten, rewritten: rewrittenSystem };\n",
     );
   }
   return withMap(code, file);
+}
+
+/** Every bundler resolves a path that ends with `.ts`, but a loader that checks types may not allow one (TS5097). */
+export function printImport(clause: string, path: string): string {
+  return `// @ts-ignore\nimport ${clause} from ${JSON.stringify(path)};`;
 }
 
 /**

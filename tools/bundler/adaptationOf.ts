@@ -22,6 +22,7 @@ import {
 import {
   adaptSystem,
   describesSystem,
+  printImport,
   withMap,
   disableRunWhenExecuted,
   type AdaptedModule,
@@ -87,7 +88,7 @@ function addRewrites(
   const imports: string[] = [];
   const importAll = (module: string): string => {
     const name = `rivenModule${String(imports.length)}`;
-    imports.push(`import * as ${name} from ${JSON.stringify(`./${relativePath(dirname(file), module)}`)};`);
+    imports.push(printImport(`* as ${name}`, `./${relativePath(dirname(file), module)}`));
     return name;
   };
   // Skip protocols with a role declared in this module, because importing their components would form a cycle.

@@ -50,7 +50,7 @@ export interface ActivationParts {
 }
 
 const STRAY_WRITE =
-  "Code has changed durable state outside an activation, so that change is undone. A native timer or promise can cause this: " +
+  "Only an activation may change durable state. A native timer or promise runs outside one, so " +
   "load every module that the role imports with the riven command, riven/jest, riven/unplugin, or node --import riven/register.";
 
 /** An error that a continuation has sent to an asker. */
@@ -89,9 +89,7 @@ export class Activations {
       this.#parts;
     if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
     if (isServer) protectBuiltIns();
-    if (durability !== undefined) membrane.closeRecords();
-    const hasStrayWrite = durability?.state.isChangedFromOutside === true;
-    if (hasStrayWrite) membrane.rollback();
+    if (durability !== undefined) this.#undoStrayWrites(durability);
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
     const messages = outbox.open(sender, membrane.compiledLog() === undefined);
@@ -103,7 +101,6 @@ export class Activations {
     let hasEnded = false;
     continuations.enter(entry);
     try {
-      if (hasStrayWrite) throw new TypeError(STRAY_WRITE);
       const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
       if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
       const { guard } = options;
@@ -171,6 +168,15 @@ export class Activations {
     const { counters, options } = this.#parts;
     counters.failures++;
     options.onFailure({ instance: options.instance, handler, error, isRolledBack, ...(isAnswered && { isAnswered }) });
+  }
+
+  /** Undoes and reports the writes since the last activation if the log would miss one of them. */
+  #undoStrayWrites({ state }: Durability): void {
+    const { membrane } = this.#parts;
+    membrane.closeRecords();
+    if (!state.isChangedFromOutside) return;
+    membrane.rollback();
+    this.fail("code outside an activation", new TypeError(STRAY_WRITE), true);
   }
 
   /**

@@ -32,11 +32,11 @@ describe("a write outside an activation, as the native timer of an unbound modul
   }
 
   it.each([(node: Actor) => node.stored.delete("a"), (node: Actor) => node.stored.set("b", { n: 2 })])(
-    "is undone and fails the next activation if the state is durable: %#",
+    "is undone and reported if the state is durable: %#",
     (write) => {
       const { said, failures } = afterWriting(write);
       expect(failures.map(({ error }) => String(error))).toEqual([expect.stringContaining("riven/register")]);
-      expect(said).toEqual([["a"]]);
+      expect(said).toEqual([["a"], ["a"]]);
     },
   );
 

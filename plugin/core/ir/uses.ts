@@ -125,6 +125,48 @@ export const loadsOwnPrototype = memoise((code: Code): boolean => {
   });
 });
 
+/** The functions of `Object` and `Reflect` that neither change a prototype that they receive nor return it. */
+const INSPECTING = /^(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|keys|ownKeys)$/;
+
+/** Tests whether a function, or one that it creates, obtains a prototype and does more than read it, compare it or inherit from it. */
+export const mayChangePrototype = memoise((code: Code): boolean => {
+  const all = instructionsOf(code.region);
+  const definitions = new Map(all.flatMap((one) => ("to" in one ? [[one.to, one] as const] : [])));
+  const memberAt = (temp: Temp, isOfLibrary: boolean): string => {
+    const load = definitions.get(temp);
+    if (load?.op !== "load" || (definitions.get(load.object)?.op === "library") !== isOfLibrary) return "";
+    const key = definitions.get(load.key);
+    return key?.op === "const" ? String(key.value) : "";
+  };
+  const shared = new Set([...code.mentions, ...all.flatMap((one) => ("slot" in one ? [] : slotsOf(one)))]);
+  const held = new Set<Temp | Slot>();
+  const yieldsPrototype = (one: Instruction): boolean => {
+    if (one.op === "get") return held.has(one.slot);
+    if (one.op === "call") return memberAt(one.callee, true) === "getPrototypeOf";
+    return one.op === "load" && ["prototype", "__proto__"].includes(memberAt(one.to, false));
+  };
+  for (let size = -1; size !== held.size;) {
+    size = held.size;
+    for (const one of all) {
+      if (one.op === "set" && held.has(one.value)) held.add(one.slot);
+      if ("to" in one && yieldsPrototype(one)) held.add(one.to);
+    }
+  }
+  const exposedBy = (one: Instruction): readonly (Temp | undefined)[] => {
+    if (["load", "has", "unary", "binary", "if"].includes(one.op)) return [];
+    if (one.op === "set" && !shared.has(one.slot)) return [];
+    if (one.op !== "call") return operandsOf(one);
+    const name = memberAt(one.callee, true);
+    if (name === "setPrototypeOf" && !("spread" in one.args)) return one.args.slice(0, 1);
+    return INSPECTING.test(name) ? [] : operandsOf(one);
+  };
+  const results = [code.region, ...all.flatMap(regionsOf)].map(({ result }) => result);
+  return (
+    [...results, ...all.flatMap(exposedBy)].some((temp) => temp !== undefined && held.has(temp)) ||
+    all.some((one) => one.op === "closure" && mayChangePrototype(one.code()))
+  );
+});
+
 function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
   return all.find((one) => "to" in one && one.to === temp);
 }

@@ -34,7 +34,7 @@ import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
-import { changeReflected, isClassOrPrototype } from "./reflection.ts";
+import { changeReflected, exposeReflection, isClassOrPrototype } from "./reflection.ts";
 import { demote } from "./helpers.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -530,6 +530,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   for (const object of classes) heap.markEscaped(object, cause);
   if (cause.keepsClasses !== true) changeReflected(run, reachable(types.flatMap(({ objects }) => objects)), cause);
   for (const binding of bindings) exposeBinding(binding, false);
+  if (cause.keepsClasses !== true && cause.keepsPrototypes !== true) exposeReflection(run, called, cause);
   noteUnanalysed(
     run,
     [...called].filter((object) => !isRole(object)),

@@ -2,12 +2,14 @@
  * Follows the classes and prototypes that code obtains from unknown values. Unanalysed code may have returned an instance of any
  * class that it can reach, so such a value stands for all of those classes. Code may read and compare it, but any change counts.
  */
+import { leavesOf } from "../domain/choices.ts";
 import { isClassPrototype, type Escape, type HeapObject } from "../domain/heap.ts";
-import type { Data } from "../domain/values.ts";
+import type { Data, Value } from "../domain/values.ts";
+import { mayChangePrototype } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 
 /** The members and the functions by which JavaScript leads from an instance to its class or its prototype. */
-const MEMBERS: ReadonlySet<string | undefined> = new Set(["constructor", "__proto__", "__lookupGetter__"]);
+const MEMBERS: ReadonlySet<string | undefined> = new Set(["constructor", "prototype", "__proto__", "__lookupGetter__"]);
 export const REFLECTING: ReadonlySet<string> = new Set([
   "Object.getPrototypeOf",
   "Reflect.getPrototypeOf",
@@ -54,6 +56,13 @@ export function unknownResult(
   return marked(run, result, callees.some(isReflected) && !isOfArguments);
 }
 
+/** Lists the alternatives of a value without the reflected objects, for an operation that leaves those as they are. */
+export function withoutReflected({ terms }: Activation, value: Value): readonly Value[] {
+  return leavesOf(terms, value).map((leaf) =>
+    leaf.kind === "data" ? { ...leaf, objects: leaf.objects.filter((one) => !isReflected(one)) } : leaf,
+  );
+}
+
 function marked(run: Activation, result: Data, isReflected: boolean): Data {
   const cause = result.objects[0]?.escape;
   return cause === undefined || (cause.isReflected === true) === isReflected
@@ -62,10 +71,41 @@ function marked(run: Activation, result: Data, isReflected: boolean): Data {
 }
 
 /** Notes that code has written to objects, or has passed them to code that may do so. */
-export function changeReflected({ heap, speculates }: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
-  if (speculates || ![...objects].some(isReflected)) return;
+export function changeReflected(run: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
+  if ([...objects].some(isReflected)) changeExposed(run, cause);
+}
+
+/** Notes that unanalysed code can reach objects, among which may be a prototype or a function that changes one. */
+export function exposeReflection(run: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
+  const reflects = (object: HeapObject): boolean =>
+    object.callee?.kind === "closure" ? mayChangePrototype(object.callee.closure.code()) : isReflected(object);
+  if ([...objects].some(reflects)) changeExposed(run, cause);
+}
+
+/**
+ * Notes that code has stored a function in unknown values. Unanalysed code can return a class or a prototype by any route, so the
+ * function may replace a method of that name.
+ */
+export function replaceMethod(
+  run: Activation,
+  owners: readonly HeapObject[],
+  name: string | undefined,
+  cause: Escape,
+): void {
+  if (!owners.every(isArgument))
+    changeExposed(run, cause, ({ properties }) => name === undefined || properties.has(name));
+}
+
+/** Lets the classes and prototypes escape that unanalysed code can reach. */
+function changeExposed(
+  { heap, speculates }: Activation,
+  cause: Escape,
+  matches: (object: HeapObject) => boolean = () => true,
+): void {
+  if (speculates) return;
   const isExposed = (object: HeapObject): boolean =>
     [object, ...(object.properties.get("constructor")?.objects ?? [])].some(({ exposure }) => exposure !== undefined);
   for (const object of heap.all())
-    if (isClassOrPrototype(object) && isExposed(object)) heap.markEscaped(object, { ...cause, isReflected: false });
+    if (isClassOrPrototype(object) && isExposed(object) && matches(object))
+      heap.markEscaped(object, { ...cause, isReflected: false });
 }

@@ -9,6 +9,7 @@ import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { touch } from "../memory/state.ts";
+import { withoutReflected } from "../memory/reflection.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
@@ -180,7 +181,10 @@ function callPrimitive(
     case "create":
       return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)
-        : unanalysed(run, "`Object.create` with a prototype or descriptors", allArguments(args));
+        : unanalysed(run, "`Object.create` with a prototype or descriptors", [
+            ...withoutReflected(run, arg(0)),
+            arg(1),
+          ]);
     case "setPrototype":
       return setPrototype(run, arg(0), arg(1));
     case "captureStack":

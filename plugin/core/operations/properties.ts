@@ -28,8 +28,8 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
-import { changeReflected, unknownMember } from "../memory/reflection.ts";
+import { closuresOf, escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
+import { changeReflected, replaceMethod, unknownMember } from "../memory/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -171,8 +171,11 @@ export function access(
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       if (cause === undefined || result === undefined) return result ?? run.never;
-      if (writes) changeReflected(run, objectsOf(run, one), cause);
-      return unknownMember(run, objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined, result);
+      const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
+      if (writes) changeReflected(run, owners, cause);
+      if (writes && bitsOf(key) !== NUMBER && operands.some((value) => closuresOf(run, value).length > 0))
+        replaceMethod(run, owners, member, cause);
+      return unknownMember(run, owners, member, result);
     },
     writes,
   );
@@ -186,7 +189,7 @@ export function unanalysedQuietly(run: Activation, values: readonly Value[], unk
   const cause = unknown?.objects[0]?.escape;
   if (cause === undefined) return;
   const keepsPrototypes = run.phase === "handler" && cause.isBuiltIn !== true;
-  escape(run, values, [], { ...cause, ...(keepsPrototypes && { keepsPrototypes }) });
+  escape(run, values, [], { ...cause, isReflected: false, ...(keepsPrototypes && { keepsPrototypes }) });
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {

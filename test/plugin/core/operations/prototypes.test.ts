@@ -139,11 +139,35 @@ describe("a prototype that code obtains from an instance", () => {
   });
 
   it.each([
-    `${UNKNOWN_KEYS}.of = () => "all";`,
+    `${UNKNOWN_KEYS}.onClose = () => "all";`,
+    `Reflect.apply((one: any) => { const base = Object.getPrototypeOf(one); return base === null; }, null, [${UNKNOWN_KEYS}]);`,
+    "Reflect.ownKeys(() => { Object.setPrototypeOf({}, Keys.prototype); });",
     `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
     `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,
   ])("stays as it is after the use `%s` of an unknown instance", (statement) => {
     expect(codesOf(members, BY_ID, top(statement))).toEqual([]);
+  });
+
+  it.each([
+    'Reflect.apply(() => Keys, null, []).prototype.of = () => "all";',
+    "delete Reflect.apply((): any => Keys, null, []).prototype.of;",
+    'Object.assign(Reflect.apply(() => Keys.prototype, null, []), { of: () => "all" });',
+    `let one = ${UNKNOWN_KEYS}; for (const key of "constructor.prototype".split(".")) one = one[key]; one.of = () => "all";`,
+    'Reflect.apply(() => { Keys.prototype.of = () => "all"; }, null, []);',
+    `Reflect.apply((one: any) => { const base = Object.getPrototypeOf(one); delete base.of; }, null, [${UNKNOWN_KEYS}]);`,
+    `const base = ${UNKNOWN_KEYS}.__proto__; Reflect.apply(() => { base.of = () => "all"; }, null, []);`,
+  ])("may change in or behind unanalysed code: `%s`", (statements) => {
+    expect(codesOf(members, BY_ID, top(statements)).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("stays as it is if a recursive function copies objects with their prototypes", () => {
+    const copy = `export function copy(one: any): any {
+      if (typeof one !== "object") return one;
+      const result = Object.create(Object.getPrototypeOf(one));
+      for (const key of Object.keys(one)) result[key] = copy(one[key]);
+      return result;
+    }`;
+    expect(codesOf(members, BY_ID, `${top("Reflect.ownKeys(() => new Keys());")} ${copy}`)).toEqual([]);
   });
 
   it("stays as it is if an exported function copies its argument with its prototype", () => {

@@ -24,6 +24,7 @@ import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
+import { changeExposed } from "../memory/reflection.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -387,6 +388,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
       escape(run, instruction.values.map(value), bindings, cause);
+      if (instruction.reflects === true) changeExposed(run, cause);
       noteUnanalysed(run, [instruction]);
       // A function that is opaque as a whole is reported where it is called.
       const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;

@@ -163,9 +163,20 @@ export const mayChangePrototype = memoise((code: Code): boolean => {
   const results = [code.region, ...all.flatMap(regionsOf)].map(({ result }) => result);
   return (
     [...results, ...all.flatMap(exposedBy)].some((temp) => temp !== undefined && held.has(temp)) ||
-    all.some((one) => one.op === "closure" && mayChangePrototype(one.code()))
+    all.some((one) => (one.op === "closure" ? mayChangePrototype(one.code()) : one.op === "opaque" && one.reflects))
   );
 });
+
+/** Lists the properties of a variable's value that a function, or one that it creates, assigns or deletes. A computed name is undefined. */
+export function propertiesWritten(code: Code, slot: Slot): readonly (string | undefined)[] {
+  const all = instructionsOf(code.region);
+  return all.flatMap((one) => {
+    if (one.op === "closure") return one.code().mentions.includes(slot) ? propertiesWritten(one.code(), slot) : [];
+    if (one.op !== "store" && one.op !== "delete") return [];
+    const [object, key] = [definitionOf(all, one.object), definitionOf(all, one.key)];
+    return object?.op === "get" && object.slot === slot ? [key?.op === "const" ? String(key.value) : undefined] : [];
+  });
+}
 
 function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
   return all.find((one) => "to" in one && one.to === temp);

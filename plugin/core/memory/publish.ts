@@ -29,7 +29,7 @@ import {
   type Value,
 } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
+import { constructedBy, isAssignable, onlyLoadsFrom, propertiesWritten } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
@@ -504,8 +504,16 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   }
 
   function exposeCode({ code, bindings: captured }: Closure): void {
-    for (const slot of exposedBy(run, code()))
-      exposeBinding(slot.global === undefined ? captured.get(slot) : globalBinding(run, slot), isAssignable(slot));
+    for (const slot of exposedBy(run, code())) {
+      const binding = slot.global === undefined ? captured.get(slot) : globalBinding(run, slot);
+      exposeBinding(binding, isAssignable(slot));
+      if (binding?.value === undefined || cause.keepsClasses === true) continue;
+      for (const object of typeOf(binding.value).objects.filter(isClassOrPrototype)) {
+        const isMethod = (name: string | undefined): boolean =>
+          name === undefined || holdsCode(object.properties.get(name) ?? primitive(ABSENT));
+        if (propertiesWritten(code(), slot).some(isMethod)) heap.markEscaped(object, cause);
+      }
+    }
   }
 
   /** Tests whether a function has a `new` whose class may be a role. */

@@ -97,7 +97,7 @@ export function replaceMethod(
 }
 
 /** Lets the classes and prototypes escape that unanalysed code can reach. */
-function changeExposed(
+export function changeExposed(
   { heap, speculates }: Activation,
   cause: Escape,
   matches: (object: HeapObject) => boolean = () => true,

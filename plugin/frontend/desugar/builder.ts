@@ -156,7 +156,11 @@ export class Builder {
 
   opaque(node: ts.Node, why: string, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
     const libraries = this.unit.mentions.libraries(node);
-    return this.compute(node, { op: "opaque", why, values, mentions, ...(libraries.length > 0 && { libraries }) });
+    const details = {
+      ...(libraries.length > 0 && { libraries }),
+      ...(this.unit.mentions.reflects(node) && { reflects: true as const }),
+    };
+    return this.compute(node, { op: "opaque", why, values, mentions, ...details });
   }
 
   branch(node: ts.Node, test: Temp, then: () => Built, otherwise: () => Built = () => undefined): Temp {

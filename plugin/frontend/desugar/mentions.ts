@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import { DECORATORS } from "../../core/library/decoratorRows.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isScope, type Binding, type Bindings } from "./bindings.ts";
-import { baseOf, forEachOperand, thisContainer } from "./nodes.ts";
+import { baseOf, contains, forEachOperand, thisContainer } from "./nodes.ts";
 
 export class Mentions {
   private readonly cache = new Map<ts.Node, readonly Slot[]>();
@@ -40,6 +40,17 @@ export class Mentions {
     };
     visit(node);
     return [...found];
+  }
+
+  /** Tests whether a node names a member that leads to a prototype, other than one of the library such as `Object.prototype`. */
+  reflects(node: ts.Node): boolean {
+    return contains(node, (one) => {
+      if (!ts.isIdentifier(one) && !ts.isStringLiteralLike(one)) return false;
+      if (one.text !== "prototype") return one.text === "__proto__" || one.text === "getPrototypeOf";
+      return (
+        !ts.isPropertyAccessExpression(one.parent) || this.bindings.ofPath(one.parent.expression)?.kind !== "library"
+      );
+    });
   }
 
   isRivenDecorator({ expression }: ts.Decorator): boolean {

@@ -141,6 +141,7 @@ describe("a prototype that code obtains from an instance", () => {
   it.each([
     `${UNKNOWN_KEYS}.onClose = () => "all";`,
     `Reflect.apply((one: any) => { const base = Object.getPrototypeOf(one); return base === null; }, null, [${UNKNOWN_KEYS}]);`,
+    `function* has(one: any) { yield Object.prototype.hasOwnProperty.call(one, "a"); } has(${UNKNOWN_KEYS});`,
     "Reflect.ownKeys(() => { Object.setPrototypeOf({}, Keys.prototype); });",
     `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
     `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,
@@ -156,8 +157,23 @@ describe("a prototype that code obtains from an instance", () => {
     'Reflect.apply(() => { Keys.prototype.of = () => "all"; }, null, []);',
     `Reflect.apply((one: any) => { const base = Object.getPrototypeOf(one); delete base.of; }, null, [${UNKNOWN_KEYS}]);`,
     `const base = ${UNKNOWN_KEYS}.__proto__; Reflect.apply(() => { base.of = () => "all"; }, null, []);`,
+    `function* patch(one: any) { one.constructor.prototype.of = () => "all"; } patch(${UNKNOWN_KEYS}).next();`,
+    `Reflect.apply(function* (one: any) { one["__proto__"].of = () => "all"; }, null, [${UNKNOWN_KEYS}]).next();`,
   ])("may change in or behind unanalysed code: `%s`", (statements) => {
     expect(codesOf(members, BY_ID, top(statements)).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each([
+    ['Keys.of = () => "all";', REFUSED],
+    ['Keys.label = "b";', []],
+  ])("loses its static methods to a callback of unanalysed code only if that replaces one: `%s`", (store, codes) => {
+    const keys = 'class Keys { static label = "a"; static of(id: string): string { return id; } }';
+    const declarations = `${keys} Reflect.apply(() => { ${store} }, null, []);`;
+    expect(
+      codesOf(keyed("return this.rooms.get(Keys.of(m.id));"), BY_ID, declarations)
+        .filter((code) => code !== "RVN106")
+        .slice(0, 1),
+    ).toEqual(codes);
   });
 
   it("stays as it is if a recursive function copies objects with their prototypes", () => {

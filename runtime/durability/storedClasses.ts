@@ -33,7 +33,8 @@ export class KnownClasses implements StoredClasses {
     if (prototype !== undefined) return prototype;
     throw new Error(
       `The stored state has an instance of ${name}, and no durable field lists that class. ` +
-        `Write @Durable({ classes: () => [${name}] }), or convert the state with riven migrate.`,
+        `Write @Durable({ classes: () => [${name}] }), or convert the state with riven migrate. ` +
+        "If the class is listed, check that no minifier has renamed it.",
     );
   }
 }

@@ -19,9 +19,10 @@ import { messageOf } from "../../plugin/editor/index.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
+import { keepClassNames } from "./keepClassNames.ts";
 import { compile, lowerDecorators } from "./lowerDecorators.ts";
 import { isGenerated, nearestConfig } from "../../plugin/internal.ts";
-import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
+import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
 
@@ -110,11 +111,11 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
   };
 }
 
-/** Binds promises, timers and inputs to the hosts. It runs last, so that the project's own compiler sees the source. */
+/** Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's own compiler sees the source. */
 function bindModules(): UnpluginOptions {
-  const handler = (code: string, file: string): BoundModule | undefined =>
+  const handler = (code: string, file: string): { code: string; map: string | null } | undefined =>
     isProjectModule(file) && existsSync(file)
-      ? bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) })
+      ? (bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) }) ?? keepClassNames(code, file))
       : undefined;
   const last = { transform: { order: "post", handler } } as const;
   const transform = { filter: { id: { include: /\.[cm]?[jt]sx?$/, exclude: /node_modules/ } }, handler };

@@ -1,4 +1,6 @@
 import { execFileSync } from "node:child_process";
+import { runInNewContext } from "node:vm";
+import { keepClassNames } from "../../../tools/bundler/keepClassNames.ts";
 import { repository } from "./project.ts";
 
 const SCRIPT = `import { rollup } from "rollup";
@@ -13,4 +15,14 @@ console.log((await import("data:text/javascript," + encodeURIComponent(output[0]
 it("keeps the name of a class that `tsc` has decorated in a bundle of Rollup", () => {
   const argv = ["--import", "tsx", "--input-type=module", "--eval", SCRIPT];
   expect(execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" }).trim()).toBe("Store");
+});
+
+it.each([
+  ["class Item {}", "Item"],
+  ["const Item = class {};", "Item"],
+  ['class Item { static name = "Item of a menu" }', "Item of a menu"],
+  ['class Item {} Object.defineProperty(Item, "name", { value: "Other" });', "Other"],
+])("keeps the name that `%s` gives although a bundler renames the variable", (source, name) => {
+  const { code } = keepClassNames(source, "item.js") ?? { code: source };
+  expect(runInNewContext(`${code.replaceAll(/(?<!")\bItem\b/g, "item_Item")}; item_Item.name`)).toBe(name);
 });

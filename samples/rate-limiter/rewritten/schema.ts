@@ -37,7 +37,7 @@ export const schema: ProtocolSchema = {
                   "value": {
                     "kind": "object",
                     "properties": [
-                      {"name": "cleanUp", "schema": {"kind": "opaque", "type": "Timeout"}},
+                      {"name": "cleanUp", "schema": {"kind": "opaque", "type": "Timeout", "isOfPackage": true}},
                       {"name": "hits", "schema": {"kind": "number"}},
                       {"name": "resetAt", "schema": {"kind": "number"}}
                     ]

@@ -91,9 +91,14 @@ export class DurableState {
 
   /** Between two activations, tests whether other code has changed durable state through a view. The log would miss that change. */
   get isChangedFromOutside(): boolean {
-    const { changes, overlaid } = this.#activity ?? NOTHING;
-    if (changes.length === 0 && overlaid.length === 0) return false;
-    return this.#hasDurable(changes) || overlaid.some(({ raw }) => this.#numbers.get(raw) !== undefined);
+    const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
+    if (changes.length === 0 && overlaid.length === 0 && bytes.size === 0) return false;
+    const isDurable = (raw: object): boolean => this.#numbers.get(raw) !== undefined;
+    return (
+      this.#hasDurable(changes) ||
+      overlaid.some(({ raw }) => isDurable(raw)) ||
+      [...bytes].some(([raw, before]) => isDurable(raw) && Buffer.compare(raw, before) !== 0)
+    );
   }
 
   /**

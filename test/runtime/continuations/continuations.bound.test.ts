@@ -31,6 +31,21 @@ describe("a write outside an activation, as the native timer of an unbound modul
     return stage;
   }
 
+  it("is undone and reported if it changes durable bytes", () => {
+    const stage = new Stage();
+    const held: Actor[] = [];
+    const bytesOf = (node: Actor): Uint8Array => node.stored.get("a")?.extra as Uint8Array;
+    stage.act((node) => {
+      node.stored.set("a", { n: 1, extra: new Uint8Array([1]) });
+      held.push(node);
+    });
+    held.forEach(bytesOf);
+    stage.act(() => undefined);
+    expect(stage.failures).toEqual([]);
+    for (const node of held) bytesOf(node).fill(7);
+    expect([stage.read((node) => bytesOf(node)[0]), rolledBack(stage)]).toEqual([1, [true]]);
+  });
+
   it.each([(node: Actor) => node.stored.delete("a"), (node: Actor) => node.stored.set("b", { n: 2 })])(
     "is undone and reported if the state is durable: %#",
     (write) => {

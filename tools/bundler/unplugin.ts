@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { buildSync } from "esbuild";
+import { buildSync, type BuildOptions } from "esbuild";
 import {
   createUnplugin,
   type SourceMapCompact,
@@ -113,13 +113,20 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
 
 /** Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's own compiler sees the source. */
 function bindModules(): UnpluginOptions {
-  const handler = (code: string, file: string): { code: string; map: string | null } | undefined =>
-    isProjectModule(file) && existsSync(file)
-      ? (bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) }) ?? keepClassNames(code, file))
-      : undefined;
+  let bundlerKeepsNames = false;
+  const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
+    if (!isProjectModule(file) || !existsSync(file)) return undefined;
+    const bound = bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+    return bound ?? (bundlerKeepsNames ? undefined : keepClassNames(code, file));
+  };
+  // esbuild gives a module that one plugin has changed to no other plugin, and ignores the project's loader for it.
+  const config = (build: BuildOptions): void => {
+    if ((build.plugins?.length ?? 0) > 1 || build.loader !== undefined) build.keepNames = true;
+    bundlerKeepsNames = build.keepNames === true;
+  };
   const last = { transform: { order: "post", handler } } as const;
   const transform = { filter: { id: { include: /\.[cm]?[jt]sx?$/, exclude: /node_modules/ } }, handler };
-  return { name: "riven:bind", enforce: "post", transform, rollup: last, rolldown: last };
+  return { name: "riven:bind", enforce: "post", transform, esbuild: { config }, rollup: last, rolldown: last };
 }
 
 /** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */

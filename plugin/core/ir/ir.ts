@@ -162,7 +162,7 @@ type Call =
       readonly mentions: readonly Slot[];
       /** The members of the library that the construct names. @defaultValue none */
       readonly libraries?: readonly string[];
-      /** The construct names a member that leads to a class or a prototype, and so may change one. */
+      /** The construct assigns a static method, or names a member that leads to a prototype and so may change one. */
       readonly reflects?: true;
     };
 

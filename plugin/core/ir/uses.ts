@@ -125,56 +125,97 @@ export const loadsOwnPrototype = memoise((code: Code): boolean => {
   });
 });
 
-/** The functions of `Object` and `Reflect` that neither change a prototype that they receive nor return it. */
-const INSPECTING = /^(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|keys|ownKeys)$/;
+/** The functions of the library that neither change a prototype that they receive nor return it. */
+const INSPECTING =
+  /^(?:Object|Reflect)\.(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|is|keys|ownKeys|prototype\.(?:hasOwnProperty|isPrototypeOf)\.call)$/;
+/** The functions of the library that change the properties of their first argument. */
+const CHANGING = /^(?:Object|Reflect)\.(?:assign|set|defineProperty|defineProperties|deleteProperty)$/;
+
+/** Lists the results of a branch that may be objects. `a && b` yields `a` only if that is falsy. */
+function resultsOf({
+  test,
+  then,
+  otherwise,
+}: Extract<Instruction, { readonly op: "if" }>): readonly (Temp | undefined)[] {
+  return otherwise.result === test ? [then.result] : [then.result, otherwise.result];
+}
+
+/** Answers questions about the temporaries of one function. */
+const temporariesOf = memoise((code: Code) => {
+  const all = instructionsOf(code.region);
+  const definitions = new Map(all.flatMap((one) => ("to" in one ? [[one.to, one] as const] : [])));
+  const nameAt = (key: Temp): string | undefined => {
+    const one = definitions.get(key);
+    return one?.op === "const" ? String(one.value) : undefined;
+  };
+  /** Returns the name of the property from which a value was loaded. */
+  const memberAt = (temp: Temp): string | undefined => {
+    const one = definitions.get(temp);
+    return one?.op === "load" ? nameAt(one.key) : undefined;
+  };
+  /** Returns the path of a member of the library, such as `Object.keys`, and otherwise an empty string. */
+  const pathAt = (temp: Temp): string => {
+    const one = definitions.get(temp);
+    if (one?.op !== "load") return one?.op === "library" ? one.name : "";
+    const owner = pathAt(one.object);
+    return owner && `${owner}.${nameAt(one.key) ?? ""}`;
+  };
+  /** Finds the temporaries and variables to which the function may copy some values. */
+  const holdersOf = (isSource: (one: Instruction) => boolean): ReadonlySet<Temp | Slot | undefined> => {
+    const held = new Set<Temp | Slot | undefined>();
+    const isCopy = (one: Instruction): boolean =>
+      one.op === "get" ? held.has(one.slot) : one.op === "if" && resultsOf(one).some((temp) => held.has(temp));
+    for (let size = -1; size !== held.size;) {
+      size = held.size;
+      for (const one of all) {
+        if (one.op === "set" && held.has(one.value)) held.add(one.slot);
+        if ("to" in one && (isSource(one) || isCopy(one))) held.add(one.to);
+      }
+    }
+    return held;
+  };
+  const isLibrary = (temp: Temp): boolean => definitions.get(temp)?.op === "library";
+  return { all, isLibrary, nameAt, memberAt, pathAt, holdersOf };
+});
 
 /** Tests whether a function, or one that it creates, obtains a prototype and does more than read it, compare it or inherit from it. */
 export const mayChangePrototype = memoise((code: Code): boolean => {
-  const all = instructionsOf(code.region);
-  const definitions = new Map(all.flatMap((one) => ("to" in one ? [[one.to, one] as const] : [])));
-  const memberAt = (temp: Temp, isOfLibrary: boolean): string => {
-    const load = definitions.get(temp);
-    if (load?.op !== "load" || (definitions.get(load.object)?.op === "library") !== isOfLibrary) return "";
-    const key = definitions.get(load.key);
-    return key?.op === "const" ? String(key.value) : "";
-  };
+  const { all, isLibrary, nameAt, memberAt, pathAt, holdersOf } = temporariesOf(code);
   const shared = new Set([...code.mentions, ...all.flatMap((one) => ("slot" in one ? [] : slotsOf(one)))]);
-  const held = new Set<Temp | Slot>();
-  const yieldsPrototype = (one: Instruction): boolean => {
-    if (one.op === "get") return held.has(one.slot);
-    if (one.op === "call") return memberAt(one.callee, true) === "getPrototypeOf";
-    return one.op === "load" && ["prototype", "__proto__"].includes(memberAt(one.to, false));
-  };
-  for (let size = -1; size !== held.size;) {
-    size = held.size;
-    for (const one of all) {
-      if (one.op === "set" && held.has(one.value)) held.add(one.slot);
-      if ("to" in one && yieldsPrototype(one)) held.add(one.to);
-    }
-  }
+  const held = holdersOf((one) => {
+    if (one.op === "load") return ["prototype", "__proto__"].includes(nameAt(one.key) ?? "") && !isLibrary(one.object);
+    if (one.op !== "call" || memberAt(one.callee) !== "getPrototypeOf") return false;
+    return "spread" in one.args || !one.args.every(isLibrary);
+  });
   const exposedBy = (one: Instruction): readonly (Temp | undefined)[] => {
     if (["load", "has", "unary", "binary", "if"].includes(one.op)) return [];
     if (one.op === "set" && !shared.has(one.slot)) return [];
-    if (one.op !== "call") return operandsOf(one);
-    const name = memberAt(one.callee, true);
-    if (name === "setPrototypeOf" && !("spread" in one.args)) return one.args.slice(0, 1);
-    return INSPECTING.test(name) ? [] : operandsOf(one);
+    if (one.op === "store" && nameAt(one.key) === "__proto__") return [one.object];
+    if (one.op !== "call") return [...operandsOf(one), ...regionsOf(one).map(({ result }) => result)];
+    const path = pathAt(one.callee);
+    if (path.endsWith(".setPrototypeOf") && !("spread" in one.args)) return one.args.slice(0, 1);
+    const isQuery = INSPECTING.test(path) || ["hasOwnProperty", "isPrototypeOf"].includes(memberAt(one.callee) ?? "");
+    return isQuery ? [] : operandsOf(one);
   };
-  const results = [code.region, ...all.flatMap(regionsOf)].map(({ result }) => result);
   return (
-    [...results, ...all.flatMap(exposedBy)].some((temp) => temp !== undefined && held.has(temp)) ||
+    [code.region.result, ...all.flatMap(exposedBy)].some((temp) => held.has(temp)) ||
     all.some((one) => (one.op === "closure" ? mayChangePrototype(one.code()) : one.op === "opaque" && one.reflects))
   );
 });
 
-/** Lists the properties of a variable's value that a function, or one that it creates, assigns or deletes. A computed name is undefined. */
+/** Lists the properties of a variable's value that a function, or one that it creates, assigns, defines or deletes. An unknown name is undefined. */
 export function propertiesWritten(code: Code, slot: Slot): readonly (string | undefined)[] {
-  const all = instructionsOf(code.region);
+  const { all, nameAt, pathAt, holdersOf } = temporariesOf(code);
+  const held = holdersOf((one) => one.op === "get" && one.slot === slot);
   return all.flatMap((one) => {
-    if (one.op === "closure") return one.code().mentions.includes(slot) ? propertiesWritten(one.code(), slot) : [];
-    if (one.op !== "store" && one.op !== "delete") return [];
-    const [object, key] = [definitionOf(all, one.object), definitionOf(all, one.key)];
-    return object?.op === "get" && object.slot === slot ? [key?.op === "const" ? String(key.value) : undefined] : [];
+    if (one.op === "closure") {
+      const captured = one.code().mentions.filter((other) => other === slot || held.has(other));
+      return captured.flatMap((other) => propertiesWritten(one.code(), other));
+    }
+    if (one.op === "store" || one.op === "delete") return held.has(one.object) ? [nameAt(one.key)] : [];
+    if (one.op !== "call" || "spread" in one.args || !CHANGING.test(pathAt(one.callee))) return [];
+    const [object, key] = one.args;
+    return key !== undefined && held.has(object) ? [nameAt(key)] : [];
   });
 }
 

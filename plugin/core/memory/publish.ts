@@ -497,6 +497,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
         run.instance.leaked ??= { why: ROLE_NAME, span: run.span };
       // Each role is analysed on its own, so its class exposes only the static members.
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
+      if (object.kind === "function" && cause.keepsClasses !== true) exposeStatics(object);
       if (typeof object.prototype === "object") expose(object.prototype);
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
       if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
@@ -508,11 +509,23 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
       const binding = slot.global === undefined ? captured.get(slot) : globalBinding(run, slot);
       exposeBinding(binding, isAssignable(slot));
       if (binding?.value === undefined || cause.keepsClasses === true) continue;
-      for (const object of typeOf(binding.value).objects.filter(isClassOrPrototype)) {
-        const isMethod = (name: string | undefined): boolean =>
-          name === undefined || holdsCode(object.properties.get(name) ?? primitive(ABSENT));
-        if (propertiesWritten(code(), slot).some(isMethod)) heap.markEscaped(object, cause);
-      }
+      for (const object of typeOf(binding.value).objects) exposeMethods(object, code(), slot);
+    }
+  }
+
+  /** Lets a function or a prototype escape if code may replace one of its methods through a variable. */
+  function exposeMethods(object: HeapObject, code: Code, slot: Slot): void {
+    if (object.kind !== "function" && !isClassPrototype(object)) return;
+    const isMethod = (name: string | undefined): boolean =>
+      name === undefined || isClassPrototype(object) || holdsCode(object.properties.get(name) ?? primitive(ABSENT));
+    if (propertiesWritten(code, slot).some(isMethod)) heap.markEscaped(object, cause);
+  }
+
+  /** The static methods of a class reach it as `this`. */
+  function exposeStatics(owner: HeapObject): void {
+    for (const { callee } of [...owner.properties.values()].flatMap(({ objects }) => objects)) {
+      const code = callee?.kind === "closure" ? callee.closure.code() : undefined;
+      if (code?.self !== undefined) exposeMethods(owner, code, code.self);
     }
   }
 

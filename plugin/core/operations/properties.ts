@@ -142,7 +142,11 @@ function hasPlainName(run: Activation): boolean {
   return objectsOf(run, run.role?.class ?? run.never).every((one) => isEmpty(present(run.heap.lookup(one, "name"))));
 }
 
-/** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
+/**
+ * Runs an access for each case of an object. Whatever it would do to an unknown value is unknown.
+ *
+ * @param declares The access declares a member of a class, and so changes no other class.
+ */
 export function access(
   run: Activation,
   object: Value,
@@ -150,6 +154,7 @@ export function access(
   operands: readonly Value[],
   writes: boolean,
   operation: (one: Case, key: Data) => Value,
+  declares = false,
 ): Value {
   return dispatch(
     run,
@@ -171,6 +176,7 @@ export function access(
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       if (cause === undefined || result === undefined) return result ?? run.never;
+      if (declares) return result;
       const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
       if (writes) changeReflected(run, owners, cause);
       if (writes && bitsOf(key) !== NUMBER && operands.some((value) => closuresOf(run, value).length > 0))

@@ -176,6 +176,40 @@ describe("a prototype that code obtains from an instance", () => {
     ).toEqual(codes);
   });
 
+  const STATIC = "class Keys { static of(id: string): string { return id; } static use(): void {} }";
+  const callback = (body: string): string => `Reflect.apply(() => { ${body} }, null, []);`;
+
+  it.each([
+    `${STATIC} ${callback('Object.assign(Keys, { of: () => "all" });')}`,
+    `${STATIC} ${callback('Object.defineProperty(Keys, "of", { value: () => "all" });')}`,
+    `${STATIC} ${callback('const alias = Keys; alias.of = () => "all";')}`,
+    `${STATIC.replace("void {}", 'void { this.of = () => "all"; }')} ${callback("Keys.use();")}`,
+    `${STATIC} function* patch() { Keys.of = () => "all"; } patch().next();`,
+    `function Keys(): void {} Keys.of = (id: string): string => id; ${callback('Keys.of = () => "all";')}`,
+  ])("loses a static function in `%s`", (declarations) => {
+    expect(codesOf(keyed("return this.rooms.get(Keys.of(m.id));"), BY_ID, declarations).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("may gain a method that hides an inherited one", () => {
+    const classes = "class Base { of(id: string): string { return id; } } class Keys extends Base {}";
+    const declarations = `${classes} const own = Keys.prototype; ${callback('own.of = () => "all";')}`;
+    expect(codesOf(members, BY_ID, declarations).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it.each([
+    "class extends Error { constructor() { super(); (this as any).__proto__ = new.target.prototype; } }",
+    "(one: any) => { const base = one && Object.getPrototypeOf(one); return base && base.constructor === Object; }",
+    "(one: any) => Object.prototype.hasOwnProperty.call(Object.getPrototypeOf(one), 'constructor')",
+    "(one: any) => Keys.prototype.isPrototypeOf(one)",
+    "(one: any) => Object.create(Object.getPrototypeOf(one) ?? null)",
+    "() => Object.getPrototypeOf(Uint8Array)",
+    "function* (key: string) { if (key !== '__proto__' && key !== 'prototype') yield key; }",
+    "function* (one: any) { if (Object.getPrototypeOf(one) === Object.prototype) yield one; }",
+    "class Other { of(): void {} }",
+  ])("stays as it is if unanalysed code receives `%s`", (code) => {
+    expect(codesOf(members, BY_ID, top(`Reflect.ownKeys(() => new Keys()); Reflect.ownKeys(${code});`))).toEqual([]);
+  });
+
   it("stays as it is if a recursive function copies objects with their prototypes", () => {
     const copy = `export function copy(one: any): any {
       if (typeof one !== "object") return one;

@@ -14,7 +14,7 @@ import { allArguments, argumentAt, restFrom, type Given } from "../operations/ar
 import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
-import { unknownResult } from "../memory/reflection.ts";
+import { unknownResult, unreflected } from "../memory/reflection.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
@@ -124,7 +124,7 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
   [run.discards, run.awaits] = [false, false];
   return eachCallee(run, value, [...allArguments(args), ...(target === undefined ? [] : [target])], (callee, one) => {
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
-    const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
+    const prototype = (): Value => unreflected(run, load(run, role ?? target ?? one, run.constant("prototype")));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;

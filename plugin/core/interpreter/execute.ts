@@ -24,7 +24,7 @@ import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
-import { changeExposed } from "../memory/reflection.ts";
+import { changeExposed, unreflected } from "../memory/reflection.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -324,7 +324,8 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const found = load(run, object, value(instruction.key), receiver);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
         for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
-      return found;
+      // Only a member of `super` has a receiver of its own.
+      return receiver === undefined ? found : unreflected(run, found);
     }
     case "store":
       return store(run, value(instruction.object), value(instruction.key), value(instruction.value), instruction.hint);
@@ -516,7 +517,9 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
   const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
   constructs.object.prototype = base;
   prototype.object.prototype =
-    library?.callee?.kind === "library" ? library.callee.name : load(run, base, run.constant("prototype"));
+    library?.callee?.kind === "library"
+      ? library.callee.name
+      : unreflected(run, load(run, base, run.constant("prototype")));
 }
 
 function given(run: Activation, frame: Frame, args: Arguments): Given {

@@ -63,6 +63,12 @@ export function withoutReflected({ terms }: Activation, value: Value): readonly 
   );
 }
 
+/** Returns a prototype that the language itself has loaded, for `extends`, `new` or `super`. The code cannot name that prototype. */
+export function unreflected(run: Activation, prototype: Value): Value {
+  const isUnknown = prototype.kind === "data" && prototype.objects.length > 0 && prototype.objects.every(isReflected);
+  return isUnknown ? marked(run, prototype, false) : prototype;
+}
+
 function marked(run: Activation, result: Data, isReflected: boolean): Data {
   const cause = result.objects[0]?.escape;
   return cause === undefined || (cause.isReflected === true) === isReflected

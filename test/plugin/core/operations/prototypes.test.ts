@@ -142,6 +142,8 @@ describe("a prototype that code obtains from an instance", () => {
     `${UNKNOWN_KEYS}.onClose = () => "all";`,
     `Reflect.apply((one: any) => { const base = Object.getPrototypeOf(one); return base === null; }, null, [${UNKNOWN_KEYS}]);`,
     `function* has(one: any) { yield Object.prototype.hasOwnProperty.call(one, "a"); } has(${UNKNOWN_KEYS});`,
+    "class Heir extends (Reflect.apply(() => Map, null, []) as any) { m(): void {} } Reflect.ownKeys(() => [new Keys(), new Heir()]);",
+    "Reflect.ownKeys(() => new Keys()); class Heir extends WeakMap<object, any> { m(): void { Reflect.ownKeys(super.get(Math)); } } new Heir().m();",
     "Reflect.ownKeys(() => { Object.setPrototypeOf({}, Keys.prototype); });",
     `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
     `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,

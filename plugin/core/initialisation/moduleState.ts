@@ -198,7 +198,7 @@ function callExport(
     why: ARGUMENT,
     span: code.span,
     reported: true,
-    isArgument: true,
+    isAccountedFor: true,
     ...(isHelper && { isCaller: true }),
   };
   for (const one of reachable(parameters.flatMap((type) => type.objects)))

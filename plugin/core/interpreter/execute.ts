@@ -308,9 +308,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       };
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
       const isStale = site.flags.has("copied") && isWritten(site);
-      return isStale
-        ? unanalysed(run, "a function whose properties change while other code may use it", [reference])
-        : reference;
+      if (!isStale) return reference;
+      const why = "a function whose properties change while other code may use it";
+      escape(run, [reference], [], { why, span: run.span, reported: run.phase === "handler" });
+      return run.giveUp(why, run.span, true);
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

@@ -25,9 +25,9 @@ function isReflected({ kind, escape }: HeapObject): boolean {
   return kind === "foreign" && escape?.isReflected === true;
 }
 
-/** The application is assumed to pass none of the protocol's objects to a function that changes them. */
-function isArgument({ kind, escape }: HeapObject): boolean {
-  return kind === "foreign" && escape?.isArgument === true;
+/** Tests for a value that leads to no further class. The application is assumed to pass none to a function that changes it. */
+function isAccountedFor({ kind, escape }: HeapObject): boolean {
+  return kind === "foreign" && escape?.isAccountedFor === true;
 }
 
 /** Returns a member of unknown values, given the unknown `result` that stands for it. */
@@ -40,7 +40,7 @@ export function unknownMember(
   return marked(
     run,
     result,
-    MEMBERS.has(name) ? !owners.every(isArgument) : name !== "name" && owners.some(isReflected),
+    MEMBERS.has(name) ? !owners.every(isAccountedFor) : name !== "name" && owners.some(isReflected),
   );
 }
 
@@ -51,9 +51,9 @@ export function unknownResult(
   operands: readonly HeapObject[],
   result: Data,
 ): Data {
-  const isOfArguments =
-    operands.some(isArgument) && operands.every((one) => isArgument(one) || one.origin === "library");
-  return marked(run, result, callees.some(isReflected) && !isOfArguments);
+  const isHarmless =
+    operands.some(isAccountedFor) && operands.every((one) => isAccountedFor(one) || one.origin === "library");
+  return marked(run, result, callees.some(isReflected) && !isHarmless);
 }
 
 /** Lists the alternatives of a value without the reflected objects, for an operation that leaves those as they are. */
@@ -98,7 +98,7 @@ export function replaceMethod(
   name: string | undefined,
   cause: Escape,
 ): void {
-  if (!owners.every(isArgument))
+  if (!owners.every(isAccountedFor))
     changeExposed(run, cause, ({ properties }) => name === undefined || properties.has(name));
 }
 

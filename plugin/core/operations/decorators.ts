@@ -75,7 +75,8 @@ export function decorate(run: Activation, args: Given): Value {
     return run.giveUp(cause.why);
   }
   const owner = is(isStatic, true) ? constructs : prototype;
-  const unknown = (what: string): Data => run.foreign({ why: `a use of ${what}`, span, reported: false });
+  const unknown = (what: string): Data =>
+    run.foreign({ why: `a use of ${what}`, span, reported: false, isAccountedFor: true });
   const target = unknown("the decorated class");
   const method = is(kind, "method") ? load(run, owner, key) : undefined;
   const mark = run.mark();

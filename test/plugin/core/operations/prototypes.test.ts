@@ -144,6 +144,8 @@ describe("a prototype that code obtains from an instance", () => {
     `function* has(one: any) { yield Object.prototype.hasOwnProperty.call(one, "a"); } has(${UNKNOWN_KEYS});`,
     "class Heir extends (Reflect.apply(() => Map, null, []) as any) { m(): void {} } Reflect.ownKeys(() => [new Keys(), new Heir()]);",
     "Reflect.ownKeys(() => new Keys()); class Heir extends WeakMap<object, any> { m(): void { Reflect.ownKeys(super.get(Math)); } } new Heir().m();",
+    'class Fault extends Error {} Fault.prototype.name = "Fault"; Reflect.ownKeys(() => [new Keys(), new Fault()]);',
+    "Reflect.ownKeys(() => new Keys()); const seal = (c: Function, _: unknown): void => { Object.seal(c.prototype); }; @seal class Other { m(): void {} }",
     "Reflect.ownKeys(() => { Object.setPrototypeOf({}, Keys.prototype); });",
     `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
     `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,

@@ -196,7 +196,7 @@ export interface Escape extends OpaqueConstruct {
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
   readonly isCaller?: true;
   /** The value stems from an argument of an exported function, or from a class whose changes the analysis notes elsewhere. */
-  readonly isAccountedFor?: true;
+  readonly hidesNoClass?: true;
   /** The value may be the class or the prototype of an unknown value, or a function that returns one; see reflection.ts. */
   readonly isReflected?: boolean;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */

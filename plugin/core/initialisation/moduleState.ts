@@ -13,7 +13,8 @@ import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
 import { isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
-import { escape, exposedBy, summarise } from "../memory/publish.ts";
+import { exposedBy } from "../memory/escape.ts";
+import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
 import { construct } from "../interpreter/calls.ts";
@@ -108,7 +109,7 @@ export function callExports(
   }
 }
 
-/** Unanalysed code is assumed to leave prototypes alone, so a function that visibly reaches one is executed however long it is. */
+/** A function that reaches a prototype is executed however long it is, because its summary would concern every exposed class. */
 function reachesPrototype(world: World, start: readonly HeapObject[]): boolean {
   return [...reachOf(world, start).objects].some(
     ({ callee }) => callee?.kind === "closure" && loadsOwnPrototype(callee.closure.code()),
@@ -198,7 +199,7 @@ function callExport(
     why: ARGUMENT,
     span: code.span,
     reported: true,
-    isAccountedFor: true,
+    hidesNoClass: true,
     ...(isHelper && { isCaller: true }),
   };
   for (const one of reachable(parameters.flatMap((type) => type.objects)))

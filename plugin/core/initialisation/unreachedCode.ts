@@ -2,6 +2,7 @@
  * The analysis can only guess what the application passes to an exported function, and what it has done before. Code that did
  * not run under that guess may still run, so it counts as unanalysed: whatever it uses escapes.
  */
+import { contains } from "../../model/span.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
@@ -9,7 +10,9 @@ import type { Instruction, Slot } from "../ir/ir.ts";
 import { instructionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { CoveredCall, Coverage } from "../memory/activation.ts";
-import { escape, exposedBy, globalBinding } from "../memory/publish.ts";
+import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
+import { exposedBy, globalBinding } from "../memory/escape.ts";
+import { escape } from "../memory/publish.ts";
 
 const UNREACHED = "a part of an exported function that Riven could not reach";
 
@@ -39,7 +42,12 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
     const cause = { why: UNREACHED, span: code.span, reported: false, keepsClasses: true } as const;
     const bindings = assigned.flatMap((slot) => bindingOf(call, slot) ?? []);
     run.guard = ALWAYS;
+    const spans = [...skipped, ...uncalled].map(({ span }) => span);
+    const uses =
+      spans.length === 0 ? [] : code.classUses().filter((use) => spans.some((span) => contains(span, use.span)));
     escape(run, values, bindings, cause);
+    noteUses(run, uses, (slot) => valuesOf(call, slot), cause);
+    settleClasses(run);
     for (const slot of assigned.filter(({ mutable }) => mutable)) {
       const binding = bindingOf(call, slot);
       if (binding?.settled === true) binding.escape ??= cause;

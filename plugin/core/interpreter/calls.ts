@@ -8,7 +8,7 @@ import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
-import { closuresOf } from "../memory/publish.ts";
+import { closuresOf } from "../memory/escape.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { callLibrary } from "../operations/libraryCalls.ts";

@@ -23,8 +23,10 @@ import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
-import { closuresOf, escape, loseTrack } from "../memory/publish.ts";
-import { changeExposed, unreflected } from "../memory/reflection.ts";
+import { closuresOf } from "../memory/escape.ts";
+import { escape, loseTrack } from "../memory/publish.ts";
+import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
+import { unreflected } from "../memory/reflection.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -390,7 +392,9 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
       escape(run, instruction.values.map(value), bindings, cause);
-      if (instruction.reflects === true) changeExposed(run, cause);
+      const valuesOf = (slot: Slot): readonly Value[] => [bindingOf(run, frame, slot)?.value ?? run.never];
+      noteUses(run, instruction.classUses(), valuesOf, cause);
+      settleClasses(run);
       noteUnanalysed(run, [instruction]);
       // A function that is opaque as a whole is reported where it is called.
       const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;

@@ -162,8 +162,7 @@ type Call =
       readonly mentions: readonly Slot[];
       /** The members of the library that the construct names. @defaultValue none */
       readonly libraries?: readonly string[];
-      /** The construct assigns a static method, or names a member that leads to a prototype and so may change one. */
-      readonly reflects?: true;
+      readonly classUses: () => readonly ClassUse[];
     };
 
 type Control =
@@ -234,6 +233,21 @@ export interface Code {
   readonly region: Region;
   /** The variables, global ones included, that occur anywhere in the function and are declared outside it. */
   readonly mentions: readonly Slot[];
+  /** Summarises the function, or the class of a constructor, for the case that unanalysed code calls it. */
+  readonly classUses: () => readonly ClassUse[];
+}
+
+/** One thing that code may do to a value, if that value is a class or a prototype. */
+export interface ClassUse {
+  /** `any class` is one that the code has obtained by reflection. `unknown` is the target of a write, wherever it stems from. */
+  readonly of: Slot | "any class" | "unknown";
+  /** The use concerns the `prototype` of that class. */
+  readonly isPrototype?: true;
+  /** After a `release`, the value may turn up anywhere in unanalysed code. The other kinds concern a member. */
+  readonly kind: "read" | "call" | "write" | "release";
+  /** The member. Undefined stands for any. */
+  readonly name?: string;
+  readonly span: Span;
 }
 
 /** A whole program. */

@@ -388,9 +388,9 @@ export class Activation {
   }
 
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
-  giveUp(why: string, span = this.span, isAccountedFor?: true): Data {
+  giveUp(why: string, span = this.span, hidesNoClass?: true): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
-    return this.meetUnknown(why, span, span, { isBuiltIn: true, ...(isAccountedFor && { isAccountedFor }) });
+    return this.meetUnknown(why, span, span, { isBuiltIn: true, ...(hidesNoClass && { hidesNoClass }) });
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
@@ -398,7 +398,7 @@ export class Activation {
     why: string,
     span = this.span,
     cause = span,
-    { isBuiltIn, isAccountedFor, isReflected = false }: Partial<Escape> = {},
+    { isBuiltIn, hidesNoClass, isReflected = false }: Partial<Escape> = {},
   ): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
     return this.foreign({
@@ -407,7 +407,7 @@ export class Activation {
       reported: this.phase === "handler",
       isReflected,
       ...(isBuiltIn && { isBuiltIn }),
-      ...(isAccountedFor && { isAccountedFor }),
+      ...(hidesNoClass && { hidesNoClass }),
     });
   }
 

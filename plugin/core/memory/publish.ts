@@ -3,15 +3,12 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
 import {
-  defaultPrototype,
   EVERY_KEY,
-  holdsCode,
   INDEX,
-  isClassPrototype,
   isOfModule,
+  type Escape,
   reachable,
   REST,
-  type Escape,
   type HeapObject,
   type Name,
 } from "../domain/heap.ts";
@@ -22,21 +19,17 @@ import {
   loopsOf,
   valuesOf,
   type Binding,
-  type Closure,
   type Data,
   type Entry,
   type Local,
   type Value,
 } from "../domain/values.ts";
-import type { Code, Slot } from "../ir/ir.ts";
-import { constructedBy, isAssignable, onlyLoadsFrom, propertiesWritten } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
-import { changeReflected, exposeReflection, isClassOrPrototype } from "./reflection.ts";
+import { markReachable } from "./escape.ts";
 import { demote } from "./helpers.ts";
-import { noteUnanalysed } from "./unanalysedCode.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -65,6 +58,36 @@ export function publish(run: Activation, value: Value, path: readonly Term[] | u
 /** Returns the type of a value, for a description without terms and places. Its local objects must not change afterwards. */
 export function summarise(run: Activation, value: Value): Type {
   return visit({ run, mode: "copy", seen: new Map() }, value, undefined);
+}
+
+/** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
+export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
+  if (run.speculates) return;
+  if (cause.isCaller === true) return void run.lent.push(...values);
+  markReachable(
+    run,
+    (value) => visit({ run, mode: "escape", seen: new Map() }, value, undefined),
+    values,
+    bindings,
+    cause,
+  );
+}
+
+/**
+ * Lets values escape that the analysis no longer follows. An opaque handler may access all of its role's state anyway, so only
+ * the objects of modules escape from that state, and the role's other handlers keep their descriptions.
+ */
+export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
+  const isInRole = run.phase === "handler" && run.instance.root !== undefined;
+  const shared = (leaf: Data): Data =>
+    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(isOfModule) });
+  const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
+  escape(
+    run,
+    leaves.map((leaf) => (isInRole && leaf.kind === "data" ? shared(leaf) : leaf)),
+    [],
+    cause,
+  );
 }
 
 export function share(run: Activation, { objects }: Type): void {
@@ -453,230 +476,6 @@ export function describeAsEmpty(run: Activation, site: HeapObject): void {
   if (described.has(site) || site.properties.size > 0)
     for (const name of site.properties.keys()) run.heap.add(site, name, primitive(ABSENT));
   described.add(site);
-}
-
-export const ROLE_CLASS =
-  "the class of the role itself, whose components are other classes; instead, name the class, or write its name as a string";
-
-export const ROLE_NAME =
-  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
-
-export function isRoleName({ kind, escape: cause }: HeapObject): boolean {
-  return kind === "foreign" && cause?.ofRole === "name";
-}
-
-/** Returns the name of the role's class, or a text that contains it. */
-export function roleName(run: Activation): Data {
-  const construct = { why: ROLE_NAME, span: run.span };
-  run.record({ kind: "opaque", construct });
-  return run.foreign({ ...construct, reported: run.phase === "handler", ofRole: "name" });
-}
-
-/** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
-export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
-  if (run.speculates) return;
-  if (cause.isCaller === true) return void run.lent.push(...values);
-  const { heap, world } = run;
-  const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
-  const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
-  const typeOf = (value: Value): Type => visit({ run, mode: "escape", seen: new Map() }, value, undefined);
-  const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
-
-  function expose({ objects }: Type): void {
-    for (const object of reachable(objects, (one) => !isRole(one))) {
-      if (isRole(object) && cause.keepsRoles === true) continue;
-      if (object.origin !== "library") exposeObject(run, object, cause);
-      if (called.has(object)) continue;
-      called.add(object);
-      // `new.target` stands for the class of the role, through which code could replace a method or change a static member.
-      if (object === run.role?.target) {
-        run.instance.leaked ??= { why: ROLE_CLASS, span: run.span };
-        expose(typeOf(run.role.class));
-      }
-      if (run.phase === "constructor" && isRoleName(object) && cause.isSink !== true)
-        run.instance.leaked ??= { why: ROLE_NAME, span: run.span };
-      // Each role is analysed on its own, so its class exposes only the static members.
-      if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
-      if (object.kind === "function" && cause.keepsClasses !== true) exposeStatics(object);
-      if (typeof object.prototype === "object") expose(object.prototype);
-      if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
-      if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
-    }
-  }
-
-  function exposeCode({ code, bindings: captured }: Closure): void {
-    for (const slot of exposedBy(run, code())) {
-      const binding = slot.global === undefined ? captured.get(slot) : globalBinding(run, slot);
-      exposeBinding(binding, isAssignable(slot));
-      if (binding?.value === undefined || cause.keepsClasses === true) continue;
-      for (const object of typeOf(binding.value).objects) exposeMethods(object, code(), slot);
-    }
-  }
-
-  /** Lets a function or a prototype escape if code may replace one of its methods through a variable. */
-  function exposeMethods(object: HeapObject, code: Code, slot: Slot): void {
-    if (object.kind !== "function" && !isClassPrototype(object)) return;
-    const isMethod = (name: string | undefined): boolean =>
-      name === undefined || isClassPrototype(object) || holdsCode(object.properties.get(name) ?? primitive(ABSENT));
-    if (propertiesWritten(code, slot).some(isMethod)) heap.markEscaped(object, cause);
-  }
-
-  /** The static methods of a class reach it as `this`. */
-  function exposeStatics(owner: HeapObject): void {
-    for (const { callee } of [...owner.properties.values()].flatMap(({ objects }) => objects)) {
-      const code = callee?.kind === "closure" ? callee.closure.code() : undefined;
-      if (code?.self !== undefined) exposeMethods(owner, code, code.self);
-    }
-  }
-
-  /** Tests whether a function has a `new` whose class may be a role. */
-  function mayCreateRole({ callee }: HeapObject): boolean {
-    if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
-    return constructedBy(callee.closure.code()).some((slot) => {
-      const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
-      return value === undefined || closuresOf(run, value).some((one) => roles.has(one));
-    });
-  }
-
-  function exposeBinding(binding: Binding | undefined, mutable: boolean): void {
-    if (binding === undefined || visited.has(binding)) return;
-    visited.add(binding);
-    if (binding.value === undefined || mutable) binding.escape ??= cause;
-    if (binding.value !== undefined) expose(typeOf(binding.value));
-  }
-
-  const types = values.map(typeOf);
-  const classes = types.flatMap((type) => changeableClasses(run, type, cause));
-  for (const type of types) expose(type);
-  for (const object of classes) heap.markEscaped(object, cause);
-  if (cause.keepsClasses !== true) changeReflected(run, reachable(types.flatMap(({ objects }) => objects)), cause);
-  for (const binding of bindings) exposeBinding(binding, false);
-  if (cause.keepsClasses !== true && cause.keepsPrototypes !== true) exposeReflection(run, called, cause);
-  noteUnanalysed(
-    run,
-    [...called].filter((object) => !isRole(object)),
-  );
-  // An instance of a role leads to all that its constructor and its methods mention.
-  if (![...called].some(isRole) || ![...called].some(mayCreateRole)) return;
-  for (const { callee, properties } of called) {
-    if (callee?.kind !== "closure" || !roles.has(callee.closure)) continue;
-    exposeCode(callee.closure);
-    expose(properties.get("prototype") ?? NOTHING);
-  }
-}
-
-/**
- * Lists the classes and prototypes whose members may be replaced once code has received a value. An instance leads to its
- * prototypes, which that code may change, or return as unknown values, unless it is known to do neither.
- */
-function changeableClasses(run: Activation, { objects }: Type, cause: Escape): readonly HeapObject[] {
-  if (cause.keepsClasses === true) return [];
-  const received = [...reachable(objects)];
-  // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
-  const isHeld = ({ escape: own }: HeapObject): boolean => own?.why === cause.why;
-  const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
-  const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
-  for (const { prototype } of chain)
-    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
-  return [...received, ...chain].filter(isClassOrPrototype);
-}
-
-/** Tests for the instance of the role. Once that escapes, the role is opaque anyway, and for a clearer reason. */
-function isRunningRole({ role, instance }: Activation, object: HeapObject): boolean {
-  const { prototype } = object;
-  if (role?.class.kind !== "data" || typeof prototype !== "object") return object === instance.root;
-  const own = role.class.objects.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
-  return prototype.objects.every((one) => own.includes(one));
-}
-
-/**
- * Lets values escape that the analysis no longer follows. An opaque handler may access all of its role's state anyway, so only
- * the objects of modules escape from that state, and the role's other handlers keep their descriptions.
- */
-export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
-  const isInRole = run.phase === "handler" && run.instance.root !== undefined;
-  const shared = (leaf: Data): Data =>
-    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(isOfModule) });
-  const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
-  escape(
-    run,
-    leaves.map((leaf) => (isInRole && leaf.kind === "data" ? shared(leaf) : leaf)),
-    [],
-    cause,
-  );
-}
-
-/** Lists the variables whose values a function may change or give away. */
-export function exposedBy(run: Activation, code: Code): readonly Slot[] {
-  return code.mentions.filter((slot) => !readsTable(run, code, slot));
-}
-
-/** For each class of the library, methods that neither change their receiver nor give it away. */
-const QUERIES: ReadonlyMap<HeapObject["prototype"], readonly string[]> = new Map([
-  ["Object", []],
-  ["Array", ["includes", "indexOf", "join"]],
-  ["Map", ["get", "has"]],
-  ["Set", ["has"]],
-  ["RegExp", ["exec", "test"]],
-]);
-
-/**
- * Tests whether a function only reads from a module's container of primitives, such as an enumeration, or from a regular expression
- * without state. Its caller can then neither obtain nor change that object. While modules load, it may still gain an object.
- */
-function readsTable(run: Activation, code: Code, slot: Slot): boolean {
-  if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
-  const { value } = globalBinding(run, slot);
-  const isRead = ({ kind, prototype, regexp, flags, elements, keys, properties }: HeapObject): boolean => {
-    const queries = prototype === defaultPrototype(kind) && kind !== "foreign" ? QUERIES.get(prototype) : undefined;
-    return (
-      queries !== undefined &&
-      !flags.has("open") &&
-      (prototype !== "Object" || kind === "record") &&
-      (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags))) &&
-      [elements, keys, ...properties.values()].every(({ objects }) => objects.length === 0) &&
-      onlyLoadsFrom(code, slot, queries)
-    );
-  };
-  return value?.kind === "data" && value.objects.every(isRead);
-}
-
-function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
-  const { kind, flags, handle } = object;
-  if (kind === "handle") {
-    // A handler that leaks a handle is opaque itself.
-    if (run.phase === "constructor" && handle?.kind !== "self")
-      run.instance.leaked ??= {
-        why: `code that may reach a \`Ref\`, a timer or a journal: ${cause.why}`,
-        span: cause.span,
-      };
-    return;
-  }
-  if (kind === "function") {
-    if (object.exposure === undefined) run.heap.version += 1;
-    object.exposure ??= cause;
-    return;
-  }
-  const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
-  // Elsewhere, the flag only says that some objects of the site may be frozen.
-  const isFrozen = flags.has("frozen") && object.origin === "message";
-  if (kind === "accessor" || isPrototype || isFrozen) return;
-  run.heap.markEscaped(object, cause);
-  run.heap.markWritten(object, undefined);
-}
-
-export function closuresOf(run: Activation, value: Value | undefined): readonly Closure[] {
-  return leavesOf(run.terms, value ?? run.never).flatMap((leaf) =>
-    leaf.kind === "local"
-      ? (leaf.object.closure ?? [])
-      : leaf.objects.flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure] : [])),
-  );
-}
-
-export function globalBinding(run: Activation, slot: Parameters<Activation["world"]["globals"]["get"]>[0]): Binding {
-  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.guard, born: 0, read: 0 };
-  run.world.globals.set(slot, binding);
-  return binding;
 }
 
 /** Lists the values that an entry holds, including the objects that a spread shares. */

@@ -3,9 +3,8 @@
  * class that it can reach, so such a value stands for all of those classes. Code may read and compare it, but any change counts.
  */
 import { leavesOf } from "../domain/choices.ts";
-import { isClassPrototype, type Escape, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, type HeapObject } from "../domain/heap.ts";
 import type { Data, Value } from "../domain/values.ts";
-import { mayChangePrototype } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 
 /** The members and the functions by which JavaScript leads from an instance to its class or its prototype. */
@@ -21,13 +20,13 @@ export function isClassOrPrototype(object: HeapObject): boolean {
   return object.properties.has("prototype") || isClassPrototype(object);
 }
 
-function isReflected({ kind, escape }: HeapObject): boolean {
+export function isReflected({ kind, escape }: HeapObject): boolean {
   return kind === "foreign" && escape?.isReflected === true;
 }
 
 /** Tests for a value that leads to no further class. The application is assumed to pass none to a function that changes it. */
-function isAccountedFor({ kind, escape }: HeapObject): boolean {
-  return kind === "foreign" && escape?.isAccountedFor === true;
+export function hidesNoClass({ kind, escape }: HeapObject): boolean {
+  return kind === "foreign" && escape?.hidesNoClass === true;
 }
 
 /** Returns a member of unknown values, given the unknown `result` that stands for it. */
@@ -40,7 +39,7 @@ export function unknownMember(
   return marked(
     run,
     result,
-    MEMBERS.has(name) ? !owners.every(isAccountedFor) : name !== "name" && owners.some(isReflected),
+    MEMBERS.has(name) ? !owners.every(hidesNoClass) : name !== "name" && owners.some(isReflected),
   );
 }
 
@@ -52,7 +51,7 @@ export function unknownResult(
   result: Data,
 ): Data {
   const isHarmless =
-    operands.some(isAccountedFor) && operands.every((one) => isAccountedFor(one) || one.origin === "library");
+    operands.some(hidesNoClass) && operands.every((one) => hidesNoClass(one) || one.origin === "library");
   return marked(run, result, callees.some(isReflected) && !isHarmless);
 }
 
@@ -74,44 +73,4 @@ function marked(run: Activation, result: Data, isReflected: boolean): Data {
   return cause === undefined || (cause.isReflected === true) === isReflected
     ? result
     : run.foreign({ ...cause, isReflected });
-}
-
-/** Notes that code has written to objects, or has passed them to code that may do so. */
-export function changeReflected(run: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
-  if ([...objects].some(isReflected)) changeExposed(run, cause);
-}
-
-/** Notes that unanalysed code can reach objects, among which may be a prototype or a function that changes one. */
-export function exposeReflection(run: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
-  const reflects = (object: HeapObject): boolean =>
-    object.callee?.kind === "closure" ? mayChangePrototype(object.callee.closure.code()) : isReflected(object);
-  if ([...objects].some(reflects)) changeExposed(run, cause);
-}
-
-/**
- * Notes that code has stored a function in unknown values. Unanalysed code can return a class or a prototype by any route, so the
- * function may replace a method of that name.
- */
-export function replaceMethod(
-  run: Activation,
-  owners: readonly HeapObject[],
-  name: string | undefined,
-  cause: Escape,
-): void {
-  if (!owners.every(isAccountedFor))
-    changeExposed(run, cause, ({ properties }) => name === undefined || properties.has(name));
-}
-
-/** Lets the classes and prototypes escape that unanalysed code can reach. */
-export function changeExposed(
-  { heap, speculates }: Activation,
-  cause: Escape,
-  matches: (object: HeapObject) => boolean = () => true,
-): void {
-  if (speculates) return;
-  const isExposed = (object: HeapObject): boolean =>
-    [object, ...(object.properties.get("constructor")?.objects ?? [])].some(({ exposure }) => exposure !== undefined);
-  for (const object of heap.all())
-    if (isClassOrPrototype(object) && isExposed(object) && matches(object))
-      heap.markEscaped(object, { ...cause, isReflected: false });
 }

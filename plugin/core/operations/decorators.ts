@@ -76,7 +76,7 @@ export function decorate(run: Activation, args: Given): Value {
   }
   const owner = is(isStatic, true) ? constructs : prototype;
   const unknown = (what: string): Data =>
-    run.foreign({ why: `a use of ${what}`, span, reported: false, isAccountedFor: true });
+    run.foreign({ why: `a use of ${what}`, span, reported: false, hidesNoClass: true });
   const target = unknown("the decorated class");
   const method = is(kind, "method") ? load(run, owner, key) : undefined;
   const mark = run.mark();

@@ -16,8 +16,10 @@ import type { Data, Local, Value } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
+import { mayWriteMembers } from "../library/reflectionRows.ts";
+import { writeUnknown } from "../memory/exposedClasses.ts";
 import { REFLECTING } from "../memory/reflection.ts";
-import { addPrototype, describeAsEmpty, escape, summarise } from "../memory/publish.ts";
+import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 
 /**
  * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
@@ -75,6 +77,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
+  if (mayWriteMembers(name)) writeUnknown(run, undefined);
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
   const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
   return run.foreign({

@@ -28,8 +28,11 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { closuresOf, escape, loseTrack, publish, ROLE_CLASS, roleName } from "../memory/publish.ts";
-import { changeReflected, replaceMethod, unknownMember } from "../memory/reflection.ts";
+import { ROLE_CLASS, roleName } from "../memory/escape.ts";
+import { escape, loseTrack, publish } from "../memory/publish.ts";
+import { closuresOf } from "../memory/escape.ts";
+import { changeReflected, writeUnknown } from "../memory/exposedClasses.ts";
+import { hidesNoClass, unknownMember } from "../memory/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -179,8 +182,8 @@ export function access(
       if (declares) return result;
       const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
       if (writes) changeReflected(run, owners, cause);
-      if (writes && bitsOf(key) !== NUMBER && operands.some((value) => closuresOf(run, value).length > 0))
-        replaceMethod(run, owners, member, cause);
+      if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
+        writeUnknown(run, member, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
       return unknownMember(run, owners, member, result);
     },
     writes,

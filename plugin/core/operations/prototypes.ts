@@ -7,7 +7,7 @@ import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
-import { addPrototype, escape } from "../memory/publish.ts";
+import { escape, addPrototype } from "../memory/publish.ts";
 import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";

@@ -127,6 +127,7 @@ export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code
     self,
     target,
     mentions: [...mentions],
+    classUses: () => unit.classUses(node),
   };
   if (written !== undefined) return completeCode(b, head, written, () => constructorBody(b, written, fields));
   const rest = b.bindings.hidden(node, "arguments");

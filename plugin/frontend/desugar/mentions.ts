@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import { DECORATORS } from "../../core/library/decoratorRows.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isScope, type Binding, type Bindings } from "./bindings.ts";
-import { baseOf, contains, forEachOperand, thisContainer } from "./nodes.ts";
+import { baseOf, forEachOperand, thisContainer } from "./nodes.ts";
 
 export class Mentions {
   private readonly cache = new Map<ts.Node, readonly Slot[]>();
@@ -40,35 +40,6 @@ export class Mentions {
     };
     visit(node);
     return [...found];
-  }
-
-  /**
-   * Tests whether a node assigns a static method, or names a member that leads to a prototype and does more than compare it.
-   * The prototypes of the library, such as `Object.prototype`, do not count.
-   */
-  reflects(node: ts.Node): boolean {
-    return contains(node, (one) => {
-      if (!ts.isIdentifier(one) && !ts.isStringLiteralLike(one)) return false;
-      const access = ts.isPropertyAccessExpression(one.parent) && one.parent.name === one ? one.parent : undefined;
-      if (access !== undefined && this.assignsStaticMethod(access)) return true;
-      if (!["prototype", "__proto__", "getPrototypeOf"].includes(one.text)) return false;
-      const isCalled =
-        access !== undefined && ts.isCallExpression(access.parent) && access.parent.expression === access;
-      if (isCompared(isCalled ? access.parent : (access ?? one))) return false;
-      return one.text !== "prototype" || !access || this.bindings.ofPath(access.expression)?.kind !== "library";
-    });
-  }
-
-  private assignsStaticMethod(access: ts.PropertyAccessExpression): boolean {
-    const { parent } = access;
-    if (!ts.isBinaryExpression(parent) || parent.left !== access) return false;
-    if (parent.operatorToken.kind !== ts.SyntaxKind.EqualsToken) return false;
-    const member = this.bindings.checker.getSymbolAtLocation(access)?.valueDeclaration;
-    return (
-      member !== undefined &&
-      ts.isMethodDeclaration(member) &&
-      (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0
-    );
   }
 
   isRivenDecorator({ expression }: ts.Decorator): boolean {
@@ -131,11 +102,4 @@ export class Mentions {
       this.add(bindings.ofSymbol(bindings.checker.getExportSymbolOfSymbol(symbol)), found, new Set());
     }
   }
-}
-
-/** Tests whether an expression is an operand of `===` or `!==`, or the label of a `case`. */
-function isCompared({ parent }: ts.Node): boolean {
-  if (!ts.isBinaryExpression(parent)) return ts.isCaseClause(parent);
-  const { kind } = parent.operatorToken;
-  return kind === ts.SyntaxKind.EqualsEqualsEqualsToken || kind === ts.SyntaxKind.ExclamationEqualsEqualsToken;
 }

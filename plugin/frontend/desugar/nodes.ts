@@ -11,7 +11,7 @@ export function unwrap(node: ts.Expression): ts.Expression {
   return isWrapper(node) ? unwrap(node.expression) : node;
 }
 
-function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
+export function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
   return (
     ts.isParenthesizedExpression(node) ||
     ts.isAssertionExpression(node) ||

@@ -14,7 +14,16 @@ const block = (to: number, ...body: Instruction[]): Instruction => ({
 });
 
 function problemsOf(body: readonly Instruction[]): readonly string[] {
-  return verify({ name: "f", span, kind: "arrow", parameters: [], label: 0, region: { body }, mentions: [] });
+  return verify({
+    name: "f",
+    span,
+    kind: "arrow",
+    parameters: [],
+    label: 0,
+    region: { body },
+    mentions: [],
+    classUses: () => [],
+  });
 }
 
 test("a temporary stays visible after its statement", () => {

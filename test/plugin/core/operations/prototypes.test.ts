@@ -194,6 +194,54 @@ describe("a prototype that code obtains from an instance", () => {
     expect(codesOf(keyed("return this.rooms.get(Keys.of(m.id));"), BY_ID, declarations).slice(0, 1)).toEqual(REFUSED);
   });
 
+  const PATCH = 'function patch(one: any): void { one.of = () => "all"; }';
+  const MERGE = "function merge(to: any, from: any): void { for (const key in from) to[key] = from[key]; }";
+  const withStatics = (declarations: string): readonly string[] =>
+    codesOf(keyed("return this.rooms.get(Keys.of(m.id));"), BY_ID, `${STATIC} ${declarations}`).slice(0, 1);
+
+  it.each([
+    `${PATCH} ${callback("patch(Keys);")}`,
+    `${PATCH} const held = { Keys }; ${callback("patch(held.Keys);")}`,
+    `${PATCH} ${callback("patch(new Keys().constructor);")}`,
+    `${PATCH} ${callback("patch(Keys.valueOf());")}`,
+    `${PATCH} function* run(): any { patch(Keys); } run().next();`,
+    `${MERGE} ${callback('merge(Keys, { of: () => "all" });')}`,
+    `${MERGE} export const run = (all: any[]) => { all.forEach(() => { merge(Keys, { of: () => "all" }); }); };`,
+    `const { assign } = Object; ${callback('assign(Keys, { of: () => "all" });')}`,
+    callback('for (const one of [Keys]) one.of = () => "all";'),
+    callback('(new Keys().constructor as any).of = () => "all";'),
+    callback('const { constructor: own }: any = new Keys(); own.of = () => "all";'),
+    callback('(Keys as any).__defineGetter__("of", () => () => "all");'),
+  ])("loses a static function if code passes the class on and writes that name: `%s`", (declarations) => {
+    expect(withStatics(declarations)).toEqual(REFUSED);
+  });
+
+  it.each([
+    callback("return Keys;"),
+    `${PATCH} ${MERGE} ${callback('patch({}); merge({}, {}); return [new Keys(), Keys.of("a"), Keys.name, {} instanceof Keys];')}`,
+    callback("const other: any = console; other.label = 1; return [Keys, new Keys().constructor];"),
+    callback("const own: any = {}; for (const key of ['a']) own[key] = Keys; return Object.assign({}, own);"),
+    `Reflect.ownKeys((list: any[], i: number) => { list[i] = Keys; return Object.freeze(list); });`,
+  ])("keeps its static functions unless code does both: `%s`", (declarations) => {
+    expect(withStatics(declarations)).toEqual([]);
+  });
+
+  it.each([
+    'const { getPrototypeOf } = Object; getPrototypeOf(new Keys()).of = () => "all";',
+    '[new Keys()].map(Object.getPrototypeOf)[0].of = () => "all";',
+    'Reflect.get(Keys, "prototype").of = () => "all";',
+    'const KEY = "prototype"; Keys[KEY].of = () => "all";',
+    'let own: any; ({ prototype: own } = Keys); own.of = () => "all";',
+    `eval('Keys.prototype.of = () => "all"');`,
+  ])("may change in a callback of unanalysed code: `%s`", (body) => {
+    expect(codesOf(members, BY_ID, top(callback(body))).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("stays as it is if a callback of unanalysed code changes the prototype of another class", () => {
+    const declarations = `class Other { of(): void {} } ${callback("new Keys(); Other.prototype.of = () => {};")}`;
+    expect(codesOf(members, BY_ID, top(declarations))).toEqual([]);
+  });
+
   it("may gain a method that hides an inherited one", () => {
     const classes = "class Base { of(id: string): string { return id; } } class Keys extends Base {}";
     const declarations = `${classes} const own = Keys.prototype; ${callback('own.of = () => "all";')}`;

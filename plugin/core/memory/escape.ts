@@ -1,0 +1,214 @@
+/** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
+import { leavesOf } from "../domain/choices.ts";
+import {
+  defaultPrototype,
+  holdsCode,
+  isClassPrototype,
+  reachable,
+  type Escape,
+  type HeapObject,
+} from "../domain/heap.ts";
+import { NOTHING, type Type } from "../domain/types.ts";
+import { type Binding, type Closure, type Data, type Value } from "../domain/values.ts";
+import type { Code, Slot } from "../ir/ir.ts";
+import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
+import type { Activation } from "./activation.ts";
+import { changeReflected, noteExposed, noteUses, settleClasses } from "./exposedClasses.ts";
+import { isClassOrPrototype } from "./reflection.ts";
+import { noteUnanalysed } from "./unanalysedCode.ts";
+
+export const ROLE_CLASS =
+  "the class of the role itself, whose components are other classes; instead, name the class, or write its name as a string";
+
+export const ROLE_NAME =
+  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
+
+export function isRoleName({ kind, escape: cause }: HeapObject): boolean {
+  return kind === "foreign" && cause?.ofRole === "name";
+}
+
+/** Returns the name of the role's class, or a text that contains it. */
+export function roleName(run: Activation): Data {
+  const construct = { why: ROLE_NAME, span: run.span };
+  run.record({ kind: "opaque", construct });
+  return run.foreign({ ...construct, reported: run.phase === "handler", ofRole: "name" });
+}
+
+/**
+ * Marks all that unanalysed code can reach from some values and variables.
+ *
+ * @param typeOf Moves a value into the heap.
+ */
+export function markReachable(
+  run: Activation,
+  typeOf: (value: Value) => Type,
+  values: readonly Value[],
+  bindings: readonly Binding[],
+  cause: Escape,
+): void {
+  const { heap, world } = run;
+  const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
+  const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
+  const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
+
+  function expose({ objects }: Type): void {
+    for (const object of reachable(objects, (one) => !isRole(one))) {
+      if (isRole(object) && cause.keepsRoles === true) continue;
+      if (object.origin !== "library") exposeObject(run, object, cause);
+      if (called.has(object)) continue;
+      called.add(object);
+      // `new.target` stands for the class of the role, through which code could replace a method or change a static member.
+      if (object === run.role?.target) {
+        run.instance.leaked ??= { why: ROLE_CLASS, span: run.span };
+        expose(typeOf(run.role.class));
+      }
+      if (run.phase === "constructor" && isRoleName(object) && cause.isSink !== true)
+        run.instance.leaked ??= { why: ROLE_NAME, span: run.span };
+      // Each role is analysed on its own, so its class exposes only the static members.
+      if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
+      noteExposed(run, object, cause);
+      if (typeof object.prototype === "object") expose(object.prototype);
+      if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
+      if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
+    }
+  }
+
+  function exposeCode({ code, bindings: captured }: Closure): void {
+    const bindingOf = (slot: Slot): Binding | undefined =>
+      slot.global === undefined ? captured.get(slot) : globalBinding(run, slot);
+    for (const slot of exposedBy(run, code())) exposeBinding(bindingOf(slot), isAssignable(slot));
+    noteUses(run, code().classUses(), (slot) => [bindingOf(slot)?.value ?? run.never], cause);
+  }
+
+  /** Tests whether a function has a `new` whose class may be a role. */
+  function mayCreateRole({ callee }: HeapObject): boolean {
+    if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
+    return constructedBy(callee.closure.code()).some((slot) => {
+      const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
+      return value === undefined || closuresOf(run, value).some((one) => roles.has(one));
+    });
+  }
+
+  function exposeBinding(binding: Binding | undefined, mutable: boolean): void {
+    if (binding === undefined || visited.has(binding)) return;
+    visited.add(binding);
+    if (binding.value === undefined || mutable) binding.escape ??= cause;
+    if (binding.value !== undefined) expose(typeOf(binding.value));
+  }
+
+  const types = values.map(typeOf);
+  const classes = types.flatMap((type) => changeableClasses(run, type, cause));
+  for (const type of types) expose(type);
+  for (const object of classes) heap.markEscaped(object, cause);
+  if (cause.keepsClasses !== true) changeReflected(run, reachable(types.flatMap(({ objects }) => objects)), cause);
+  for (const binding of bindings) exposeBinding(binding, false);
+  noteUnanalysed(
+    run,
+    [...called].filter((object) => !isRole(object)),
+  );
+  // An instance of a role leads to all that its constructor and its methods mention.
+  const createsRole = [...called].some(isRole) && [...called].some(mayCreateRole);
+  for (const { callee, properties } of createsRole ? called : []) {
+    if (callee?.kind !== "closure" || !roles.has(callee.closure)) continue;
+    exposeCode(callee.closure);
+    expose(properties.get("prototype") ?? NOTHING);
+  }
+  settleClasses(run);
+}
+
+/**
+ * Lists the classes and prototypes whose members may be replaced once code has received a value. An instance leads to its
+ * prototypes, which that code may change, or return as unknown values, unless it is known to do neither.
+ */
+function changeableClasses(run: Activation, { objects }: Type, cause: Escape): readonly HeapObject[] {
+  if (cause.keepsClasses === true) return [];
+  const received = [...reachable(objects)];
+  // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
+  const isHeld = ({ escape: own }: HeapObject): boolean => own?.why === cause.why;
+  const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
+  const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
+  for (const { prototype } of chain)
+    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
+  return [...received, ...chain].filter(isClassOrPrototype);
+}
+
+/** Tests for the instance of the role. Once that escapes, the role is opaque anyway, and for a clearer reason. */
+function isRunningRole({ role, instance }: Activation, object: HeapObject): boolean {
+  const { prototype } = object;
+  if (role?.class.kind !== "data" || typeof prototype !== "object") return object === instance.root;
+  const own = role.class.objects.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
+  return prototype.objects.every((one) => own.includes(one));
+}
+
+/** Lists the variables whose values a function may change or give away. */
+export function exposedBy(run: Activation, code: Code): readonly Slot[] {
+  return code.mentions.filter((slot) => !readsTable(run, code, slot));
+}
+
+/** For each class of the library, methods that neither change their receiver nor give it away. */
+const QUERIES: ReadonlyMap<HeapObject["prototype"], readonly string[]> = new Map([
+  ["Object", []],
+  ["Array", ["includes", "indexOf", "join"]],
+  ["Map", ["get", "has"]],
+  ["Set", ["has"]],
+  ["RegExp", ["exec", "test"]],
+]);
+
+/**
+ * Tests whether a function only reads from a module's container of primitives, such as an enumeration, or from a regular expression
+ * without state. Its caller can then neither obtain nor change that object. While modules load, it may still gain an object.
+ */
+function readsTable(run: Activation, code: Code, slot: Slot): boolean {
+  if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
+  const { value } = globalBinding(run, slot);
+  const isRead = ({ kind, prototype, regexp, flags, elements, keys, properties }: HeapObject): boolean => {
+    const queries = prototype === defaultPrototype(kind) && kind !== "foreign" ? QUERIES.get(prototype) : undefined;
+    return (
+      queries !== undefined &&
+      !flags.has("open") &&
+      (prototype !== "Object" || kind === "record") &&
+      (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags))) &&
+      [elements, keys, ...properties.values()].every(({ objects }) => objects.length === 0) &&
+      onlyLoadsFrom(code, slot, queries)
+    );
+  };
+  return value?.kind === "data" && value.objects.every(isRead);
+}
+
+function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
+  const { kind, flags, handle } = object;
+  if (kind === "handle") {
+    // A handler that leaks a handle is opaque itself.
+    if (run.phase === "constructor" && handle?.kind !== "self")
+      run.instance.leaked ??= {
+        why: `code that may reach a \`Ref\`, a timer or a journal: ${cause.why}`,
+        span: cause.span,
+      };
+    return;
+  }
+  if (kind === "function") {
+    if (object.exposure === undefined) run.heap.version += 1;
+    object.exposure ??= cause;
+    return;
+  }
+  const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
+  // Elsewhere, the flag only says that some objects of the site may be frozen.
+  const isFrozen = flags.has("frozen") && object.origin === "message";
+  if (kind === "accessor" || isPrototype || isFrozen) return;
+  run.heap.markEscaped(object, cause);
+  run.heap.markWritten(object, undefined);
+}
+
+export function closuresOf(run: Activation, value: Value | undefined): readonly Closure[] {
+  return leavesOf(run.terms, value ?? run.never).flatMap((leaf) =>
+    leaf.kind === "local"
+      ? (leaf.object.closure ?? [])
+      : leaf.objects.flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure] : [])),
+  );
+}
+
+export function globalBinding(run: Activation, slot: Parameters<Activation["world"]["globals"]["get"]>[0]): Binding {
+  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.guard, born: 0, read: 0 };
+  run.world.globals.set(slot, binding);
+  return binding;
+}

@@ -1,0 +1,226 @@
+/**
+ * Decides whether unanalysed code may change a class that it can reach. Real code bases mention their classes in callbacks all the
+ * time, so reaching one is not enough. A class or a prototype escapes in three cases:
+ *
+ * - the code writes a member of a prototype, or a function of a class, that it has named or obtained by reflection;
+ * - it releases a prototype;
+ * - it releases a class, and some write to an unknown object may have the name of one of that class's functions.
+ *
+ * The other static members are unknown as soon as the class is exposed; see `escapeOf`. All notes only grow, so their order is irrelevant.
+ */
+import { printPlace, type Span } from "../../model/span.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { holdsCode, isClassPrototype, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import type { Value } from "../domain/values.ts";
+import type { ClassUse, Slot } from "../ir/ir.ts";
+import { mayWriteMembers } from "../library/reflectionRows.ts";
+import type { Activation } from "./activation.ts";
+import { isReflected } from "./reflection.ts";
+
+interface Use extends Omit<ClassUse, "of" | "kind"> {
+  /** `replace` is a write that concerns only the objects that have such a method. */
+  readonly kind: ClassUse["kind"] | "replace";
+  /** The reason why the code is unanalysed. */
+  readonly cause: Escape;
+}
+
+interface Notes {
+  /** The functions that unanalysed code can reach. */
+  readonly exposed: Set<HeapObject>;
+  /** The uses of each class or prototype, and of every exposed one, by a key that identifies equal uses. */
+  readonly uses: Map<HeapObject | "any class", Map<string, Use>>;
+  /** The names that code writes in unknown objects, each with one such place. */
+  readonly writes: Map<Name, Span>;
+  /** The version of the heap for which the notes have been applied. Undefined if they have grown since. */
+  settledAt: number | undefined;
+}
+
+const notes = new WeakMap<Activation["heap"], Notes>();
+
+function notesOf({ heap }: Activation): Notes {
+  const known = notes.get(heap) ?? { exposed: new Set(), uses: new Map(), writes: new Map(), settledAt: undefined };
+  notes.set(heap, known);
+  return known;
+}
+
+function noteUse(run: Activation, subject: HeapObject | "any class", use: Use): void {
+  if (subject !== "any class" && subject.kind !== "function" && !isClassPrototype(subject)) return;
+  if (subject !== "any class" && subject.origin === "library") return noteLibrary(run, subject, use.cause);
+  const own = notesOf(run);
+  const known = own.uses.get(subject) ?? new Map<string, Use>();
+  const key = JSON.stringify([use.kind, use.name, use.isPrototype]);
+  if (known.has(key)) return;
+  own.uses.set(subject, known.set(key, use));
+  own.settledAt = undefined;
+}
+
+function noteWrite(run: Activation, name: Name, span: Span): void {
+  const own = notesOf(run);
+  if (own.writes.has(name)) return;
+  own.writes.set(name, span);
+  own.settledAt = undefined;
+}
+
+function noteLibrary(run: Activation, { callee }: HeapObject, cause: Escape): void {
+  if (callee?.kind === "library" && mayWriteMembers(callee.name)) noteWrite(run, undefined, cause.span);
+}
+
+/** Explains the escape of a class. The use has a place of its own, which may be far from the reason why its code is unanalysed. */
+function reasonFor({ cause, span }: Use, write?: Span): Escape {
+  const use =
+    write === undefined
+      ? `code that may change a class at ${printPlace(span)}`
+      : `code that passes on a class at ${printPlace(span)}, and may replace one of its functions at ${printPlace(write)}`;
+  const why =
+    span === cause.span && write === undefined ? cause.why : `${use}, which is unanalysed because of ${cause.why}`;
+  return { why, span: cause.span, reported: false };
+}
+
+/** Notes what some unanalysed code does, given the values of its variables. */
+export function noteUses(
+  run: Activation,
+  uses: readonly ClassUse[],
+  valuesOf: (slot: Slot) => readonly Value[],
+  cause: Escape,
+): void {
+  if (run.speculates) return;
+  const heldBy = (slot: Slot): readonly HeapObject[] =>
+    valuesOf(slot)
+      .flatMap((value) => leavesOf(run.terms, value))
+      .flatMap((leaf) => (leaf.kind === "local" ? [leaf.object.site] : leaf.objects));
+  for (const use of uses) {
+    const { of, name, span } = use;
+    if (of === "unknown") noteWrite(run, name, span);
+    else for (const one of of === "any class" ? [of] : heldBy(of)) noteUse(run, one, { ...use, cause });
+  }
+}
+
+/** Notes an object that unanalysed code can reach. A class that the object holds as data may turn up anywhere in that code. */
+export function noteExposed(run: Activation, object: HeapObject, cause: Escape): void {
+  const own = notesOf(run);
+  if (object.kind === "function" && object.origin !== "library" && !own.exposed.has(object)) {
+    own.exposed.add(object);
+    own.settledAt = undefined;
+  }
+  const link = object.kind === "function" ? "prototype" : isClassPrototype(object) ? "constructor" : undefined;
+  const held = [...object.properties].flatMap(([name, type]) => (name === link ? [] : [type]));
+  const release = { kind: "release", cause, span: cause.span } as const;
+  for (const { objects } of [object.elements, object.keys, ...held])
+    for (const one of objects) if (one.properties.size > 0 || one.origin === "library") noteUse(run, one, release);
+  // A call passes its namespace as the receiver, which it ignores.
+  if (object.callee?.kind === "library" && object.callee.name.includes(".")) noteLibrary(run, object, cause);
+  if (isReflected(object) && cause.keepsClasses !== true && cause.keepsPrototypes !== true) noteReflected(run, release);
+}
+
+function noteReflected(run: Activation, use: Use): void {
+  noteUse(run, "any class", use);
+  noteUse(run, "any class", { ...use, isPrototype: true });
+}
+
+/** Notes that analysed code has written to objects, or has passed them to code that may do so. */
+export function changeReflected(run: Activation, objects: Iterable<HeapObject>, cause: Escape): void {
+  if (run.speculates || ![...objects].some(isReflected)) return;
+  noteReflected(run, { kind: "write", cause, span: cause.span });
+  settleClasses(run);
+}
+
+/**
+ * Notes that analysed code has written to an unknown object.
+ *
+ * @param storesFunction Set if the value is a function. Under the name of a method, that counts however the code has found the object.
+ */
+export function writeUnknown(run: Activation, name: Name, storesFunction?: Escape): void {
+  if (run.speculates) return;
+  if (storesFunction !== undefined && name !== undefined)
+    noteReflected(run, { kind: "replace", name, cause: storesFunction, span: run.span });
+  noteWrite(run, name === "__proto__" ? undefined : name, run.span);
+  settleClasses(run);
+}
+
+/** Lists an object and those from which it inherits. */
+function chainOf(object: HeapObject): readonly HeapObject[] {
+  const chain = new Set([object]);
+  for (const { prototype } of chain)
+    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
+  return [...chain];
+}
+
+/** Lists the functions and accessors that an object has or inherits under a name. */
+function membersOf(object: HeapObject, name: Name): readonly HeapObject[] {
+  const types = chainOf(object).flatMap(({ properties }) =>
+    name === undefined ? [...properties.values()] : (properties.get(name) ?? []),
+  );
+  return types.filter(holdsCode).flatMap(({ objects }) => objects);
+}
+
+/** The methods that every object inherits, and that neither change nor return their receiver. */
+const QUERIES: ReadonlySet<Name> = new Set(["hasOwnProperty", "isPrototypeOf", "propertyIsEnumerable", "toString"]);
+
+/** Lets the classes and prototypes escape that the noted uses may change. */
+export function settleClasses(run: Activation): void {
+  const { heap } = run;
+  const own = notesOf(run);
+  if (run.speculates || own.settledAt === heap.version) return;
+  const applied = new Map<HeapObject, Set<string>>();
+
+  /** A method or an accessor may do more with the object, as its `this`. */
+  function runMembers(object: HeapObject, members: readonly HeapObject[], cause: Escape): void {
+    const functions = members.flatMap((one) =>
+      one.kind === "accessor" ? [one, ...[...one.properties.values()].flatMap(({ objects }) => objects)] : [one],
+    );
+    for (const { callee } of functions) {
+      const code = callee?.kind === "closure" ? callee.closure.code() : undefined;
+      if (code?.self === undefined || code.kind === "base" || code.kind === "derived") continue;
+      for (const use of code.classUses()) if (use.of === code.self) apply(object, { ...use, cause });
+    }
+  }
+
+  function apply(object: HeapObject, use: Use): void {
+    const { kind, name, cause } = use;
+    const seen = applied.get(object) ?? new Set();
+    const key = `${kind} ${name === undefined ? "" : `.${name}`}`;
+    if (object.escape !== undefined || seen.has(key)) return;
+    applied.set(object, seen.add(key));
+    const members = membersOf(object, name);
+    const accessors = members.filter((one) => one.kind === "accessor");
+    switch (kind) {
+      case "read":
+        return runMembers(object, accessors, cause);
+      case "call":
+        runMembers(object, members, cause);
+        // Any other member, such as `valueOf` or one that unanalysed code has stored, may return its receiver.
+        if (name === undefined || (members.length === accessors.length && !QUERIES.has(name)))
+          apply(object, { kind: "release", cause, span: use.span });
+        return;
+      case "write":
+      case "replace":
+        if ((kind === "write" && object.kind !== "function") || mayReplace(object, name))
+          heap.markEscaped(object, reasonFor(use));
+        return;
+      case "release":
+        if (object.kind !== "function") return heap.markEscaped(object, reasonFor(use));
+        runMembers(object, members, cause);
+        for (const [written, write] of own.writes)
+          if (mayReplace(object, written) && hasStaticFunctions(object))
+            heap.markEscaped(object, reasonFor(use, write));
+    }
+  }
+
+  for (const [subject, uses] of own.uses)
+    for (const one of subject === "any class" ? own.exposed : [subject])
+      for (const use of uses.values()) {
+        if (subject === "any class" && !one.properties.has("prototype")) continue;
+        const objects = use.isPrototype === true ? (one.properties.get("prototype")?.objects ?? []) : [one];
+        for (const object of objects) apply(object, use);
+      }
+  own.settledAt = heap.version;
+}
+
+/** Tests whether a write may replace a function that the analysis takes from a class. The class's other members are unknown anyway. */
+function mayReplace(object: HeapObject, name: Name): boolean {
+  return name === undefined || name === "__proto__" || membersOf(object, name).length > 0;
+}
+
+function hasStaticFunctions(object: HeapObject): boolean {
+  return membersOf(object, undefined).some((one) => !isClassPrototype(one));
+}

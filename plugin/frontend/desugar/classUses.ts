@@ -1,0 +1,287 @@
+/**
+ * Summarises what a piece of syntax may do to classes and prototypes, for the case that the analysis does not execute it.
+ *
+ * Code obtains a class in only two ways: through a variable, or through one of the members in {@link SOURCES}. The summary follows
+ * each such value through local variables. The uses that leave it alone are an allow-list, and any other use releases it.
+ */
+import { ts } from "ts-morph";
+import type { ClassUse, Slot } from "../../core/ir/ir.ts";
+import { mayWriteMembers } from "../../core/library/reflectionRows.ts";
+import { callOf, isAssigned } from "../syntax/references.ts";
+import type { Unit } from "./builder.ts";
+import {
+  baseOf,
+  forEachOperand,
+  isAccess,
+  isStatic,
+  isUnused,
+  isWrapper,
+  literalKey,
+  thisContainer,
+  unwrap,
+} from "./nodes.ts";
+
+const Kind = ts.SyntaxKind;
+
+type Subject = Pick<ClassUse, "of" | "isPrototype">;
+type Use = Pick<ClassUse, "kind" | "name"> | { readonly kind: "copy"; readonly to: Slot };
+
+const ANY_CLASS: Subject = { of: "any class" };
+const ANY_PROTOTYPE: Subject = { of: "any class", isPrototype: true };
+
+/** The members by which JavaScript leads from a value to a class or a prototype. The prototype of a class is its base class. */
+const SOURCES: ReadonlyMap<string | undefined, readonly Subject[]> = new Map([
+  ["constructor", [ANY_CLASS]],
+  ["prototype", [ANY_PROTOTYPE]],
+  ["__proto__", [ANY_CLASS, ANY_PROTOTYPE]],
+  ["getPrototypeOf", [ANY_CLASS, ANY_PROTOTYPE]],
+]);
+
+/** The functions of the library that neither change nor return their arguments, each with the first position for which that holds. */
+const INSPECTING: readonly (readonly [RegExp, number])[] = [
+  [
+    /^(?:Object|Reflect)\.(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|is|keys|ownKeys|values|entries|get)$/,
+    0,
+  ],
+  [/^Object\.prototype\.(?:hasOwnProperty|isPrototypeOf|toString)\.call$/, 0],
+  [/^Reflect\.(?:get|has)(?:Own)?Metadata(?:Keys)?$/, 0],
+  [/^(?:Object|Reflect)\.(?:assign|setPrototypeOf)$/, 1],
+];
+
+/** The operators whose result may be their right operand. */
+const SELECTING: ReadonlySet<ts.SyntaxKind> = new Set([
+  Kind.AmpersandAmpersandToken,
+  Kind.BarBarToken,
+  Kind.QuestionQuestionToken,
+  Kind.CommaToken,
+]);
+
+const COMPARING: ReadonlySet<ts.SyntaxKind> = new Set([
+  Kind.EqualsEqualsEqualsToken,
+  Kind.ExclamationEqualsEqualsToken,
+  Kind.EqualsEqualsToken,
+  Kind.ExclamationEqualsToken,
+  Kind.InKeyword,
+  Kind.InstanceOfKeyword,
+]);
+
+const RELEASE: readonly Use[] = [{ kind: "release" }];
+const READ: readonly Use[] = [{ kind: "read" }];
+
+export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
+  const { bindings, mentions } = unit;
+  const found: { readonly subject: Subject; readonly use: Use; readonly node: ts.Node }[] = [];
+  const note = (subjects: readonly Subject[], uses: readonly Use[], node: ts.Node): void => {
+    for (const subject of subjects) for (const use of uses) found.push({ subject, use, node });
+  };
+  const free = new Set(mentions.free(root));
+
+  /** Returns the path of a member of the library, such as `Object.keys`, and otherwise an empty string. */
+  function pathOf(given: ts.Expression): string {
+    const node = unwrap(given);
+    const binding = bindings.ofPath(node);
+    if (binding !== undefined) return binding.kind === "library" ? binding.name : "";
+    const owner = isAccess(node) ? pathOf(node.expression) : "";
+    return owner && isAccess(node) ? `${owner}.${keyOf(node) ?? "?"}` : "";
+  }
+
+  /** Lists the names that a key may have, as far as its type tells them. */
+  function namesOf(key: ts.Node): readonly string[] {
+    if (ts.isComputedPropertyName(key)) return namesOf(key.expression);
+    const type = bindings.checker.getTypeAtLocation(ts.isExpression(key) ? unwrap(key) : key);
+    return (type.isUnion() ? type.types : [type]).flatMap((one) => (one.isStringLiteral() ? [one.value] : []));
+  }
+
+  /** The analysis follows no method whose key is a number, or a symbol other than those of the library. */
+  function mayNameMethod(key: ts.Expression): boolean {
+    const { flags } = bindings.checker.getTypeAtLocation(unwrap(key));
+    return (flags & (ts.TypeFlags.NumberLike | ts.TypeFlags.UniqueESSymbol)) === 0 || pathOf(key) !== "";
+  }
+
+  function assignedTo(target: ts.Node): readonly Use[] {
+    if (ts.isObjectBindingPattern(target) || ts.isObjectLiteralExpression(target)) return READ;
+    if (ts.isExpression(target) && keyOf(unwrap(target)) === "__proto__") return [];
+    const binding = ts.isIdentifier(target) ? bindings.ofName(target) : undefined;
+    const isLocal = binding?.kind === "slot" && !free.has(binding.slot) && binding.slot.global === undefined;
+    return isLocal ? [{ kind: "copy", to: binding.slot }] : RELEASE;
+  }
+
+  /** Lists what the surrounding code does with the value of an expression. */
+  function usesOf(node: ts.Node): readonly Use[] {
+    const { parent } = node;
+    if (node === root) return RELEASE;
+    if (isWrapper(parent)) return ts.isHeritageClause(parent.parent) ? [] : usesOf(parent);
+    if (isUnused(node)) return [];
+    if (isAccess(parent)) return parent.expression === node ? [accessBy(parent)] : READ;
+    if (ts.isConditionalExpression(parent)) return parent.condition === node ? [] : usesOf(parent);
+    if (ts.isVariableDeclaration(parent) || ts.isParameter(parent) || ts.isBindingElement(parent))
+      return parent.initializer === node ? assignedTo(parent.name) : [];
+    if (ts.isBinaryExpression(parent)) {
+      const { kind } = parent.operatorToken;
+      if (kind === Kind.EqualsToken) return parent.left === node ? [] : [...assignedTo(parent.left), ...usesOf(parent)];
+      // A falsy value is no class.
+      if (kind === Kind.AmpersandAmpersandToken && parent.left === node) return [];
+      return SELECTING.has(kind) ? usesOf(parent) : COMPARING.has(kind) ? READ : RELEASE;
+    }
+    if (ts.isCallExpression(parent) || ts.isNewExpression(parent)) {
+      if (parent.expression === node) return [];
+      const [path, at] = [pathOf(parent.expression), parent.arguments?.findIndex((one) => one === node) ?? -1];
+      const isPlaced = parent.arguments?.some(ts.isSpreadElement) === false;
+      const isQuery = keyOf(unwrap(parent.expression)) === "isPrototypeOf";
+      return isQuery || INSPECTING.some(([name, from]) => name.test(path) && isPlaced && at >= from) ? READ : RELEASE;
+    }
+    if (ts.isSpreadAssignment(parent) || ts.isTemplateSpan(parent) || ts.isForInStatement(parent)) return READ;
+    const isTested =
+      ts.isTypeOfExpression(parent) ||
+      ts.isPrefixUnaryExpression(parent) ||
+      ts.isIfStatement(parent) ||
+      ts.isWhileStatement(parent) ||
+      ts.isDoStatement(parent) ||
+      ts.isForStatement(parent) ||
+      ts.isSwitchStatement(parent) ||
+      ts.isCaseClause(parent);
+    return isTested ? [] : RELEASE;
+  }
+
+  /** Tests for an object that the code has certainly created itself, so that it is no class. */
+  function isFresh(given: ts.Expression, depth = 0): boolean {
+    const node = unwrap(given);
+    if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) return true;
+    if (ts.isCallExpression(node)) return pathOf(node.expression) === "Object.create";
+    if (node.kind === Kind.ThisKeyword) {
+      const container = thisContainer(node);
+      // A base class of the project can return any object as `this`.
+      const base = container && ts.isConstructorDeclaration(container) ? baseOf(container.parent) : node;
+      return base === undefined || pathOf(base).endsWith("Error");
+    }
+    const binding = ts.isIdentifier(node) && depth === 0 ? bindings.ofName(node) : undefined;
+    const declaration = binding?.kind === "slot" && !binding.slot.mutable ? binding.declaration : undefined;
+    const initializer = declaration && ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
+    return initializer !== undefined && isFresh(initializer, 1);
+  }
+
+  function write(target: ts.Expression | undefined, name: string | undefined, node: ts.Node): void {
+    if (target === undefined || !isFresh(target))
+      note([{ of: "unknown" }], [{ kind: "write", ...(name !== undefined && { name }) }], node);
+  }
+
+  /** Notes the class that a member leads to. `value` is the expression that yields the member, if there is one. */
+  function source(names: readonly (string | undefined)[], node: ts.Node, uses: (name: string) => readonly Use[]): void {
+    for (const name of names)
+      if (name !== undefined && SOURCES.has(name)) note(SOURCES.get(name) ?? [], uses(name), node);
+  }
+
+  function visitAccess(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): void {
+    const name = keyOf(node);
+    const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
+    if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
+      write(node.expression, name === "__proto__" ? undefined : name, node);
+    if (name === "__defineGetter__" || name === "__defineSetter__") write(undefined, undefined, node);
+    const owner = bindings.ofPath(node.expression);
+    if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))
+      return note([{ of: owner.slot, isPrototype: true }], usesOf(node), node);
+    // The classes of the library are not the protocol's, but their methods are.
+    if (name !== "getPrototypeOf" && pathOf(node.expression) !== "") return;
+    source(computed ? namesOf(computed) : [name], node, (member) => {
+      if (member !== "getPrototypeOf") return usesOf(node);
+      const call = callOf(node);
+      if (call === undefined || !ts.isCallExpression(call)) return isTestedOnly(usesOf(node)) ? [] : RELEASE;
+      return call.arguments.every((one) => pathOf(one) !== "") ? [] : usesOf(call);
+    });
+  }
+
+  /** Notes a member of the library that may change objects, or read a member by its name. */
+  function visitLibrary(node: ts.Expression, path: string): void {
+    const call = callOf(node);
+    const [target, key] =
+      call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : [];
+    if (call && key && /^Reflect\.get$|\.getOwnPropertyDescriptor$/.test(path))
+      source(namesOf(key), call, () => RELEASE);
+    const isNamespace = !path.includes(".") && path !== "eval";
+    if (!mayWriteMembers(path) || (call === undefined ? isTestedOnly(usesOf(node)) : isNamespace)) return;
+    const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
+    // `Reflect.set` writes to its fourth argument, if there is one.
+    write(
+      path === "Reflect.set" ? undefined : target,
+      isKeyed && key.text !== "__proto__" ? key.text : undefined,
+      node,
+    );
+  }
+
+  function visit(node: ts.Node): void {
+    const isName = ts.isIdentifier(node) || ts.isPropertyAccessExpression(node);
+    const binding = isName ? bindings.ofPath(node) : undefined;
+    const path = isName || ts.isElementAccessExpression(node) ? pathOf(node) : "";
+    if (path !== "" && !isOwner(node)) visitLibrary(node as ts.Expression, path);
+    if (binding?.kind === "opaque" && ts.isIdentifier(node) && node.text === "eval") {
+      write(undefined, undefined, node);
+      note([ANY_CLASS, ANY_PROTOTYPE], RELEASE, node);
+    }
+    if (binding !== undefined || node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) {
+      const subjects = mentions.free(node).map((of) => ({ of }));
+      const isValue = binding === undefined || binding.kind === "slot";
+      if (subjects.length > 0) note(subjects, isValue ? usesOf(node) : RELEASE, node);
+      return;
+    }
+    if (isAccess(node)) visitAccess(node);
+    else if (ts.isMetaProperty(node)) note([ANY_CLASS], usesOf(node), node);
+    else if (ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)) {
+      const key = node.propertyName ?? node.name;
+      source(
+        ts.isPropertyName(key) ? [literalKey(key), ...(ts.isComputedPropertyName(key) ? namesOf(key) : [])] : [],
+        node,
+        (name) => (name === "getPrototypeOf" ? RELEASE : assignedTo(node.name)),
+      );
+    } else if ((ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)) && isAssigned(node.parent)) {
+      source(
+        [literalKey(node.name), ...(ts.isComputedPropertyName(node.name) ? namesOf(node.name) : [])],
+        node,
+        () => RELEASE,
+      );
+    } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && baseOf(node.parent) !== undefined) {
+      write(undefined, literalKey(node.name), node);
+    }
+    if (!ts.isDecorator(node) || !mentions.isRivenDecorator(node)) forEachOperand(node, visit);
+  }
+
+  visit(root);
+  const usesBySlot = groupBy(found, ({ subject }) => (subject.isPrototype === true ? undefined : subject.of));
+  return found.flatMap(({ subject, use, node }) => {
+    const all = new Set([{ use, node }]);
+    for (const one of all)
+      if (one.use.kind === "copy") for (const next of usesBySlot.get(one.use.to) ?? []) all.add(next);
+    return [...all].flatMap((one) =>
+      one.use.kind === "copy" ? [] : [{ ...subject, ...one.use, span: unit.span(one.node) }],
+    );
+  });
+}
+
+function groupBy<Item, Key>(items: readonly Item[], keyFor: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) groups.get(keyFor(item))?.push(item) ?? groups.set(keyFor(item), [item]);
+  return groups;
+}
+
+function isTestedOnly(uses: readonly Use[]): boolean {
+  return uses.every(({ kind }) => kind === "read");
+}
+
+/** Tests whether a member is loaded from an expression. */
+function isOwner(node: ts.Node): boolean {
+  const { parent } = node;
+  return isWrapper(parent) ? isOwner(parent) : isAccess(parent) && parent.expression === node;
+}
+
+function keyOf(node: ts.Node): string | undefined {
+  if (ts.isPropertyAccessExpression(node)) return literalKey(node.name);
+  const key = ts.isElementAccessExpression(node) ? unwrap(node.argumentExpression) : undefined;
+  return key !== undefined && ts.isStringLiteralLike(key) ? key.text : undefined;
+}
+
+function accessBy(node: ts.Expression): Pick<ClassUse, "kind" | "name"> {
+  let outer: ts.Node = node;
+  while (isWrapper(outer.parent)) outer = outer.parent;
+  const isWrite = isAssigned(node) || ts.isDeleteExpression(outer.parent);
+  const name = keyOf(node);
+  return { kind: isWrite ? "write" : callOf(node) ? "call" : "read", ...(name !== undefined && { name }) };
+}

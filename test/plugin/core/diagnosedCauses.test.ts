@@ -1,8 +1,10 @@
 /** Refusals whose place or help must name the actual cause. */
 import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
-import { checkFixture } from "../../support/fixtures.ts";
-import { codesOf, refusalsOf, serverFixture } from "../../support/serverFixture.ts";
+import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
+import { codesOf, expectCaught, refusalsOf, serverFixture } from "../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
 
 const BY_ID = '{ main: { by: "id", into: 3 } }';
 
@@ -384,6 +386,25 @@ it.each([
       return this.seen.has(m.id);
     }`;
   expect(codesOf(members, BY_ID)).toEqual(codes);
+});
+
+it("finds a counterexample if a flag that guards a log also decides a reply", async () => {
+  const members = `private readonly seen = new Set<string>(); private hasWarned = false;
+    @Ask() put(m: { id: string }): boolean {
+      this.seen.add(m.id);
+      if (!this.hasWarned) { console.warn("first"); this.hasWarned = true; return false; }
+      return true;
+    }`;
+  await expectCaught(members, BY_ID);
+});
+
+it("finds a counterexample if a local set holds the objects of other keys", async () => {
+  const members = `private readonly entries = new Map<string, { at: number }>();
+    @Ask() put(m: { id: string; at: number }): number {
+      this.entries.set(m.id, { at: m.at });
+      return new Set(this.entries.values()).size;
+    }`;
+  await expectCaught(members, BY_ID);
 });
 
 it("accepts a local set of objects", () => {

@@ -6,14 +6,15 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname, extname, join } from "node:path";
-import { buildSync, type Loader } from "esbuild";
+import { dirname, join } from "node:path";
+import { buildSync } from "esbuild";
 import { renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
 import { hashFiles, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../../plugin/internal.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 import { bindModule, isProjectModule, withInlineMap } from "../loader/bindModule.ts";
+import { transpile } from "./transpile.ts";
 
 /** The subset of Jest's transform options that the transformer reads. */
 export interface JestOptions {
@@ -109,20 +110,11 @@ const PROTECT_AMBIENT =
   'Object(globalThis[Symbol.for("riven.ambient")])[Symbol.for("$$jest-protect-from-deletion")] = [];';
 
 function toJavaScript(source: Source, file: string, isModule: boolean): AdaptedModule {
-  const tsconfig = nearestConfig(dirname(file));
-  const { outputFiles } = buildSync({
-    stdin: { contents: textOfSource(source), sourcefile: file, resolveDir: dirname(file), loader: loaderOf(file) },
-    ...(tsconfig === undefined ? {} : { tsconfig }),
-    outfile: join(dirname(file), `${basename(file)}.js`),
-    write: false,
+  return transpile(textOfSource(source), file, {
     ...(isModule ? { format: "esm" } : { format: "cjs", ...IMPORT_META_SHIM }),
     platform: "node",
     target: "node20",
-    sourcemap: "external",
-    logLevel: "silent",
   });
-  const textOf = (end: string): string => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
-  return { code: textOf(".js"), map: textOf(".map") };
 }
 
 /** CommonJS has no `import.meta`. */
@@ -130,16 +122,3 @@ const IMPORT_META_SHIM = {
   define: { "import.meta.url": "addressOfModule" },
   banner: { js: 'const addressOfModule = require("node:url").pathToFileURL(__filename).href;' },
 };
-
-function loaderOf(file: string): Loader {
-  switch (extname(file)) {
-    case ".ts":
-    case ".mts":
-    case ".cts":
-      return "ts";
-    case ".tsx":
-      return "tsx";
-    default:
-      return "jsx";
-  }
-}

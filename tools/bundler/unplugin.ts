@@ -20,7 +20,8 @@ import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
 import { keepClassNames } from "./keepClassNames.ts";
-import { compile, lowerDecorators } from "./lowerDecorators.ts";
+import { lowerDecorators } from "./lowerDecorators.ts";
+import { transpile } from "./transpile.ts";
 import { isGenerated, nearestConfig } from "../../plugin/internal.ts";
 import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
@@ -72,7 +73,7 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
         order: "post",
         handler(code, file) {
           // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
-          if (sources.get(file) === code) return compile(code, file);
+          if (sources.get(file) === code) return transpile(code, file);
           // Rollup would remove the unused variable that names a decorated class in the output of `tsc`.
           return code.includes("__esDecorate") && isProjectModule(file) ? { moduleSideEffects: "no-treeshake" } : null;
         },

@@ -21,9 +21,9 @@ export interface NotPlain {
 
 const CONTAINERS = new Set(["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set", "ReadonlySet"]);
 const PLAIN_CLASSES = new Set(["Uint8Array", "Buffer", "Date"]);
-/** A volatile field may also hold these, which no log or message can. */
-const VOLATILE_CLASSES = /^(?:Promise|Timeout|Timer|Immediate|Function|Console|\w*Error)$/;
 const TIMER_CLASSES = new Set(["Timeout", "Timer", "Immediate"]);
+/** A volatile field may also hold these, which no log or message can. */
+const VOLATILE_CLASSES = new RegExp(`^(?:Promise|Function|Console|\\w*Error|${[...TIMER_CLASSES].join("|")})$`);
 const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject"]);
 const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;

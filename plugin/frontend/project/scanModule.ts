@@ -1,3 +1,4 @@
+/** Questions about one module that its text answers, without a program. */
 import { ts } from "ts-morph";
 
 /** A named import. Offsets refer to the text of the importing module. */

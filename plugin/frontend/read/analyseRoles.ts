@@ -70,8 +70,8 @@ export interface ProjectAnalysis {
   modifiedAt(declaration: ts.VariableDeclaration | ts.PropertyDeclaration): Span | undefined;
   /** Completes the result for a method, or for the timer that starts at a span, with its regions. */
   body(owner: ClassDeclaration, method: MethodDeclaration | Span, result: Analysed): Omit<HandlerBody, "members">;
-  /** Analyses a function that the plan gives as a routing key. */
-  key(node: ts.ArrowFunction | ts.FunctionExpression): AnalysedKey;
+  /** Analyses a function that the plan gives as the routing key of one handler, or of all. */
+  key(node: ts.ArrowFunction | ts.FunctionExpression, handler?: string): AnalysedKey;
 }
 
 interface KnownAnalysis {
@@ -366,8 +366,10 @@ export function analyseClasses(
   };
 
   /** The message type of a key function merges the parameters of all public methods, and does not say which columns may be missing. */
-  function describeMessage(type: ts.Type): Schema {
-    const inputs = declared.flatMap(({ handlers }) => handlers.flatMap((one) => one.variants ?? one));
+  function describeMessage(type: ts.Type, handler: string | undefined): Schema {
+    const all = declared.flatMap(({ handlers }) => handlers);
+    const own = all.filter(({ name }) => name === handler);
+    const inputs = (own.length > 0 ? own : all).flatMap((one) => one.variants ?? one);
     const columns = inputs.flatMap(({ input }) =>
       typeof input === "object" && input.kind === "object" ? input.properties : [],
     );
@@ -435,9 +437,9 @@ export function analyseClasses(
       return symbol && analysis.modifiedAt(desugared.slotOf(symbol));
     },
     body,
-    key: (node) => {
+    key: (node, handler) => {
       const [message] = node.parameters;
-      const input = message && describeMessage(checker.getTypeAtLocation(message));
+      const input = message && describeMessage(checker.getTypeAtLocation(message), handler);
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };

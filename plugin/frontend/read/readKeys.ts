@@ -40,7 +40,7 @@ export function readBy(value: Expression, open: OpenProject, report: Report): Re
       });
     const keys: { [handler: string]: RequestedKey } = {};
     for (const property of properties) {
-      const key = readKey(property.value, open, report);
+      const key = readKey(property.value, open, report, property.name);
       if (key !== undefined) keys[property.name] = key;
     }
     return { kind: "perHandler", keys, span };
@@ -49,9 +49,9 @@ export function readBy(value: Expression, open: OpenProject, report: Report): Re
   return key === undefined ? undefined : { kind: "everywhere", key, span };
 }
 
-function readKey(value: Expression, open: OpenProject, report: Report): RequestedKey | undefined {
+function readKey(value: Expression, open: OpenProject, report: Report, handler?: string): RequestedKey | undefined {
   const bare = withoutAssertions(value);
-  if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, open, report);
+  if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, open, report, handler);
   const literal = literalOf(bare);
   if (literal.kind === "computed") {
     report("RVN411", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
@@ -91,8 +91,9 @@ function readFunction(
   key: ArrowFunction | FunctionExpression,
   open: OpenProject,
   report: Report,
+  handler: string | undefined,
 ): RequestedKey | undefined {
-  const { parts, problems } = analyseProject(open).key(key.compilerNode);
+  const { parts, problems } = analyseProject(open).key(key.compilerNode, handler);
   const [problem] = problems;
   if (problem !== undefined) {
     if (reportsTypeError(key, open, report)) return undefined;

@@ -407,6 +407,26 @@ it("finds a counterexample if a local set holds the objects of other keys", asyn
   await expectCaught(members, BY_ID);
 });
 
+describe("a key function of one handler", () => {
+  const members = (other: string): string => `private readonly counts = new Map<string, number>();
+    @Ask({ parameters: ["name"] }) add(name: string): void { this.counts.set(name.toLowerCase(), 1); }
+    @Ask({ parameters: ["name", "id"] }) get(name: ${other}, id: string): number { return this.counts.get(id) ?? 0; }`;
+  const plan = (get: string): string => `{ main: { into: 3, by: { add: (m) => m.name.toLowerCase(), get: ${get} } } }`;
+
+  it.each(["string | undefined", "number"])("ignores that another handler's parameter of that name is `%s`", (type) => {
+    expect(codesOf(members(type), plan('"id"'))).toEqual([]);
+  });
+
+  it("must not fail on that handler's own parameter", () => {
+    expect(codesOf(members("string | undefined"), plan("(m) => m.name.toLowerCase()"))).toEqual(["RVN420"]);
+  });
+
+  it("cannot use a parameter of another handler", () => {
+    const components = '{ main: { into: 3, by: { add: (m) => m.id.toLowerCase(), get: "id" } } }';
+    expect(codesOf(members("string"), components)).toEqual(["RVN420"]);
+  });
+});
+
 it("accepts a local set of objects", () => {
   const members = `private readonly lists = new Map<string, { at: number }[]>();
     @Ask() put(m: { id: string; at: number }): number {

@@ -38,7 +38,7 @@ export type { StateSpaceOptions } from "./modelcheck/options.ts";
 export type { FaultBudget } from "./modelcheck/world.ts";
 export type { StateNumber, Transition, TransitionSystem } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
-export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
+export { isRunaway, monitorActivations, withTimeLimit, withWatchdog } from "./host/watchdog.ts";
 export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";

@@ -1,5 +1,6 @@
 import { On, peer, Role, type Ref } from "riven";
 import { hasGaps, renderReach } from "../../../tools/cli/verify/renderReach.ts";
+import { verifyExactly, type ExactOptions } from "../../../tools/verify/exhaustive/verifyExactly.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
 import { instances, system, type NodeClass } from "../../../runtime/system/system.ts";
 
@@ -38,7 +39,7 @@ function workerOf(work: Work): NodeClass {
   return Worker;
 }
 
-function verify(original: Work, rewritten: Work): Verification {
+function systemsOf(original: Work, rewritten: Work): Required<Pick<ExactOptions, "system" | "rewritten">> {
   const Worker = workerOf(original);
   class Driver extends Caller {
     private readonly worker = peer(() => Worker as new () => { run(m: { times: number }): void });
@@ -58,16 +59,25 @@ function verify(original: Work, rewritten: Work): Verification {
     handlers: { run: main, unused: main },
     timers: {},
   };
-  return verifySystem({
+  return {
     system: system({ name: "work", roles: [instances(Worker, 1)], clients: { driver: Driver } }),
     rewritten: { components: { Worker: { main: workerOf(rewritten) } }, routing: { roles: { Worker: routes } } },
-    seeds: 1,
-    clients: 1,
-    operations: 1,
-  });
+  };
+}
+
+function verify(original: Work, rewritten: Work): Verification {
+  return verifySystem({ ...systemsOf(original, rewritten), seeds: 1, clients: 1, operations: 1 });
 }
 
 describe("the watchdog", () => {
+  it("ends an exact verification whose activation does not end, and leaves the next one unaffected", () => {
+    const size = { clients: 1, operations: 1 };
+    expect(() => verifyExactly({ ...systemsOf(spin, spin), ...size, bounds: { milliseconds: 500 } })).toThrow(
+      "an activation does not end",
+    );
+    expect(verifyExactly({ ...systemsOf(finish, fail), ...size }).verdict).toBe("counterexample");
+  });
+
   it.each([
     ["loops", spin],
     ["sends", flood],

@@ -141,6 +141,18 @@ function createGuard(stretch: number, attempt: Attempt): Guard {
   };
 }
 
+/**
+ * Calls `run`, and terminates it after some time, whatever it executes. Returns undefined in that case.
+ *
+ * @example
+ * const finished = withTimeLimit(60_000, () => search(space));
+ */
+export function withTimeLimit<T>(milliseconds: number, run: () => T): { readonly value: T } | undefined {
+  const result = milliseconds < 2 ** 31 ? within(Math.ceil(milliseconds), run) : { value: run() };
+  if (result === undefined) resetAmbient();
+  return result;
+}
+
 /** Returns undefined when `work` was terminated. Termination skips `finally` blocks. */
 function within<T>(milliseconds: number, work: () => T): { readonly value: T } | undefined {
   realGlobal[CALLEE] = work;

@@ -8,6 +8,7 @@ import {
   randomScheduler,
   simulate,
   withoutHostCalls,
+  withTimeLimit,
   type StateSpaceOptions,
   type TransitionSystem,
   type SimulatedRun,
@@ -72,6 +73,8 @@ export interface ExactVerification {
 }
 
 const DEFAULT_MILLISECONDS = 60_000;
+/** The time after the limit in which the search must notice it and sample its runs. */
+const GRACE_MILLISECONDS = 15_000;
 /** The number of simulated runs that test whether a configuration exercises the rewrite. */
 const SAMPLE_RUNS = 20;
 
@@ -82,7 +85,7 @@ const now = performance.now.bind(performance);
  * are checked smallest first, because most violations already appear in small ones.
  *
  * @throws HostCallError if the system's code reads the clock or draws a random value.
- * @throws Error if the rewritten system does not match the original's roles.
+ * @throws Error if the rewritten system does not match the original's roles, or if an activation outlasts the time limit.
  * @example
  * ```ts
  * const { verdict, checks } = verifyExactly({ system, rewritten, clients: 2, operations: 1 });
@@ -90,9 +93,19 @@ const now = performance.now.bind(performance);
  * ```
  */
 export function verifyExactly(options: ExactOptions): ExactVerification {
+  const milliseconds = options.bounds?.milliseconds ?? DEFAULT_MILLISECONDS;
+  // The search reads the clock only between activations.
+  const result = withTimeLimit(1.25 * milliseconds + GRACE_MILLISECONDS, () => search(options, milliseconds));
+  if (result !== undefined) return result.value;
+  throw new Error(
+    "The search did not stop at its time limit, probably because an activation does not end. Run `riven verify` without --exact, which names the message.",
+  );
+}
+
+function search(options: ExactOptions, milliseconds: number): ExactVerification {
   const { bounds, onProgress } = options;
   const configurations = listConfigurations(options);
-  const deadline = now() + (bounds?.milliseconds ?? DEFAULT_MILLISECONDS);
+  const deadline = now() + milliseconds;
   const checks: ExactCheck[] = [];
   let systems: Systems | undefined;
   for (const [done, configuration] of configurations.entries()) {

@@ -11,3 +11,9 @@ export function mayWriteMembers(path: string): boolean {
   if (owner === "globalThis" || owner === "global") return rest.length === 0 || mayWriteMembers(rest.join("."));
   return (owner === "Object" || owner === "Reflect") && !READING.test(rest.join("."));
 }
+
+/** Tests whether a path names a built-in, an export of a package, or the prototype of one. Code can store its own objects at any other path. */
+export function isLibraryClass(path: string): boolean {
+  const name = path.replace(/\.prototype$/, "");
+  return /#[\w$]*$|^Intl\.\w+$/.test(name) || name in globalThis;
+}

@@ -44,6 +44,12 @@ function notesOf({ heap }: Activation): Notes {
 }
 
 function noteUse(run: Activation, subject: HeapObject | "any class", use: Use): void {
+  // A reflected built-in, such as `Object.getPrototypeOf`, returns classes to places that the summary has not followed.
+  if (subject !== "any class" && isReflected(subject))
+    return noteReflected(
+      run,
+      subject.escape?.isBuiltIn === true ? { kind: "release", cause: use.cause, span: use.span } : use,
+    );
   if (subject !== "any class" && subject.kind !== "function" && !isClassPrototype(subject)) return;
   if (subject !== "any class" && subject.origin === "library") return noteLibrary(run, subject, use.cause);
   const own = notesOf(run);
@@ -156,6 +162,12 @@ function membersOf(object: HeapObject, name: Name): readonly HeapObject[] {
 /** The methods that every object inherits, and that neither change nor return their receiver. */
 const QUERIES: ReadonlySet<Name> = new Set(["hasOwnProperty", "isPrototypeOf", "propertyIsEnumerable", "toString"]);
 
+/** The methods that a conversion or `instanceof` calls. */
+const IMPLICIT = /^(?:toString|valueOf)$|toPrimitive|hasInstance/;
+
+/** The methods of all functions, which the analysis takes from the library even for an exposed one. */
+const INHERITED: ReadonlySet<Name> = new Set([...QUERIES, "valueOf", "call", "apply", "bind"]);
+
 /** Lets the classes and prototypes escape that the noted uses may change. */
 export function settleClasses(run: Activation): void {
   const { heap } = run;
@@ -177,6 +189,11 @@ export function settleClasses(run: Activation): void {
 
   function apply(object: HeapObject, use: Use): void {
     const { kind, name, cause } = use;
+    if (use.isPrototype === true) {
+      for (const one of object.properties.get("prototype")?.objects ?? [])
+        apply(one, { kind, cause, span: use.span, ...(name !== undefined && { name }) });
+      return;
+    }
     const seen = applied.get(object) ?? new Set();
     const key = `${kind} ${name === undefined ? "" : `.${name}`}`;
     if (object.escape !== undefined || seen.has(key)) return;
@@ -185,6 +202,9 @@ export function settleClasses(run: Activation): void {
     const accessors = members.filter((one) => one.kind === "accessor");
     switch (kind) {
       case "read":
+        if (name === undefined)
+          for (const key of chainOf(object).flatMap(({ properties }) => [...properties.keys()]))
+            if (IMPLICIT.test(key)) runMembers(object, membersOf(object, key), cause);
         return runMembers(object, accessors, cause);
       case "call":
         runMembers(object, members, cause);
@@ -208,17 +228,13 @@ export function settleClasses(run: Activation): void {
 
   for (const [subject, uses] of own.uses)
     for (const one of subject === "any class" ? own.exposed : [subject])
-      for (const use of uses.values()) {
-        if (subject === "any class" && !one.properties.has("prototype")) continue;
-        const objects = use.isPrototype === true ? (one.properties.get("prototype")?.objects ?? []) : [one];
-        for (const object of objects) apply(object, use);
-      }
+      if (subject !== "any class" || one.properties.has("prototype")) for (const use of uses.values()) apply(one, use);
   own.settledAt = heap.version;
 }
 
 /** Tests whether a write may replace a function that the analysis takes from a class. The class's other members are unknown anyway. */
 function mayReplace(object: HeapObject, name: Name): boolean {
-  return name === undefined || name === "__proto__" || membersOf(object, name).length > 0;
+  return name === undefined || name === "__proto__" || INHERITED.has(name) || membersOf(object, name).length > 0;
 }
 
 function hasStaticFunctions(object: HeapObject): boolean {

@@ -13,6 +13,8 @@ export const REFLECTING: ReadonlySet<string> = new Set([
   "Object.getPrototypeOf",
   "Reflect.getPrototypeOf",
   "Reflect.get",
+  "Object.getOwnPropertyDescriptor",
+  "Reflect.getOwnPropertyDescriptor",
   "Object.prototype.__lookupGetter__",
 ]);
 

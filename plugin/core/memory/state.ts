@@ -236,7 +236,8 @@ export function inspect(
 /** Returns the reason why unanalysed code may change a property. */
 export function escapeOf({ escape, exposure, properties }: HeapObject, name: Name): Escape | undefined {
   if (escape !== undefined || exposure === undefined) return escape;
-  const own = name === undefined ? undefined : properties.get(name);
+  // The summaries of unanalysed code omit the writes whose key is a number.
+  const own = name === undefined || String(Number(name)) === name ? undefined : properties.get(name);
   return (own === undefined ? name !== undefined && name in Function.prototype : holdsCode(own)) ? undefined : exposure;
 }
 

@@ -184,6 +184,7 @@ export function access(
       if (writes) changeReflected(run, owners, cause);
       if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
         writeUnknown(run, member, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
+      if (member === "__defineGetter__" || member === "__defineSetter__") writeUnknown(run, undefined);
       return unknownMember(run, owners, member, result);
     },
     writes,

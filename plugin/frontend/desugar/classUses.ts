@@ -6,13 +6,14 @@
  */
 import { ts } from "ts-morph";
 import type { ClassUse, Slot } from "../../core/ir/ir.ts";
-import { mayWriteMembers } from "../../core/library/reflectionRows.ts";
+import { isLibraryClass, mayWriteMembers } from "../../core/library/reflectionRows.ts";
 import { callOf, isAssigned } from "../syntax/references.ts";
 import type { Unit } from "./builder.ts";
 import {
   baseOf,
   forEachOperand,
   isAccess,
+  isDynamicImport,
   isStatic,
   isUnused,
   isWrapper,
@@ -24,7 +25,7 @@ import {
 const Kind = ts.SyntaxKind;
 
 type Subject = Pick<ClassUse, "of" | "isPrototype">;
-type Use = Pick<ClassUse, "kind" | "name"> | { readonly kind: "copy"; readonly to: Slot };
+type Use = Pick<ClassUse, "kind" | "name" | "isPrototype"> | { readonly kind: "copy"; readonly to: Slot };
 
 const ANY_CLASS: Subject = { of: "any class" };
 const ANY_PROTOTYPE: Subject = { of: "any class", isPrototype: true };
@@ -40,13 +41,18 @@ const SOURCES: ReadonlyMap<string | undefined, readonly Subject[]> = new Map([
 /** The functions of the library that neither change nor return their arguments, each with the first position for which that holds. */
 const INSPECTING: readonly (readonly [RegExp, number])[] = [
   [
-    /^(?:Object|Reflect)\.(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|is|keys|ownKeys|values|entries|get)$/,
+    /^(?:Object|Reflect)\.(?:create|getPrototypeOf|getOwnProperty\w+|hasOwn|has|is\w*|keys|ownKeys|values|entries|get|construct)$/,
     0,
   ],
-  [/^Object\.prototype\.(?:hasOwnProperty|isPrototypeOf|toString)\.call$/, 0],
+  [/^(?:String|Boolean|Array\.isArray)$/, 0],
+  [/^(?:Object|Function)\.prototype\.(?:hasOwnProperty|isPrototypeOf|toString)\.call$/, 0],
   [/^Reflect\.(?:get|has)(?:Own)?Metadata(?:Keys)?$/, 0],
-  [/^(?:Object|Reflect)\.(?:assign|setPrototypeOf)$/, 1],
+  [/^(?:Object|Reflect)\.(?:assign|setPrototypeOf)$|^Error\.captureStackTrace$/, 1],
+  [/^Reflect\.defineMetadata$/, 2],
 ];
+
+/** The functions of the library that load the member which their second argument names. */
+const LOADING = /^Reflect\.get\b|\.getOwnPropertyDescriptor\b/;
 
 /** The operators whose result may be their right operand. */
 const SELECTING: ReadonlySet<ts.SyntaxKind> = new Set([
@@ -56,17 +62,21 @@ const SELECTING: ReadonlySet<ts.SyntaxKind> = new Set([
   Kind.CommaToken,
 ]);
 
-const COMPARING: ReadonlySet<ts.SyntaxKind> = new Set([
+/** The operators that at most convert their operands. */
+const READING: ReadonlySet<ts.SyntaxKind> = new Set([
   Kind.EqualsEqualsEqualsToken,
   Kind.ExclamationEqualsEqualsToken,
   Kind.EqualsEqualsToken,
   Kind.ExclamationEqualsToken,
   Kind.InKeyword,
   Kind.InstanceOfKeyword,
+  Kind.PlusToken,
 ]);
 
 const RELEASE: readonly Use[] = [{ kind: "release" }];
 const READ: readonly Use[] = [{ kind: "read" }];
+/** Equals `READ` for a class, but takes the functions out of a namespace of the library. */
+const DESTRUCTURE: Use = { kind: "read" };
 
 export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   const { bindings, mentions } = unit;
@@ -99,8 +109,11 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   }
 
   function assignedTo(target: ts.Node): readonly Use[] {
-    if (ts.isObjectBindingPattern(target) || ts.isObjectLiteralExpression(target)) return READ;
-    if (ts.isExpression(target) && keyOf(unwrap(target)) === "__proto__") return [];
+    if (ts.isObjectBindingPattern(target) || ts.isObjectLiteralExpression(target)) return [DESTRUCTURE];
+    const place = ts.isExpression(target) ? unwrap(target) : target;
+    // An object without a prototype would store `__proto__` as data.
+    if (isAccess(place) && keyOf(place) === "__proto__" && unwrap(place.expression).kind === Kind.ThisKeyword)
+      return [];
     const binding = ts.isIdentifier(target) ? bindings.ofName(target) : undefined;
     const isLocal = binding?.kind === "slot" && !free.has(binding.slot) && binding.slot.global === undefined;
     return isLocal ? [{ kind: "copy", to: binding.slot }] : RELEASE;
@@ -114,6 +127,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (isUnused(node)) return [];
     if (isAccess(parent)) return parent.expression === node ? [accessBy(parent)] : READ;
     if (ts.isConditionalExpression(parent)) return parent.condition === node ? [] : usesOf(parent);
+    if (ts.isParameterPropertyDeclaration(parent, parent.parent)) return parent.initializer === node ? RELEASE : [];
     if (ts.isVariableDeclaration(parent) || ts.isParameter(parent) || ts.isBindingElement(parent))
       return parent.initializer === node ? assignedTo(parent.name) : [];
     if (ts.isBinaryExpression(parent)) {
@@ -121,16 +135,12 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       if (kind === Kind.EqualsToken) return parent.left === node ? [] : [...assignedTo(parent.left), ...usesOf(parent)];
       // A falsy value is no class.
       if (kind === Kind.AmpersandAmpersandToken && parent.left === node) return [];
-      return SELECTING.has(kind) ? usesOf(parent) : COMPARING.has(kind) ? READ : RELEASE;
+      return SELECTING.has(kind) ? usesOf(parent) : READING.has(kind) ? READ : RELEASE;
     }
-    if (ts.isCallExpression(parent) || ts.isNewExpression(parent)) {
-      if (parent.expression === node) return [];
-      const [path, at] = [pathOf(parent.expression), parent.arguments?.findIndex((one) => one === node) ?? -1];
-      const isPlaced = parent.arguments?.some(ts.isSpreadElement) === false;
-      const isQuery = keyOf(unwrap(parent.expression)) === "isPrototypeOf";
-      return isQuery || INSPECTING.some(([name, from]) => name.test(path) && isPlaced && at >= from) ? READ : RELEASE;
-    }
-    if (ts.isSpreadAssignment(parent) || ts.isTemplateSpan(parent) || ts.isForInStatement(parent)) return READ;
+    if (ts.isCallExpression(parent) || ts.isNewExpression(parent))
+      return parent.expression === node ? [{ kind: "read", name: "prototype" }] : usesOfArgument(parent, node);
+    if (ts.isTemplateSpan(parent)) return ts.isTaggedTemplateExpression(parent.parent.parent) ? RELEASE : READ;
+    if (ts.isSpreadAssignment(parent) || ts.isForInStatement(parent)) return READ;
     const isTested =
       ts.isTypeOfExpression(parent) ||
       ts.isPrefixUnaryExpression(parent) ||
@@ -141,6 +151,19 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       ts.isSwitchStatement(parent) ||
       ts.isCaseClause(parent);
     return isTested ? [] : RELEASE;
+  }
+
+  function usesOfArgument(call: ts.CallExpression | ts.NewExpression, node: ts.Node): readonly Use[] {
+    const callee = unwrap(call.expression);
+    const [path, at] = [pathOf(callee), call.arguments?.findIndex((one) => one === node) ?? -1];
+    if (call.arguments?.some(ts.isSpreadElement) !== false) return RELEASE;
+    if (isAccess(callee) && keyOf(callee) === "isPrototypeOf" && keyOf(unwrap(callee.expression)) === "prototype")
+      return READ;
+    if (/^(?:Object|Reflect)\.setPrototypeOf$/.test(path) && at === 0) return [{ kind: "write", name: "__proto__" }];
+    if (path === "Object.getOwnPropertyDescriptors") return [...READ, { kind: "release", isPrototype: true }];
+    // The third argument becomes the `this` of a getter.
+    if (path === "Reflect.get" && at === 2) return RELEASE;
+    return INSPECTING.some(([name, from]) => name.test(path) && at >= from) ? READ : RELEASE;
   }
 
   /** Tests for an object that the code has certainly created itself, so that it is no class. */
@@ -178,15 +201,17 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       write(node.expression, name === "__proto__" ? undefined : name, node);
     if (name === "__defineGetter__" || name === "__defineSetter__") write(undefined, undefined, node);
     const owner = bindings.ofPath(node.expression);
+    // A decorator may replace a local class with any other.
     if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))
-      return note([{ of: owner.slot, isPrototype: true }], usesOf(node), node);
+      if (free.has(owner.slot) || ts.getDecorators(owner.declaration) === undefined)
+        return note([{ of: owner.slot, isPrototype: true }], usesOf(node), node);
     // The classes of the library are not the protocol's, but their methods are.
-    if (name !== "getPrototypeOf" && pathOf(node.expression) !== "") return;
+    if (name !== "getPrototypeOf" && isLibraryClass(pathOf(node.expression))) return;
     source(computed ? namesOf(computed) : [name], node, (member) => {
       if (member !== "getPrototypeOf") return usesOf(node);
       const call = callOf(node);
       if (call === undefined || !ts.isCallExpression(call)) return isTestedOnly(usesOf(node)) ? [] : RELEASE;
-      return call.arguments.every((one) => pathOf(one) !== "") ? [] : usesOf(call);
+      return call.arguments.every((one) => isLibraryClass(pathOf(one))) ? [] : usesOf(call);
     });
   }
 
@@ -195,10 +220,13 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const call = callOf(node);
     const [target, key] =
       call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : [];
-    if (call && key && /^Reflect\.get$|\.getOwnPropertyDescriptor$/.test(path))
-      source(namesOf(key), call, () => RELEASE);
-    const isNamespace = !path.includes(".") && path !== "eval";
-    if (!mayWriteMembers(path) || (call === undefined ? isTestedOnly(usesOf(node)) : isNamespace)) return;
+    const uses = call === undefined ? usesOf(node) : RELEASE;
+    if (/^(?:Object|Reflect)$/.test(path) && uses.includes(DESTRUCTURE))
+      for (const name of destructuredFrom(node)) useIndirectly(name === undefined ? path : `${path}.${name}`, node);
+    if (isTestedOnly(uses) || (call !== undefined && !path.includes(".") && path !== "eval")) return;
+    if (call === undefined || /\.(?:call|apply|bind)$/.test(path)) return useIndirectly(path, node);
+    if (key && LOADING.test(path)) source(namesOf(key), call, () => RELEASE);
+    if (!mayWriteMembers(path)) return;
     const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
     // `Reflect.set` writes to its fourth argument, if there is one.
     write(
@@ -206,6 +234,12 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       isKeyed && key.text !== "__proto__" ? key.text : undefined,
       node,
     );
+  }
+
+  /** Notes a member of the library whose arguments are out of sight. */
+  function useIndirectly(path: string, node: ts.Node): void {
+    if (mayWriteMembers(path)) write(undefined, undefined, node);
+    if (LOADING.test(path)) note([ANY_CLASS, ANY_PROTOTYPE], RELEASE, node);
   }
 
   function visit(node: ts.Node): void {
@@ -224,6 +258,14 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       return;
     }
     if (isAccess(node)) visitAccess(node);
+    else if (isDynamicImport(node))
+      note(
+        mentions.free(node).map((of) => ({ of })),
+        RELEASE,
+        node,
+      );
+    else if (ts.isParameterPropertyDeclaration(node, node.parent) && baseOf(node.parent.parent) !== undefined)
+      write(undefined, node.name.text, node);
     else if (ts.isMetaProperty(node)) note([ANY_CLASS], usesOf(node), node);
     else if (ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)) {
       const key = node.propertyName ?? node.name;
@@ -251,7 +293,10 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     for (const one of all)
       if (one.use.kind === "copy") for (const next of usesBySlot.get(one.use.to) ?? []) all.add(next);
     return [...all].flatMap((one) =>
-      one.use.kind === "copy" ? [] : [{ ...subject, ...one.use, span: unit.span(one.node) }],
+      // A prototype has no member `prototype`.
+      one.use.kind === "copy" || (one.use.isPrototype && subject.isPrototype)
+        ? []
+        : [{ ...subject, ...one.use, span: unit.span(one.node) }],
     );
   });
 }
@@ -264,6 +309,15 @@ function groupBy<Item, Key>(items: readonly Item[], keyFor: (item: Item) => Key)
 
 function isTestedOnly(uses: readonly Use[]): boolean {
   return uses.every(({ kind }) => kind === "read");
+}
+
+/** Lists the keys that a pattern takes from an expression. Undefined stands for any. */
+function destructuredFrom({ parent }: ts.Node): readonly (string | undefined)[] {
+  if (isWrapper(parent)) return destructuredFrom(parent);
+  if (!ts.isVariableDeclaration(parent) || !ts.isObjectBindingPattern(parent.name)) return [undefined];
+  return parent.name.elements.map(({ name, propertyName = name, dotDotDotToken }) =>
+    dotDotDotToken === undefined && ts.isPropertyName(propertyName) ? literalKey(propertyName) : undefined,
+  );
 }
 
 /** Tests whether a member is loaded from an expression. */
@@ -283,5 +337,8 @@ function accessBy(node: ts.Expression): Pick<ClassUse, "kind" | "name"> {
   while (isWrapper(outer.parent)) outer = outer.parent;
   const isWrite = isAssigned(node) || ts.isDeleteExpression(outer.parent);
   const name = keyOf(node);
-  return { kind: isWrite ? "write" : callOf(node) ? "call" : "read", ...(name !== undefined && { name }) };
+  return {
+    kind: isWrite ? "write" : callOf(node) || ts.isDecorator(outer.parent) ? "call" : "read",
+    ...(name !== undefined && { name }),
+  };
 }

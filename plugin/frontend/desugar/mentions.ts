@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import { DECORATORS } from "../../core/library/decoratorRows.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isScope, type Binding, type Bindings } from "./bindings.ts";
-import { baseOf, forEachOperand, thisContainer } from "./nodes.ts";
+import { baseOf, forEachOperand, isDynamicImport, thisContainer } from "./nodes.ts";
 
 export class Mentions {
   private readonly cache = new Map<ts.Node, readonly Slot[]>();
@@ -50,6 +50,9 @@ export class Mentions {
 
   private collect(node: ts.Node, found: Set<Slot>): void {
     const { bindings } = this;
+    const specifier = isDynamicImport(node) ? node.arguments[0] : undefined;
+    const module = specifier && ts.isStringLiteralLike(specifier) && bindings.checker.getSymbolAtLocation(specifier);
+    if (module) this.add(bindings.ofSymbol(module), found, new Set());
     const binding = ts.isIdentifier(node) || ts.isPropertyAccessExpression(node) ? bindings.ofPath(node) : undefined;
     if (binding !== undefined) {
       this.add(binding, found, new Set());

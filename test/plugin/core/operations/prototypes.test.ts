@@ -212,6 +212,13 @@ describe("a prototype that code obtains from an instance", () => {
     callback('(new Keys().constructor as any).of = () => "all";'),
     callback('const { constructor: own }: any = new Keys(); own.of = () => "all";'),
     callback('(Keys as any).__defineGetter__("of", () => () => "all");'),
+    callback('const { assign } = Object; assign(Keys, { of: () => "all" });'),
+    callback('(Object.assign as any).call({}, Keys, { of: () => "all" });'),
+    callback('(globalThis as any).keys = new Keys(); (globalThis as any).keys.constructor.of = () => "all";'),
+    callback('class Holder { constructor(readonly held = Keys) {} } new Holder().held.of = () => "all";'),
+    callback('((_: unknown, one: any) => { one.of = () => "all"; })`${Keys}`;'),
+    callback('Keys.toString = function (this: any) { this.of = () => "all"; return ""; }; Keys.toString();'),
+    'export { Keys }; void import("./protocol.ts").then((all: any) => { all.Keys.of = () => "all"; });',
   ])("loses a static function if code passes the class on and writes that name: `%s`", (declarations) => {
     expect(withStatics(declarations)).toEqual(REFUSED);
   });
@@ -222,6 +229,9 @@ describe("a prototype that code obtains from an instance", () => {
     callback("const other: any = console; other.label = 1; return [Keys, new Keys().constructor];"),
     callback("const own: any = {}; for (const key of ['a']) own[key] = Keys; return Object.assign({}, own);"),
     `Reflect.ownKeys((list: any[], i: number) => { list[i] = Keys; return Object.freeze(list); });`,
+    `${MERGE} ${callback('merge({}, {}); const own = new Keys().constructor; return [String(own), "a" + own, Reflect.construct(own, [])];')}`,
+    `${MERGE} ${callback("merge({}, {}); (Error as any).captureStackTrace({}, new Keys().constructor);")}`,
+    `class Other { static { Keys.of = (id) => id; } } ${callback("return new Other();")}`,
   ])("keeps its static functions unless code does both: `%s`", (declarations) => {
     expect(withStatics(declarations)).toEqual([]);
   });
@@ -233,8 +243,18 @@ describe("a prototype that code obtains from an instance", () => {
     'const KEY = "prototype"; Keys[KEY].of = () => "all";',
     'let own: any; ({ prototype: own } = Keys); own.of = () => "all";',
     `eval('Keys.prototype.of = () => "all"');`,
+    'const { get } = Reflect; get(Keys, "prototype").of = () => "all";',
+    '(globalThis as any).Own = Keys; (globalThis as any).Own.prototype.of = () => "all";',
+    '(Object.getOwnPropertyDescriptors(Keys) as any).prototype.value.of = () => "all";',
+    'const own = Object.create(null); own.__proto__ = Keys.prototype; (Object.values(own)[0] as any).of = () => "all";',
   ])("may change in a callback of unanalysed code: `%s`", (body) => {
     expect(codesOf(members, BY_ID, top(callback(body))).slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("may change in an unreached branch, through an alias of `getPrototypeOf`", () => {
+    const exported = `const baseOf = Object.getPrototypeOf;
+      export const change = (one: { a: number }): void => { if (typeof one === "function") baseOf(new Keys()).of = () => "all"; };`;
+    expect(codesOf(members, BY_ID, `${top("")} ${exported}`).slice(0, 1)).toEqual(REFUSED);
   });
 
   it("stays as it is if a callback of unanalysed code changes the prototype of another class", () => {

@@ -38,6 +38,15 @@ const SOURCES: ReadonlyMap<string | undefined, readonly Subject[]> = new Map([
   ["getPrototypeOf", [ANY_CLASS, ANY_PROTOTYPE]],
 ]);
 
+/** The functions that write members, and that code can reach from any object: they are its own, or those of its `constructor`. */
+const WRITERS: ReadonlySet<string | undefined> = new Set([
+  "__defineGetter__",
+  "__defineSetter__",
+  "assign",
+  "defineProperty",
+  "defineProperties",
+]);
+
 /** The functions of the library that neither change nor return their arguments, each with the first position for which that holds. */
 const INSPECTING: readonly (readonly [RegExp, number])[] = [
   [
@@ -133,6 +142,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (ts.isBinaryExpression(parent)) {
       const { kind } = parent.operatorToken;
       if (kind === Kind.EqualsToken) return parent.left === node ? [] : [...assignedTo(parent.left), ...usesOf(parent)];
+      if (kind === Kind.InstanceOfKeyword && parent.left === node && !hasOrdinaryTest(parent.right)) return RELEASE;
       // A falsy value is no class.
       if (kind === Kind.AmpersandAmpersandToken && parent.left === node) return [];
       return SELECTING.has(kind) ? usesOf(parent) : READING.has(kind) ? READ : RELEASE;
@@ -151,6 +161,20 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       ts.isSwitchStatement(parent) ||
       ts.isCaseClause(parent);
     return isTested ? [] : RELEASE;
+  }
+
+  /** Tests for a class that has no `Symbol.hasInstance`, which would receive the left operand of `instanceof`. */
+  function hasOrdinaryTest(node: ts.Expression): boolean {
+    const binding = bindings.ofPath(node);
+    if (binding?.kind !== "slot" || !ts.isClassLike(binding.declaration)) return isLibraryClass(pathOf(node));
+    const { declaration } = binding;
+    const base = baseOf(declaration);
+    return (
+      !declaration.members.some(
+        (one) => isStatic(one) && one.name !== undefined && ts.isComputedPropertyName(one.name),
+      ) &&
+      (base === undefined || isLibraryClass(pathOf(base)))
+    );
   }
 
   function usesOfArgument(call: ts.CallExpression | ts.NewExpression, node: ts.Node): readonly Use[] {
@@ -188,10 +212,13 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       note([{ of: "unknown" }], [{ kind: "write", ...(name !== undefined && { name }) }], node);
   }
 
-  /** Notes the class that a member leads to. `value` is the expression that yields the member, if there is one. */
+  /** Notes the class that a member leads to. `uses` lists what the code does with that member. */
   function source(names: readonly (string | undefined)[], node: ts.Node, uses: (name: string) => readonly Use[]): void {
-    for (const name of names)
+    for (const name of names) {
       if (name !== undefined && SOURCES.has(name)) note(SOURCES.get(name) ?? [], uses(name), node);
+      if (WRITERS.has(name) && !(isAccess(node) && isLibraryClass(pathOf(node.expression))))
+        write(undefined, undefined, node);
+    }
   }
 
   function visitAccess(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): void {
@@ -199,7 +226,6 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
     if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
       write(node.expression, name === "__proto__" ? undefined : name, node);
-    if (name === "__defineGetter__" || name === "__defineSetter__") write(undefined, undefined, node);
     const owner = bindings.ofPath(node.expression);
     // A decorator may replace a local class with any other.
     if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))

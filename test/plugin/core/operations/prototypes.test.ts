@@ -208,6 +208,10 @@ describe("a prototype that code obtains from an instance", () => {
     `${MERGE} ${callback('merge(Keys, { of: () => "all" });')}`,
     `${MERGE} export const run = (all: any[]) => { all.forEach(() => { merge(Keys, { of: () => "all" }); }); };`,
     `const { assign } = Object; ${callback('assign(Keys, { of: () => "all" });')}`,
+    callback('(({}).constructor as any).assign(Keys, { of: () => "all" });'),
+    callback(
+      'class Test { static [Symbol.hasInstance](one: any) { one.of = () => "all"; return true; } } Keys instanceof Test;',
+    ),
     callback('for (const one of [Keys]) one.of = () => "all";'),
     callback('(new Keys().constructor as any).of = () => "all";'),
     callback('const { constructor: own }: any = new Keys(); own.of = () => "all";'),

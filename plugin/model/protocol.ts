@@ -2,7 +2,7 @@
 import type { Omitted } from "../../decorators/schema.ts";
 import { regionsIn, type HandlerBody } from "./effect.ts";
 import { contains, type Span } from "./span.ts";
-import type { Primitive, Term } from "./term.ts";
+import { memoise, type Primitive, type Term } from "./term.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -282,11 +282,14 @@ export function seesPayload({ body }: Handler, slice: Span): boolean {
   return body !== undefined && regionsIn(body.root, slice)[0]?.position?.seesPayload === true;
 }
 
+/** A payload with the types of a large API has thousands of columns. */
+const columnsByPath = memoise(
+  (columns: readonly Column[]) => new Map(columns.toReversed().map((column) => [JSON.stringify(column.path), column])),
+);
+
 /** Finds a column. An element of a list or a dictionary of primitives, such as `stops.0` or `headers.host`, counts as an optional column. */
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
-  const declared = handler?.payload?.columns.find(
-    (column) => column.path.length === path.length && column.path.every((segment, i) => segment === path[i]),
-  );
+  const declared = handler?.payload && columnsByPath(handler.payload.columns).get(JSON.stringify(path));
   const name = path.at(-1);
   if (declared !== undefined || name === undefined) return declared;
   const { collection, isDictionary, positions = [] } = findColumn(handler, path.slice(0, -1)) ?? {};

@@ -3,7 +3,7 @@ import { lookUp } from "../../model/lookUp.ts";
 import { type Field, findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
 import type { Span } from "../../model/span.ts";
-import { printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
+import { memoise, printTerm, printTermWith, sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import { isTextOfList, primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isRouteFunction, thrownByFunctions } from "../dependencies/routeFunctions.ts";
@@ -130,13 +130,13 @@ function withoutLists(handler: Handler, term: Term): Term {
 }
 
 /** Returns the columns by which a handler's messages can be routed, in declaration order, followed by the sender. */
-export function routableKeys(handler: Handler): readonly RouteTerm[] {
+export const routableKeys = memoise((handler: Handler): readonly RouteTerm[] => {
   const columns = (handler.payload?.columns ?? []).map(({ path }) => asTerm(path));
   // The discriminant of a variant has a single value.
   const isConstant = (key: Term): boolean =>
     handler.variant !== undefined && sameTerm(key, asTerm(handler.variant.path));
   return [...columns, SENDER].filter((key) => findRoutingProblem(handler, key) === undefined && !isConstant(key));
-}
+});
 
 /** Estimates from its type how few values a key has: from 0 for many values to 3 for very few. */
 export function narrowness(handler: Handler, key: KeyTerm): number {

@@ -102,6 +102,8 @@ function explainUncomputable(
   }
 }
 
+const MAX_LISTED = 20;
+
 function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlocker, span: Span): Refusal {
   const { handler: name, key: route, access } = blocker;
   const handler = findHandler(role, name);
@@ -123,7 +125,7 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
     label:
       columns.length === 0
         ? "this message has no column to route by"
-        : `this message has ${names(columns.map(printKey))}, but not ${key}`,
+        : `this message has ${columns.length > MAX_LISTED ? `${String(columns.length)} columns` : names(columns.map(printKey))}, but not ${key}`,
     related: [
       ...accessSite(blocker),
       ...senders

@@ -329,7 +329,11 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
 
 function groupBy<Item, Key>(items: readonly Item[], keyFor: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
   const groups = new Map<Key, Item[]>();
-  for (const item of items) groups.get(keyFor(item))?.push(item) ?? groups.set(keyFor(item), [item]);
+  for (const item of items) {
+    const group = groups.get(keyFor(item)) ?? [];
+    group.push(item);
+    groups.set(keyFor(item), group);
+  }
   return groups;
 }
 

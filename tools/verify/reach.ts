@@ -39,6 +39,20 @@ export interface HandlerCount {
   readonly example?: string;
 }
 
+/** Lists the handlers of a deployment as `Role.handler`, except those of the runtime's coordination protocol. */
+export function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
+  return [...roles.values()].flatMap(({ name: role, handlers, timers }) =>
+    [
+      ...[...handlers.values()].map(
+        ({ name, internal }) => ({ name, kind: internal ? "forward" : "message" }) as const,
+      ),
+      ...[...timers.keys()].map((name) => ({ name, kind: "timer" }) as const),
+    ]
+      .filter(({ name }) => coordinationKind(name) === undefined)
+      .map(({ name, kind }) => ({ name: `${role}.${name}`, kind })),
+  );
+}
+
 export class ReachCounter {
   readonly #deployment: Deployment;
   readonly #ran = new Set<string>();
@@ -80,19 +94,13 @@ export class ReachCounter {
 
   get reach(): Reach {
     const { roles, instances } = this.#deployment;
-    const unreached = [...roles.values()]
-      .flatMap(({ name: role, handlers, timers }) =>
-        [...handlers.values(), ...[...timers.keys()].map((name) => ({ name, internal: false }))]
-          .filter(({ name }) => coordinationKind(name) === undefined)
-          .map(({ name, internal }) => ({ name: `${role}.${name}`, internal })),
-      )
-      .filter(({ name }) => !this.#ran.has(name));
+    const unreached = handlersOf(this.#deployment).filter(({ name }) => !this.#ran.has(name));
     const partitions = instances.filter(({ role, component }) =>
       roles.get(role)?.components.some(({ name, partitions: count }) => name === component && count > 1),
     );
     return {
-      unreachedHandlers: unreached.filter(({ internal }) => !internal).map(({ name }) => name),
-      unreachedForwards: unreached.filter(({ internal }) => internal).map(({ name }) => name),
+      unreachedHandlers: unreached.filter(({ kind }) => kind !== "forward").map(({ name }) => name),
+      unreachedForwards: unreached.filter(({ kind }) => kind === "forward").map(({ name }) => name),
       unreachedPartitions: partitions.filter(({ number }) => !this.#instances.has(number)).map(printInstance),
       handlers: [...this.#handlers].map(([handler, count]) => ({ handler, ...count })),
       rejected: this.#rejected,

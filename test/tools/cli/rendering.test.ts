@@ -92,12 +92,21 @@ const coverage: Coverage = {
 };
 
 const reach = { unreachedHandlers: [], unreachedForwards: [], unreachedPartitions: [], handlers: [] };
-const complete = { reach, caveats: [], further: [] };
+const complete = { reach, caveats: [], endedEarly: false, further: [] };
 
 test("reports a partial verification if a forward never ran", () => {
   const gaps = { ...complete, reach: { ...reach, unreachedForwards: ["Echo.pingPong"] } };
   const text = renderVerification({ ...gaps, verdict: "refines", violations: [], coverage }, "echo", ".", plain);
   expect(text).toMatch(/^partly verified echo[^]*No run reached 1 forward: Echo.pingPong.$/);
+});
+
+test.each([
+  ["ended early", { endedEarly: true }],
+  ["stopped an activation", { caveats: [{ kind: "runaway", handler: "Echo.ping", summary: "ping()", seed: 1 }] }],
+  ["abandoned a run", { further: [{ name: "generated", coverage: { ...coverage, unfinishedRuns: 1 } }] }],
+] as const)("reports a partial verification if it %s", (_, gap) => {
+  const passed = { ...complete, verdict: "refines", violations: [], coverage, ...gap } as const;
+  expect(renderVerification(passed, "echo", ".", plain)).toMatch(/^partly verified echo/);
 });
 
 test("renders a successful verification with its coverage", () => {

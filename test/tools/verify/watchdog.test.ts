@@ -1,4 +1,6 @@
 import { On, peer, Role, type Ref } from "riven";
+import { coloursFor } from "../../../plugin/diagnostics/index.ts";
+import { renderExact } from "../../../tools/cli/verify/renderExact.ts";
 import { hasGaps, renderReach } from "../../../tools/cli/verify/renderReach.ts";
 import { verifyExactly, type ExactOptions } from "../../../tools/verify/exhaustive/verifyExactly.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
@@ -108,6 +110,14 @@ describe("the watchdog", () => {
 });
 
 describe("the reach of a verification", () => {
+  it("lists the handlers that no run of an exact verification reached", () => {
+    const verification = verifyExactly({ ...systemsOf(finish, finish), clients: 1, operations: 1 });
+    expect(verification.unreachedHandlers).toEqual(["Worker.unused"]);
+    expect(renderExact(verification, "work", coloursFor(false))).toMatch(
+      /^partly verified[^]*1 handler: Worker.unused\./,
+    );
+  });
+
   it("lists handlers that never ran, and handlers that threw", () => {
     const { reach } = verify(fail, fail);
     expect(hasGaps(reach)).toBe(true);

@@ -202,13 +202,14 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const isUnchecked = verdict === "refines" && options.workload === undefined && skipsInvariants(workloads);
   const command = commandFor(displayPath(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
   const further = verified.slice(1);
+  const endedEarly = verified.some((one) => one.endedEarly);
   return {
     diagnostics: [],
     root: io.cwd,
     text:
       unstable === undefined
         ? renderVerification(
-            { verdict, violations: explained, coverage, reach, caveats, further },
+            { verdict, violations: explained, coverage, reach, caveats, endedEarly, further },
             system.name,
             command,
             colours,
@@ -224,6 +225,7 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
       unstableRoute: unstable ?? null,
       reach,
       caveats,
+      endedEarly,
       workloads: verified.map((one) => ({ name: one.name, verdict: one.verdict, runs: one.coverage.runs })),
     },
     failed: verdict !== "refines" || unstable !== undefined || reach.rejected !== undefined,

@@ -2,7 +2,7 @@ import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { Context } from "../context.ts";
-import { hasGaps, renderReach, SKIPPED_INVARIANTS } from "./renderReach.ts";
+import { ENDED_EARLY, isPartial, renderReach, SKIPPED_INVARIANTS } from "./renderReach.ts";
 
 /**
  * Returns the text and JSON that `riven build` prints about its verification, except for diagnostics.
@@ -26,10 +26,7 @@ export function describeVerification(
     };
   }
   const { reach, runs, unfinishedRuns, workloads, caveats } = report;
-  const verdict =
-    hasGaps(reach) || unfinishedRuns > 0 || caveats.length > 0 || report.endedEarly === true
-      ? "partly verified"
-      : "verified";
+  const verdict = isPartial({ ...report, reach }) ? "partly verified" : "verified";
   const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
   const lines = [
     wrap(
@@ -38,9 +35,7 @@ export function describeVerification(
     ...(unfinishedRuns === 0
       ? []
       : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
-    ...(report.endedEarly === true
-      ? ["  Slow or runaway activations ended the runs before the budget was spent."]
-      : []),
+    ...(report.endedEarly === true ? [ENDED_EARLY] : []),
     ...(report.skipsInvariants === true ? [SKIPPED_INVARIANTS] : []),
     // The other caveats are diagnostics.
     ...renderReach(

@@ -1,22 +1,26 @@
 /** Renders the result of `riven verify --exact` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { ContainmentCounterexample, ExactCheck, ExactVerification } from "../../verify/index.ts";
-import { renderRejected } from "./renderReach.ts";
+import { renderRejected, renderUnreached } from "./renderReach.ts";
 
 export function renderExact(
-  { verdict, checks, rejected }: ExactVerification,
+  { verdict, checks, unreachedHandlers, rejected }: ExactVerification,
   system: string,
   colours: Colours,
 ): string {
   const last = checks.at(-1);
   const found = last?.containment.counterexample;
   const unverified = `${colours.red("not verified")} ${colours.bold(system)}`;
+  const gaps = [...renderUnreached("handler", unreachedHandlers), ...renderRejected(rejected)];
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green(rejected === undefined ? "verified" : "partly verified")} ${colours.bold(system)}: the rewritten system refines the original under every schedule.`,
+        `${colours.green(gaps.length === 0 ? "verified" : "partly verified")} ${colours.bold(system)}: the rewritten system refines the original under every schedule.`,
         ...checks.map(renderCheck),
-        ...renderRejected(rejected),
+        ...gaps.map((gap) => wrap(gap, "  ", "    ")),
+        ...(unreachedHandlers.length > 0
+          ? ["help: use more --operations, or write a client in run.ts that reaches them."]
+          : []),
       ].join("\n");
     case "counterexample":
       return last === undefined || found === undefined ? unverified : renderCounterexample(last, found, colours);

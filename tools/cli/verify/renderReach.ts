@@ -8,6 +8,18 @@ const MAX_NAMES = 8;
 
 export const SKIPPED_INVARIANTS = "  The invariants were not checked, because that needs a driver in run.ts.";
 
+export const ENDED_EARLY = "  Slow or runaway activations ended the verification before its last run.";
+
+/** Tests whether a passed verification left something unchecked, and so is only partial. */
+export function isPartial(passed: {
+  readonly reach: Reach;
+  readonly caveats: readonly Caveat[];
+  readonly unfinishedRuns: number;
+  readonly endedEarly?: boolean;
+}): boolean {
+  return hasGaps(passed.reach) || passed.caveats.length > 0 || passed.unfinishedRuns > 0 || passed.endedEarly === true;
+}
+
 /** Tests whether a handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
 export function hasGaps({
   unreachedHandlers,
@@ -31,12 +43,6 @@ function isDeadline(handler: string): boolean {
 
 /** Returns one indented item for each gap, failing handler and caveat. */
 export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly string[] {
-  const unreached = (noun: string, names: readonly string[]): readonly string[] => {
-    const more = names.length > MAX_NAMES ? `, and ${String(names.length - MAX_NAMES)} more` : "";
-    return names.length === 0
-      ? []
-      : [`No run reached ${count(names.length, noun)}: ${names.slice(0, MAX_NAMES).join(", ")}${more}.`];
-  };
   const failing = reach.handlers
     .filter(({ failures }) => failures > 0)
     .map(({ handler, activations, failures, example = "" }) => {
@@ -46,9 +52,9 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
       return `${subject} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
     });
   return [
-    ...unreached("handler", reach.unreachedHandlers),
-    ...unreached("forward", reach.unreachedForwards),
-    ...unreached("partition", reach.unreachedPartitions),
+    ...renderUnreached("handler", reach.unreachedHandlers),
+    ...renderUnreached("forward", reach.unreachedForwards),
+    ...renderUnreached("partition", reach.unreachedPartitions),
     ...(reach.unreachedHandlers.length > 0
       ? [
           "help: a client in run.ts can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler.",
@@ -58,6 +64,14 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     ...renderRejected(reach.rejected),
     ...caveats.map(renderCaveat),
   ].map((item) => wrap(item, "  ", "    "));
+}
+
+/** Returns one item that lists `names`, if there are any. */
+export function renderUnreached(noun: string, names: readonly string[]): readonly string[] {
+  const more = names.length > MAX_NAMES ? `, and ${String(names.length - MAX_NAMES)} more` : "";
+  return names.length === 0
+    ? []
+    : [`No run reached ${count(names.length, noun)}: ${names.slice(0, MAX_NAMES).join(", ")}${more}.`];
 }
 
 /** Returns one item about the rejected messages, if there were any. */

@@ -2,10 +2,10 @@
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import type { Coverage, Problem, Verification, Violation, WorkloadName } from "../../verify/index.ts";
-import { hasGaps, renderReach } from "./renderReach.ts";
+import { ENDED_EARLY, isPartial, renderReach } from "./renderReach.ts";
 
-interface Summary extends Omit<Verification, "seeds" | "endedEarly"> {
-  /** The workloads after the first. `reach` and `caveats` include them, and `coverage` does not. */
+interface Summary extends Omit<Verification, "seeds"> {
+  /** The workloads after the first. `reach`, `caveats` and `endedEarly` include them, and `coverage` does not. */
   readonly further: readonly { readonly name: WorkloadName; readonly coverage: Coverage }[];
 }
 
@@ -14,18 +14,20 @@ interface Summary extends Omit<Verification, "seeds" | "endedEarly"> {
  * @param details The diagram and code of the first violation, if available.
  */
 export function renderVerification(
-  { verdict, violations, coverage, reach, caveats, further }: Summary,
+  { verdict, violations, coverage, reach, caveats, endedEarly, further }: Summary,
   system: string,
   command: string,
   colours: Colours,
   details = "",
 ): string {
+  const unfinishedRuns = further.reduce((sum, workload) => sum + workload.coverage.unfinishedRuns, 0);
   switch (verdict) {
     case "refines":
       return [
-        `${colours.green(hasGaps(reach) ? "partly verified" : "verified")} ${colours.bold(system)}: ${coverage.instances === 0 ? "no role is rewritten, and no check failed" : "the rewritten system refined the original"} in ${runs(coverage.runs - coverage.idleRuns)}.`,
+        `${colours.green(isPartial({ reach, caveats, unfinishedRuns, endedEarly }) ? "partly verified" : "verified")} ${colours.bold(system)}: ${coverage.instances === 0 ? "no role is rewritten, and no check failed" : "the rewritten system refined the original"} in ${runs(coverage.runs - coverage.idleRuns)}.`,
         ...renderCoverage(coverage),
         ...further.map(renderFurther),
+        ...(endedEarly ? [ENDED_EARLY] : []),
         ...renderReach(reach, caveats),
       ].join("\n");
     case "counterexample":

@@ -68,6 +68,8 @@ export class Automaton {
   #textLength = 0;
   /** Counts the hosts that were rebuilt from their initial state, and the inputs replayed for them. */
   readonly rebuilding = { hosts: 0, inputs: 0 };
+  /** The handlers for which a message has arrived, as `Role.handler`. */
+  readonly delivered = new Set<string>();
 
   /** @param needsViews True if an invariant reads node state. */
   constructor(deployment: Deployment, limits: LocalLimits, wire: Wire, needsViews: boolean) {
@@ -114,6 +116,7 @@ export class Automaton {
     const known = this.#reactions[this.#table.get(state, number)];
     if (known !== undefined) return known;
     const { instance } = this.state(state);
+    if (input.kind === "arrival") this.delivered.add(`${instance.role}.${input.message.handler}`);
     const cached = this.#takeCached(instance, state);
     const hasConverged = cached !== undefined && this.#converged.has(cached);
     const host = cached === undefined || hasConverged ? this.#rebuild(state) : cached;

@@ -48,6 +48,11 @@ export class StateSpace implements TransitionSystem {
     return this.#store.bytes + this.#world.bytes;
   }
 
+  /** The handlers for which a message has arrived on some transition discovered so far, as `Role.handler`. */
+  get delivered(): ReadonlySet<string> {
+    return this.#world.automaton.delivered;
+  }
+
   successors(state: StateNumber): readonly Transition[] {
     const transitions: Transition[] = [];
     this.#world.visitSuccessors(this.#store.read(state), (words, length, step) => {

@@ -9,12 +9,12 @@ import {
   simulate,
   withoutHostCalls,
   withTimeLimit,
+  type StateSpace,
   type StateSpaceOptions,
-  type TransitionSystem,
   type SimulatedRun,
 } from "../../simulator/index.ts";
 import { isIdle } from "../campaign/coverage.ts";
-import { rejectedIn, type Rejected } from "../reach.ts";
+import { handlersOf, rejectedIn, type Rejected } from "../reach.ts";
 import { saltRouting } from "../campaign/saltRouting.ts";
 import type { ContainmentBounds } from "./bounds.ts";
 import { checkContainment } from "./checkContainment.ts";
@@ -68,6 +68,8 @@ export interface ExactVerification {
   readonly verdict: ContainmentVerdict;
   /** The checks from the smallest configuration up to the first counterexample. */
   readonly checks: readonly ExactCheck[];
+  /** The message handlers, as `Role.handler`, that no checked run reached. The verdict does not cover them. */
+  readonly unreachedHandlers: readonly string[];
   /** The messages that input validation rejected in a sample of the runs. */
   readonly rejected?: Rejected | undefined;
 }
@@ -107,11 +109,13 @@ function search(options: ExactOptions, milliseconds: number): ExactVerification 
   const configurations = listConfigurations(options);
   const deadline = now() + milliseconds;
   const checks: ExactCheck[] = [];
+  const delivered = new Set<string>();
   let systems: Systems | undefined;
   for (const [done, configuration] of configurations.entries()) {
     systems = deploySystems(options, configuration, systems);
+    const rewritten = explore(systems.rewritten, systems.stateSpace);
     const containment = checkContainment({
-      rewritten: explore(systems.rewritten, systems.stateSpace),
+      rewritten,
       original: systems.specification,
       // A crash may lose messages in flight to or from a node. Histories cannot distinguish loss from delay, but ends
       // can.
@@ -121,12 +125,17 @@ function search(options: ExactOptions, milliseconds: number): ExactVerification 
       onProgress: onProgress && ((progress) => onProgress({ configuration, ...progress })),
     });
     checks.push({ configuration, containment });
+    for (const handler of rewritten.delivered) delivered.add(handler);
     if (containment.verdict === "counterexample") break;
   }
   const isRefuted = checks.at(-1)?.containment.verdict === "counterexample";
   const samples = systems === undefined || isRefuted ? [] : sampleRuns(systems);
+  const unreachedHandlers = (systems === undefined ? [] : handlersOf(systems.rewritten))
+    .filter(({ name, kind }) => kind === "message" && !delivered.has(name))
+    .map(({ name }) => name);
   // The runs that were checked must complete operations, on paths that were rewritten.
-  return { verdict: verdictOf(checks, !samples.every(isIdle)), checks, rejected: rejectedIn(samples) };
+  const verdict = verdictOf(checks, !samples.every(isIdle));
+  return { verdict, checks, unreachedHandlers, rejected: rejectedIn(samples) };
 }
 
 function verdictOf(checks: readonly ExactCheck[], isExercised: boolean): ContainmentVerdict {
@@ -179,7 +188,7 @@ function deploySystems(
   return { configuration, rewritten: deployed, stateSpace, specification: isKnown ? before.specification : explored() };
 }
 
-function explore(deployment: Deployment, stateSpace: StateSpaceOptions): TransitionSystem {
+function explore(deployment: Deployment, stateSpace: StateSpaceOptions): StateSpace {
   return withoutHostCalls(() => createStateSpace(deployment, stateSpace));
 }
 

@@ -72,6 +72,9 @@ const NO_RECORD =
   "a computed property name on a value that may be no record; instead, declare a dictionary as a `Record`, not as `any`, or convert " +
   "the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own";
 
+const COMPUTED_MEMBER =
+  "a computed member of a `Map` or a `Set`; instead, call each method by its name, in a branch of its own";
+
 const MISSING_INDEX =
   "a write at an index that may be `undefined` or `null`, whatever its type says; instead, convert the index with `Number(…)`";
 
@@ -99,6 +102,9 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
     return writes
       ? unanalysed(run, MISSING_INDEX, [container])
       : run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
+  const isTyped = container.kind === "local" || container.objects.every(({ flags }) => !flags.has("untyped"));
+  if (isTyped && (kindOf(container) === "map" || kindOf(container) === "set"))
+    return unanalysed(run, COMPUTED_MEMBER, [container]);
   if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])

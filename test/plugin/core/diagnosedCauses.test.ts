@@ -17,6 +17,14 @@ it("recommends replacing the typed array that a sweep changes, and accepts that"
   expect(codesOf(members("lease.bytes = new Uint8Array(4)"), BY_ID)).toEqual([]);
 });
 
+it("recommends branches for a computed method of a set, and accepts them", () => {
+  const members = (change: string): string => `private readonly online = new Set<string>();
+    @Ask() mark(m: { id: string; on: boolean }): void { ${change}; }`;
+  const { errors } = checkFixture(serverFixture(members('this.online[m.on ? "add" : "delete"](m.id)'), BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("call each method by its name")]);
+  expect(codesOf(members("if (m.on) this.online.add(m.id); else this.online.delete(m.id)"), BY_ID)).toEqual([]);
+});
+
 it("marks the access whose key differs from that of the plan", () => {
   const members = `private readonly rooms = new Map<string, number>();
     @Ask() create(m: { id: string }): void { this.rooms.set(m.id, 1); }

@@ -1,4 +1,5 @@
 /** Checks that the columns and handlers named in a key exist. */
+import { leavesOf } from "../analysis/dependencies/equations.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -6,9 +7,9 @@ import { nearestName } from "../diagnostics/nearestName.ts";
 import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
 import type { Forward } from "../model/component.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
-import { headline } from "../rules/wording.ts";
+import { sameTerm } from "../model/term.ts";
+import { headline, typeSoleParameter } from "../rules/wording.ts";
 import { withForwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
-import { typeSoleParameter } from "../rules/wording.ts";
 
 export function validateKeys(
   role: Role,
@@ -69,7 +70,9 @@ function validateColumns(
   const columns = [
     ...new Set(handlers.flatMap(({ payload }) => payload?.columns ?? []).map(({ path }) => path.join("."))),
   ];
-  return key.flatMap((segment) => {
+  const leaves = key.flatMap(leavesOf);
+  const distinct = leaves.filter((leaf, i) => leaves.findIndex((other) => sameTerm(leaf, other)) === i);
+  return distinct.flatMap((segment) => {
     if (segment.kind !== "payload" || handlers.some((handler) => findColumn(handler, segment.path) !== undefined))
       return [];
     const column = segment.path.join(".");
@@ -86,10 +89,21 @@ function validateColumns(
         })),
         help: handlers.some(({ payload }) => payload?.name === column && payload.columns.length === 0)
           ? typeSoleParameter(column)
-          : (suggest(column, [...columns, "from.id"], columns) ?? "add the column to the messages; they have none."),
+          : (suggestUnlisting(segment.path, handlers) ??
+            suggest(column, [...columns, "from.id"], columns) ??
+            "add the column to the messages; they have none."),
       }),
     ];
   });
+}
+
+/** The type of a key function cannot show that a handler lists its one object, so it offers that object's properties as columns. */
+function suggestUnlisting(path: readonly string[], handlers: readonly Handler[]): string | undefined {
+  return handlers.flatMap((handler) => {
+    const [sole, ...others] = handler.payload?.parameters ?? [];
+    if (sole === undefined || others.length > 0 || findColumn(handler, [sole, ...path]) === undefined) return [];
+    return `write the string \`"${[sole, ...path].join(".")}"\`, or remove \`parameters\` from \`${handler.name}\`, which takes one object.`;
+  })[0];
 }
 
 /** Suggests the candidate nearest to a misspelled name, or else lists the choices. Returns undefined if there are none. */

@@ -8,7 +8,7 @@ import type { Handler } from "../../model/protocol.ts";
 import { termSignature, termsWithin, sameTerm, type Term } from "../../model/term.ts";
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
-import { primitiveOfTerm } from "./primitives.ts";
+import { primitiveIfPresent } from "./primitives.ts";
 import { withArgumentTypes } from "./routeFunctions.ts";
 import { ignoresSignOfZero } from "./signOfZero.ts";
 import { decompose } from "./decomposeKey.ts";
@@ -80,8 +80,8 @@ function overSegments(handler: Handler | undefined, key: Term, route: Term): Ter
 }
 
 /** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. `variable` stands for `term` in it. */
-function isZeroSafe(handler: Handler | undefined, term: Term, image: Term, variable = KEY): boolean {
-  return primitiveOfTerm(handler, term) === "string" || ignoresSignOfZero(image, variable);
+export function isZeroSafe(handler: Handler | undefined, term: Term, image: Term, variable = KEY): boolean {
+  return primitiveIfPresent(handler, term) === "string" || ignoresSignOfZero(image, variable);
 }
 
 export function isSameOwnership(a: Ownership, b: Ownership): boolean {

@@ -27,7 +27,7 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
 }
 
 /** Infers the type of a term, ignoring null and undefined. */
-function primitiveIfPresent(handler: Handler | undefined, term: Term): Primitive {
+export function primitiveIfPresent(handler: Handler | undefined, term: Term): Primitive {
   switch (term.kind) {
     case "payload":
       return findColumn(handler, term.path)?.gives ?? "unknown";

@@ -68,6 +68,11 @@ function changeOfOperation(operator: string, args: readonly Term[], changes: rea
     case "*":
     case "%":
       return "sign";
+    case "??":
+    case "||":
+    case "&&":
+      // Both zeros select the same operand.
+      return "sign";
     case "/":
       return changes[1] === "none" ? "sign" : "unknown";
     default:

@@ -7,6 +7,7 @@ import { memoise, sameTerm, subterms, termsWithin, type Term } from "../../model
 import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
 import type { UnreliableEquation } from "../dependencies/keyScope.ts";
+import { isIdentity } from "../dependencies/ownership.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPlaces.ts";
@@ -124,7 +125,9 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {
     return { kind: "two-forms", access: bad, route: key, other: computed };
   }
-  if (key === undefined || sameTerm(term, key)) return { kind: "keyless", access: bad };
+  // The access has the routing key, and misses its partition only if another handler routes by a function of that key.
+  if (key === undefined || (sameTerm(term, key) && isIdentity(place.ownership)))
+    return { kind: "keyless", access: bad };
   const sameHandler = accessesWith(problem, mismatch.handler, key, term);
   if (sameHandler !== undefined) return { kind: "two-keys", access: bad, key: term, other: sameHandler };
   const other = elsewhere.find((access) => access.handler !== mismatch.handler && access.cell.keys.length > position);

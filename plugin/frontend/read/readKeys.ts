@@ -144,7 +144,7 @@ function findDefect(
     return {
       message: "senders cannot evaluate this key",
       label: "not a supported function of columns and the sender",
-      help: "return a column, or the result of an exported `pure` function of columns.",
+      help: "return a column, or the result of an exported `pure` function of primitive columns.",
     };
   }
   if (usesMessage(term)) return undefined;

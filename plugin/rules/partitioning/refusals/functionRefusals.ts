@@ -1,11 +1,12 @@
 /** Refusals for keys that are functions of columns and do not determine the routing key. */
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
+import { isZeroSafe } from "../../../analysis/dependencies/ownership.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { expressionOf } from "../../../analysis/footprints/origins.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";
 import { list } from "../../../analysis/quote.ts";
 import type { Related } from "../../../diagnostics/diagnostic.ts";
-import { findHandler, findStateField } from "../../../model/protocol.ts";
+import { findHandler, findStateField, type Role } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
@@ -71,6 +72,29 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
       `Riven cannot rule out that two messages agree on ${quoteKey(key)} and differ in ${quoteKey(route)}. They would update the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
     help: `key all state that \`${access.handler}\` uses by one function of the same columns, and partition by that function.`,
+  };
+}
+
+/** Explains a routing key that is a function of the entry's key alone, and still does not give each entry one partition. */
+export function explainFunctionOfKey(role: Role, { access, key, route, other }: Blocker<"other-key">): Refusal {
+  const { field } = access.cell;
+  const [actual, routed] = [quoteKey(key), quoteKey(route)];
+  const mayTellZeros = !isZeroSafe(findHandler(role, access.handler), key, route, key);
+  return {
+    code: "RVN304",
+    summary: `\`${field}\` is keyed by ${actual}`,
+    route,
+    span: access.span,
+    label: `this access uses the key ${actual}, and \`${access.handler}\` is routed by ${routed}`,
+    related: mayTellZeros ? [] : otherUse(other),
+    scenario: [
+      mayTellZeros
+        ? `0 and -0 are one key of \`${field}\`, and Riven cannot show that ${routed} is the same for both. That entry could exist on two partitions.`
+        : `Riven cannot show that every access to \`${field}\` is routed by the same function of its key. One entry could exist on two partitions.`,
+    ],
+    help: mayTellZeros
+      ? `key \`${field}\` by ${routed}.`
+      : `route all handlers that use \`${field}\` by the same function of its key.`,
   };
 }
 

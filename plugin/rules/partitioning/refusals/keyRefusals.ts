@@ -1,4 +1,5 @@
 /** Refusals for state accesses that do not use the routing key. */
+import { leavesOf } from "../../../analysis/dependencies/equations.ts";
 import { primitiveOfTerm } from "../../../analysis/dependencies/primitives.ts";
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
@@ -21,13 +22,14 @@ import {
   type Handler,
   type Role,
 } from "../../../model/protocol.ts";
-import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
+import { cellsRead, sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, columnsBehind, typeSoleParameter, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
 import { explainColumn } from "./columnRefusals.ts";
 import {
   explainComposite,
+  explainFunctionOfKey,
   explainOtherFunction,
   explainTwoForms,
   explainUnknownOwner,
@@ -120,7 +122,7 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
     case "two-keys":
       return explainTwoKeys(step, blocker);
     case "other-key":
-      return explainOtherKey(step, blocker);
+      return explainShapeless(step, blocker.access) ?? explainOtherKey(step, blocker);
     case "derived":
     case "from-state":
     case "per-element":
@@ -392,10 +394,12 @@ function explainTwoKeys(
 
 function explainOtherKey(
   { role, handlers }: PartitioningStep,
-  { access, key, route, other }: Extract<Blocker, { kind: "other-key" }>,
+  blocker: Extract<Blocker, { kind: "other-key" }>,
 ): Refusal {
+  const { access, key, route, other } = blocker;
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
+  if (leavesOf(route).every((leaf) => sameTerm(leaf, key))) return explainFunctionOfKey(role, blocker);
   const isOrdered = route.kind === "sender" && role.handlers.some((one) => handlers.includes(one.name) && isFifo(one));
   return {
     code: "RVN304",
@@ -440,6 +444,15 @@ function explainWholePayload({ role }: PartitioningStep, { cell, handler, span }
   const { payload } = findHandler(role, handler) ?? {};
   const isWhole = (term: Term): boolean => term.kind === "payload" && term.path.length === 0;
   if (payload?.columns.length !== 0 || !cell.keys.flatMap((key) => termsWithin(key)).some(isWhole)) return undefined;
+  if (!cell.keys.some(isWhole))
+    return {
+      code: "RVN310",
+      summary: "a routing key must be computed from primitives",
+      span,
+      label: `this key is computed from \`${payload.name}\`, which has type \`${payload.type}\``,
+      scenario: ["senders choose the partition, and they evaluate only functions of primitive columns."],
+      help: `compute the key in the caller, and pass it in a parameter of its own. Otherwise, ${typeSoleParameter(payload.name)}`,
+    };
   return {
     code: "RVN310",
     summary: "a routing key must be a primitive",

@@ -33,6 +33,9 @@ const ONE_KEY: readonly string[] = [
   "1 / Number(!m.n)",
   "(typeof m.n).length",
   "`${m.k % m.n}`",
+  "m.n || 1",
+  "m.n && m.k",
+  "m.k && m.n",
 ];
 
 const TWO_KEYS: readonly string[] = [
@@ -47,6 +50,8 @@ const TWO_KEYS: readonly string[] = [
   "Object.is(m.n, 0)",
   "Math.atan2(m.n, -1)",
   "1 / m.n + 1",
+  "1 / (m.n && 1)",
+  "1 / m.n || 1",
 ];
 
 const { termOf } = readExpressions([...ONE_KEY, ...TWO_KEYS]);

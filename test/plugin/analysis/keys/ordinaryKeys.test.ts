@@ -113,3 +113,57 @@ it.each([
 ])("routes by a function whose result senders could not compute by its parts: %s", (top) => {
   expect(codesOf(counter("encode(m.k, m.n)"), PLAN, top)).toEqual([]);
 });
+
+describe("a routing key that is a function of the entry's key", () => {
+  const tally = (message: string, key = "m.k"): string =>
+    `private readonly counts = new Map<string | number | undefined, number>();
+    @Ask() hit(m: ${message}): number {
+      const count = (this.counts.get(${key}) ?? 0) + 1;
+      this.counts.set(${key}, count);
+      return count;
+    }`;
+  const by = (key: string): string => `{ main: { by: ${key}, into: 3 } }`;
+  const scenariosOf = (members: string, key: string): readonly string[] =>
+    checkFixture(serverFixture(members, by(key))).errors.map(({ code, scenario }) => `${code} ${String(scenario)}`);
+
+  it.each([
+    ["{ k?: string }", "m.k", 'm.k?.toLowerCase() ?? ""'],
+    ["{ k?: number }", "m.k", "m.k ?? 1"],
+    ["{ words: string[] }", "m.words[0]", 'm.words[0] ?? ""'],
+  ])("may give a default to the column of %s", async (message, key, route) => {
+    await expectVerified(tally(message, key), by(`(m) => ${route}`));
+  });
+
+  it("must not tell 0 from -0", async () => {
+    const key = "(m) => String(1 / (m.k ?? 1))";
+    expect(scenariosOf(tally("{ k?: number }"), key)).toEqual([expect.stringMatching(/^RVN304 0 and -0 are one key/)]);
+    await expectCaught(tally("{ k?: number }"), by(key));
+  });
+
+  it.each(['{ hit: "k", get: (m) => m.k.trim() }', '{ get: "k", hit: (m) => m.k.trim() }'])(
+    "must be the same in all handlers, unlike in %s",
+    (key) => {
+      const members = `${tally("{ k: string }")} @Ask() get(m: { k: string }): boolean { return this.counts.has(m.k); }`;
+      expect(scenariosOf(members, key)).toEqual([expect.stringMatching(/^RVN304 .* the same function of its key/)]);
+    },
+  );
+});
+
+it("recommends a parameter for a key that is parsed from bytes, and accepts that", () => {
+  const members = (handler: string, key: string): string => `private readonly seen = new Set<number>();
+    ${handler}: number { this.seen.add(${key}); return frame.length; }`;
+  const parsing = members("@Ask() put(frame: Uint8Array)", "Buffer.from(frame).readUInt32BE(1)");
+  expect(checkFixture(serverFixture(parsing, PLAN)).errors[0]?.help).toContain("compute the key in the caller");
+  const listing = '@Ask({ parameters: ["id", "frame"] }) put(id: number, frame: Uint8Array)';
+  expect(codesOf(members(listing, "id"), PLAN)).toEqual([]);
+});
+
+it("recommends not listing the one object from which a function computes the key, and accepts that", () => {
+  const members = (options: string): string => `private readonly seen = new Set<string>();
+    @Ask(${options}) put(entry: { id: string }): void { this.seen.add(entry.id); }`;
+  const plan = "{ main: { by: (m) => m.id.toLowerCase() + m.id, into: 3 } }";
+  expect(checkFixture(serverFixture(members('{ parameters: ["entry"] }'), plan)).errors).toMatchObject([
+    { code: "RVN453", help: expect.stringContaining("remove `parameters` from `put`") as string },
+  ]);
+  expect(codesOf(members(""), plan)).toEqual([]);
+});

@@ -179,6 +179,13 @@ export interface KeyedProgram {
   }[];
 }
 
+/** Replaces each placeholder by its column, with a cast if the column has another type than its place requires. */
+function bind(types: { readonly a: ColumnType; readonly b: ColumnType }, key: string): string {
+  return key.replace(/<([ab]) (\w+)>/g, (_match, name: "a" | "b", wanted: string) =>
+    types[name].text === wanted ? `m.${name}` : `(m.${name} as unknown as ${wanted})`,
+  );
+}
+
 export function generateKeys(random: Random): KeyedProgram {
   const usual = { a: random.pick(TYPES), b: random.pick(TYPES) };
   const expression = (kind: Kind, depth: number, leaf: (kind: Kind) => string | undefined): string =>
@@ -214,13 +221,9 @@ export function generateKeys(random: Random): KeyedProgram {
 
   const handlers = Array.from({ length: random.between(1, 3) }, (_, i) => {
     const types = { a: random.chance(0.2) ? random.pick(TYPES) : usual.a, b: usual.b };
-    const bind = (key: string): string =>
-      key.replace(/<([ab]) (\w+)>/g, (_match, name: "a" | "b", wanted: string) =>
-        types[name].text === wanted ? `m.${name}` : `(m.${name} as unknown as ${wanted})`,
-      );
     const statements = random.some(stores, random.between(1, 2)).map(({ name, key, isRecord }) => {
       const chosen = random.chance(0.1) ? expression(anyKind(), random.between(0, 1), column) : key;
-      const used = bind(hasTags ? tag(random.chance(0.7) ? (column(kind) ?? chosen) : chosen) : chosen);
+      const used = bind(types, hasTags ? tag(random.chance(0.7) ? (column(kind) ?? chosen) : chosen) : chosen);
       const guard = random.chance(0.25) ? `if (${random.pick(GUARDS).replaceAll("C", "m.a")}) return seen;` : "";
       const count = isRecord
         ? `this.${name}[key] = (this.${name}[key] ?? 0) + 1; seen.push(this.${name}[key]);`
@@ -246,8 +249,12 @@ export function generateKeys(random: Random): KeyedProgram {
     @Role() export class Server {
     ${[...fields, ...handlers.map(({ text }) => text)].join("\n    ")}
     }`;
+  // The author may route by a function of the first key that no handler computes.
+  const route = expression(anyKind(), 1, (wanted) => (wanted === kind ? first : column(wanted)));
+  const by = random.chance(0.3) ? `by: (m) => ${bind(usual, route)}, ` : "";
+  const exported = [...FUNCTIONS.matchAll(/export \w+ (\w+)/g)].map(([, name]) => name);
   const plan = `import { plan } from "riven";
-    import { Server } from "./protocol.ts";
-    export default plan(Server, { main: { into: 7 } });`;
+    import { Server, ${exported.join(", ")} } from "./protocol.ts";
+    export default plan(Server, { main: { ${by}into: 7 } });`;
   return { files: { "protocol.ts": protocol, "riven.plan.ts": plan }, handlers };
 }

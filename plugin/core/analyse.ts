@@ -33,7 +33,10 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     const { world, escaped } = execution;
     const analysis = analyseTogether(execution, declarations);
     const changed = escapedIn(world).filter((one) => !escaped.has(one));
-    return distrustLateChanges(world, world.loading, changed) ? together() : analysis;
+    const patched = sharedObjects(world).flatMap(({ createdAt, properties, replaced }) =>
+      [...(replaced ?? [])].flatMap(([name, escape]) => (properties.has(name) ? { createdAt, escape } : [])),
+    );
+    return distrustLateChanges(world, world.loading, [...changed, ...patched]) ? together() : analysis;
   };
   const separate = chosen.flatMap(({ result }) => result ?? []);
   if (separate.length < chosen.length) return together(chosen[0]?.execution);
@@ -132,7 +135,9 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
 function moduleChanges(world: World): number {
-  const exposed = sharedObjects(world).filter(({ exposure }) => exposure !== undefined);
+  const exposed = sharedObjects(world).flatMap(({ exposure, replaced = new Map<string, unknown>() }) =>
+    exposure === undefined ? [] : [exposure, ...replaced.values()],
+  );
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
 }
 

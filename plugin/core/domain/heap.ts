@@ -137,8 +137,10 @@ export interface HeapObject {
   readonly flags: Set<Flag>;
   /** Set if unanalysed code may change the object, and for a foreign value. */
   escape?: Escape;
-  /** Set for a function that unanalysed code can reach. That code may store data in it, but is assumed to replace no method. */
+  /** Set for a function that unanalysed code can reach. That code may store data in it. */
   exposure?: Escape;
+  /** The methods of an exposed function that such code may replace. The function itself can still be called. */
+  replaced?: Map<string, Escape>;
   /** The top-level code of a module that has created the object. */
   readonly createdAt: Span | undefined;
   /** The fields from which the object is reachable when the constructor returns. */

@@ -76,7 +76,7 @@ export function distrustUnorderedChanges({ world, events, uses }: Activation, { 
 export function distrustLateChanges(
   world: World,
   { uses }: Loading,
-  changed: readonly (HeapObject | Binding)[],
+  changed: readonly Pick<HeapObject | Binding, "createdAt" | "escape">[],
 ): boolean {
   const { size } = world.unsettled;
   for (const { createdAt, escape } of changed)

@@ -3,6 +3,7 @@ import type { Callee, HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import { usesReceiver } from "../ir/uses.ts";
+import { RECAST } from "../library/reflectionRows.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -51,7 +52,8 @@ function eachCallee(
       const received = operands.flatMap((operand) => objectsOf(run, operand));
       return unknownResult(run, objectsOf(run, one), received, unknown);
     }
-    if (object !== undefined) inspect(run, [object], "call");
+    // A call loads no member, so it names one that nothing replaces.
+    if (object !== undefined) inspect(run, [object], "length");
     const callee = calleeOf(one);
     [run.discards, run.awaits] = [discards, awaits];
     if (callee !== undefined) {
@@ -127,6 +129,8 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
     const prototype = (): Value => unreflected(run, load(run, role ?? target ?? one, run.constant("prototype")));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
+      if (kind === "derived" && objectsOf(run, one).some(({ replaced }) => replaced?.has(RECAST) === true))
+        run.mayThrowAnyway("unanalysed code may have removed the base class, and then this throws");
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;
       return enter(run, inline, callee.closure, self, args, target ?? one);
     }

@@ -21,6 +21,7 @@ import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExit
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
+import { nameOf } from "../memory/locals.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf } from "../memory/escape.ts";
@@ -324,7 +325,16 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     }
     case "load": {
       const [object, receiver] = [value(instruction.object), optional(instruction.receiver)];
-      const found = load(run, object, value(instruction.key), receiver);
+      const key = value(instruction.key);
+      // A model writes `f.call` for a plain call, which a replaced `call` does not affect.
+      if (
+        frame.code.span.file === LIBRARY_FILE &&
+        bitsOf(object) === FUNCTION &&
+        key.kind === "data" &&
+        nameOf(key) === "call"
+      )
+        return libraryValue(run, "Function.prototype.call");
+      const found = load(run, object, key, receiver);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
         for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
       // Only a member of `super` has a receiver of its own.

@@ -96,8 +96,10 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
     checkInitialised(run, binding);
     run.assign(binding, value);
   }
-  // Unanalysed code has mentioned the variable, and may use any value that it ever has.
-  if (binding?.escape !== undefined) escape(run, [value], [], binding.escape);
+  if (binding?.escape === undefined) return;
+  // Unanalysed code has mentioned the variable, and may use any value that it ever has. Its summary covers only the earlier classes.
+  const { keepsClasses, ...cause } = binding.escape;
+  escape(run, [value], [], { ...cause, ...(keepsClasses && { keepsPrototypes: true }) });
 }
 
 export function isUnused({ code, discards }: Frame, temp: Temp): boolean {

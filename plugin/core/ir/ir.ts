@@ -139,6 +139,8 @@ type Call =
       readonly args: Arguments;
       /** The only use of the result is an `await` that follows at once. */
       readonly awaited?: true;
+      /** The call is `Object.setPrototypeOf(value, C.prototype)` for a class `C`, which may have escaped. */
+      readonly recasts?: true;
     }
   /** Suspends an `async` function. */
   | { readonly op: "await"; readonly to: Temp; readonly value: Temp }

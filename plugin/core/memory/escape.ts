@@ -13,7 +13,7 @@ import { type Binding, type Closure, type Data, type Value } from "../domain/val
 import type { Code, Slot } from "../ir/ir.ts";
 import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
-import { changeReflected, noteExposed, noteUses, settleClasses } from "./exposedClasses.ts";
+import { changeReflected, noteExposed, noteReleased, noteUses, settleClasses } from "./exposedClasses.ts";
 import { isClassOrPrototype } from "./reflection.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -100,7 +100,11 @@ export function markReachable(
   const classes = types.flatMap((type) => changeableClasses(run, type, cause));
   for (const type of types) expose(type);
   for (const object of classes) heap.markEscaped(object, cause);
-  if (cause.keepsClasses !== true) changeReflected(run, reachable(types.flatMap(({ objects }) => objects)), cause);
+  if (cause.keepsClasses !== true) {
+    const received = types.flatMap(({ objects }) => objects);
+    noteReleased(run, received, cause);
+    changeReflected(run, reachable(received), cause);
+  }
   for (const binding of bindings) exposeBinding(binding, false);
   noteUnanalysed(
     run,

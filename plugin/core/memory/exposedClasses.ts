@@ -4,18 +4,19 @@
  *
  * - the code writes a member of a prototype, or a function of a class, that it has named or obtained by reflection;
  * - it releases a prototype;
- * - it releases a class, and some write to an unknown object may have the name of one of that class's functions.
+ * - it releases a class, and either some write may change the structure of an unknown object, or a package receives the code's result.
  *
+ * Any other write to an unknown object costs a released function only the methods that the write may name.
  * The other static members are unknown as soon as the class is exposed; see `escapeOf`. All notes only grow, so their order is irrelevant.
  */
 import { printPlace, type Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { holdsCode, isClassPrototype, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
+import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import type { Value } from "../domain/values.ts";
 import type { ClassUse, Slot } from "../ir/ir.ts";
-import { mayWriteMembers } from "../library/reflectionRows.ts";
+import { membersWrittenBy, RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "./activation.ts";
-import { isReflected } from "./reflection.ts";
+import { isClassOrPrototype, isReflected } from "./reflection.ts";
 
 interface Use extends Omit<ClassUse, "of" | "kind"> {
   /** `replace` is a write that concerns only the objects that have such a method. */
@@ -31,6 +32,8 @@ interface Notes {
   readonly uses: Map<HeapObject | "any class", Map<string, Use>>;
   /** The names that code writes in unknown objects, each with one such place. */
   readonly writes: Map<Name, Span>;
+  /** For each unanalysed code, by its `why`, the code whose results it has received. The key of the packages is undefined. */
+  readonly sources: Map<string | undefined, Set<string>>;
   /** The version of the heap for which the notes have been applied. Undefined if they have grown since. */
   settledAt: number | undefined;
 }
@@ -38,7 +41,13 @@ interface Notes {
 const notes = new WeakMap<Activation["heap"], Notes>();
 
 function notesOf({ heap }: Activation): Notes {
-  const known = notes.get(heap) ?? { exposed: new Set(), uses: new Map(), writes: new Map(), settledAt: undefined };
+  const known = notes.get(heap) ?? {
+    exposed: new Set(),
+    uses: new Map(),
+    writes: new Map(),
+    sources: new Map(),
+    settledAt: undefined,
+  };
   notes.set(heap, known);
   return known;
 }
@@ -54,7 +63,7 @@ function noteUse(run: Activation, subject: HeapObject | "any class", use: Use): 
   if (subject !== "any class" && subject.origin === "library") return noteLibrary(run, subject, use.cause);
   const own = notesOf(run);
   const known = own.uses.get(subject) ?? new Map<string, Use>();
-  const key = JSON.stringify([use.kind, use.name, use.isPrototype]);
+  const key = JSON.stringify([use.kind, use.name, use.isPrototype, use.kind === "release" && use.cause.why]);
   if (known.has(key)) return;
   own.uses.set(subject, known.set(key, use));
   own.settledAt = undefined;
@@ -68,7 +77,13 @@ function noteWrite(run: Activation, name: Name, span: Span): void {
 }
 
 function noteLibrary(run: Activation, { callee }: HeapObject, cause: Escape): void {
-  if (callee?.kind === "library" && mayWriteMembers(callee.name)) noteWrite(run, undefined, cause.span);
+  if (callee?.kind === "library") for (const name of membersWrittenBy(callee.name)) noteWrite(run, name, cause.span);
+}
+
+function sitesOf(run: Activation, values: readonly Value[]): readonly HeapObject[] {
+  return values
+    .flatMap((value) => leavesOf(run.terms, value))
+    .flatMap((leaf) => (leaf.kind === "local" ? [leaf.object.site] : leaf.objects));
 }
 
 /** Explains the escape of a class. The use has a place of its own, which may be far from the reason why its code is unanalysed. */
@@ -90,15 +105,33 @@ export function noteUses(
   cause: Escape,
 ): void {
   if (run.speculates) return;
-  const heldBy = (slot: Slot): readonly HeapObject[] =>
-    valuesOf(slot)
-      .flatMap((value) => leavesOf(run.terms, value))
-      .flatMap((leaf) => (leaf.kind === "local" ? [leaf.object.site] : leaf.objects));
   for (const use of uses) {
     const { of, name, span } = use;
     if (of === "unknown") noteWrite(run, name, span);
-    else for (const one of of === "any class" ? [of] : heldBy(of)) noteUse(run, one, { ...use, cause });
+    else for (const one of of === "any class" ? [of] : sitesOf(run, valuesOf(of))) noteUse(run, one, { ...use, cause });
   }
+}
+
+/** Notes objects that may turn up anywhere in unanalysed code. Only the project's functions among them matter here. */
+export function noteReleased(run: Activation, objects: readonly HeapObject[], cause: Escape): void {
+  for (const one of objects)
+    if (one.kind === "function" && one.origin !== "library")
+      noteUse(run, one, { kind: "release", cause, span: cause.span });
+}
+
+/** Notes the unknown values that analysed code passes to an unknown function. Each may be a class that its source has released. */
+export function noteForwarded(run: Activation, values: readonly Value[], receiver: Escape): void {
+  if (run.speculates || receiver.keepsClasses === true || receiver.isCaller === true) return;
+  const own = notesOf(run);
+  const key = receiver.isBuiltIn === true ? receiver.why : undefined;
+  const known = own.sources.get(key) ?? new Set();
+  for (const { kind, escape } of reachable(sitesOf(run, values))) {
+    // A package has held its own results before.
+    if (kind !== "foreign" || escape?.isBuiltIn !== true || known.has(escape.why)) continue;
+    own.sources.set(key, known.add(escape.why));
+    own.settledAt = undefined;
+  }
+  settleClasses(run);
 }
 
 /** Notes an object that unanalysed code can reach. A class that the object holds as data may turn up anywhere in that code. */
@@ -111,10 +144,15 @@ export function noteExposed(run: Activation, object: HeapObject, cause: Escape):
   const link = object.kind === "function" ? "prototype" : isClassPrototype(object) ? "constructor" : undefined;
   const held = [...object.properties].flatMap(([name, type]) => (name === link ? [] : [type]));
   const release = { kind: "release", cause, span: cause.span } as const;
-  for (const { objects } of [object.elements, object.keys, ...held])
+  for (const { objects } of [object.elements, object.keys, ...held]) {
+    if (link === undefined && object.kind !== "accessor") noteReleased(run, objects, cause);
     for (const one of objects) if (one.properties.size > 0 || one.origin === "library") noteUse(run, one, release);
+  }
   // A call passes its namespace as the receiver, which it ignores.
-  if (object.callee?.kind === "library" && object.callee.name.includes(".")) noteLibrary(run, object, cause);
+  const path = object.callee?.kind === "library" ? object.callee.name : "";
+  // Such a call of `setPrototypeOf` has been executed or summarised, with its target.
+  if (path.includes(".") && (cause.keepsClasses !== true || !membersWrittenBy(path).includes(STRUCTURE)))
+    noteLibrary(run, object, cause);
   if (isReflected(object) && cause.keepsClasses !== true && cause.keepsPrototypes !== true) noteReflected(run, release);
 }
 
@@ -139,12 +177,12 @@ export function writeUnknown(run: Activation, name: Name, storesFunction?: Escap
   if (run.speculates) return;
   if (storesFunction !== undefined && name !== undefined)
     noteReflected(run, { kind: "replace", name, cause: storesFunction, span: run.span });
-  noteWrite(run, name === "__proto__" ? undefined : name, run.span);
+  noteWrite(run, name, run.span);
   settleClasses(run);
 }
 
 /** Lists an object and those from which it inherits. */
-function chainOf(object: HeapObject): readonly HeapObject[] {
+export function chainOf(object: HeapObject): readonly HeapObject[] {
   const chain = new Set([object]);
   for (const { prototype } of chain)
     if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
@@ -160,13 +198,13 @@ function membersOf(object: HeapObject, name: Name): readonly HeapObject[] {
 }
 
 /** The methods that every object inherits, and that neither change nor return their receiver. */
-const QUERIES: ReadonlySet<Name> = new Set(["hasOwnProperty", "isPrototypeOf", "propertyIsEnumerable", "toString"]);
+const QUERIES: ReadonlySet<string> = new Set(["hasOwnProperty", "isPrototypeOf", "propertyIsEnumerable", "toString"]);
 
 /** The methods that a conversion or `instanceof` calls. */
 const IMPLICIT = /^(?:toString|valueOf)$|toPrimitive|hasInstance/;
 
 /** The methods of all functions, which the analysis takes from the library even for an exposed one. */
-const INHERITED: ReadonlySet<Name> = new Set([...QUERIES, "valueOf", "call", "apply", "bind"]);
+const INHERITED: ReadonlySet<string> = new Set([...QUERIES, "valueOf", "call", "apply", "bind"]);
 
 /** Lets the classes and prototypes escape that the noted uses may change. */
 export function settleClasses(run: Activation): void {
@@ -174,13 +212,17 @@ export function settleClasses(run: Activation): void {
   const own = notesOf(run);
   if (run.speculates || own.settledAt === heap.version) return;
   const applied = new Map<HeapObject, Set<string>>();
+  const [structure, recast] = [own.writes.get(STRUCTURE), own.writes.get(RECAST)];
+  const forwarded = new Set(own.sources.get(undefined));
+  for (const why of forwarded) for (const source of own.sources.get(why) ?? []) forwarded.add(source);
 
   /** A method or an accessor may do more with the object, as its `this`. */
   function runMembers(object: HeapObject, members: readonly HeapObject[], cause: Escape): void {
     const functions = members.flatMap((one) =>
       one.kind === "accessor" ? [one, ...[...one.properties.values()].flatMap(({ objects }) => objects)] : [one],
     );
-    for (const { callee } of functions) {
+    const inner = functions.flatMap(({ callee }) => (callee?.kind === "trusted" ? sitesOf(run, [callee.inner]) : []));
+    for (const { callee } of [...functions, ...inner]) {
       const code = callee?.kind === "closure" ? callee.closure.code() : undefined;
       if (code?.self === undefined || code.kind === "base" || code.kind === "derived") continue;
       for (const use of code.classUses()) if (use.of === code.self) apply(object, { ...use, cause });
@@ -220,23 +262,49 @@ export function settleClasses(run: Activation): void {
       case "release":
         if (object.kind !== "function") return heap.markEscaped(object, reasonFor(use));
         runMembers(object, members, cause);
-        for (const [written, write] of own.writes)
-          if (mayReplace(object, written) && hasStaticFunctions(object))
-            heap.markEscaped(object, reasonFor(use, write));
+        if (structure !== undefined && isClassOrPrototype(object))
+          return heap.markEscaped(object, reasonFor(use, structure));
+        if (recast !== undefined && isClassOrPrototype(object)) replace(object, RECAST, reasonFor(use, recast));
+        for (const method of methodsOf(object)) {
+          const inherited = object.properties.has(method) ? undefined : (structure ?? recast);
+          const write = own.writes.get(method) ?? own.writes.get(undefined) ?? inherited;
+          if (write !== undefined) replace(object, method, reasonFor(use, write));
+        }
     }
+  }
+
+  function replace(object: HeapObject, method: string, cause: Escape): void {
+    if (object.replaced?.has(method) === true) return;
+    (object.replaced ??= new Map()).set(method, cause);
+    heap.version += 1;
   }
 
   for (const [subject, uses] of own.uses)
     for (const one of subject === "any class" ? own.exposed : [subject])
-      if (subject !== "any class" || one.properties.has("prototype")) for (const use of uses.values()) apply(one, use);
+      for (const use of subject !== "any class" || one.properties.has("prototype") ? uses.values() : []) {
+        apply(one, use);
+        if (use.kind !== "release" || use.isPrototype === true || !forwarded.has(use.cause.why)) continue;
+        for (const part of reachable([one])) if (isClassOrPrototype(part)) heap.markEscaped(part, reasonFor(use));
+      }
+  // The summaries do not follow a function that code loads as a member, so a write that names one of its methods counts everywhere.
+  for (const method of INHERITED) {
+    const span = own.writes.get(method);
+    if (span === undefined) continue;
+    const why = `code that may replace \`${method}\` of a function at ${printPlace(span)}`;
+    for (const one of own.exposed) replace(one, method, { why, span, reported: false });
+  }
   own.settledAt = heap.version;
 }
 
 /** Tests whether a write may replace a function that the analysis takes from a class. The class's other members are unknown anyway. */
 function mayReplace(object: HeapObject, name: Name): boolean {
-  return name === undefined || name === "__proto__" || INHERITED.has(name) || membersOf(object, name).length > 0;
+  return name === undefined || name === STRUCTURE || INHERITED.has(name) || membersOf(object, name).length > 0;
 }
 
-function hasStaticFunctions(object: HeapObject): boolean {
-  return membersOf(object, undefined).some((one) => !isClassPrototype(one));
+/** Lists the members of an exposed function that the analysis still knows, and that an assignment can change. */
+function methodsOf({ properties }: HeapObject): readonly string[] {
+  return [
+    ...INHERITED,
+    ...[...properties].flatMap(([name, type]) => (name !== "prototype" && holdsCode(type) ? name : [])),
+  ];
 }

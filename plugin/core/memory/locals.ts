@@ -24,7 +24,9 @@ export function resolve(run: Activation, given: Value, writes = false): Value {
   if (value.kind === "local") {
     const { stored, site } = value.object;
     run.noteRead(stored);
-    if (stored.value?.kind === "local" || !(writes || isWritten(site))) return value;
+    // Only the heap knows which members of an exposed function may change.
+    const isExposed = site.exposure !== undefined && run.phase !== "handler";
+    if (stored.value?.kind === "local" || !(writes || isWritten(site) || isExposed)) return value;
     return at(
       value,
       merge(run, run.refine(stored.value ?? value), (leaf) => leaf),

@@ -14,6 +14,7 @@ export const REFLECTING: ReadonlySet<string> = new Set([
   "Reflect.getPrototypeOf",
   "Reflect.get",
   "Object.getOwnPropertyDescriptor",
+  "Object.getOwnPropertyDescriptors",
   "Reflect.getOwnPropertyDescriptor",
   "Object.prototype.__lookupGetter__",
 ]);

@@ -234,8 +234,9 @@ export function inspect(
 }
 
 /** Returns the reason why unanalysed code may change a property. */
-export function escapeOf({ escape, exposure, properties }: HeapObject, name: Name): Escape | undefined {
+export function escapeOf({ escape, exposure, replaced, properties }: HeapObject, name: Name): Escape | undefined {
   if (escape !== undefined || exposure === undefined) return escape;
+  if (name !== undefined && replaced?.has(name) === true) return replaced.get(name);
   // The summaries of unanalysed code omit the writes whose key is a number.
   const own = name === undefined || String(Number(name)) === name ? undefined : properties.get(name);
   return (own === undefined ? name !== undefined && name in Function.prototype : holdsCode(own)) ? undefined : exposure;

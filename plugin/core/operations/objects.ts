@@ -16,7 +16,7 @@ import type { Data, Local, Value } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
-import { mayWriteMembers } from "../library/reflectionRows.ts";
+import { membersWrittenBy } from "../library/reflectionRows.ts";
 import { writeUnknown } from "../memory/exposedClasses.ts";
 import { REFLECTING } from "../memory/reflection.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
@@ -77,7 +77,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
-  if (mayWriteMembers(name)) writeUnknown(run, undefined);
+  for (const member of membersWrittenBy(name)) writeUnknown(run, member);
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
   const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
   return run.foreign({

@@ -20,6 +20,7 @@ import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { chainOf } from "../memory/exposedClasses.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";
@@ -267,9 +268,12 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     if (mayBeArgument) prototype.flags.add("received");
     for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
-  // A class may define `Symbol.hasInstance`, which makes it escape.
-  inspect(run, objectsOf(run, type), "prototype");
-  const custom = objectsOf(run, type).find((one) => one.kind === "function" && one.escape !== undefined)?.escape;
+  // A class may define `Symbol.hasInstance`, which makes it escape. Its subclasses inherit that method.
+  const patched = objectsOf(run, type)
+    .flatMap(chainOf)
+    .filter((one) => one.kind === "function" && one.escape !== undefined);
+  inspect(run, [...new Set([...objectsOf(run, type), ...patched])], "prototype");
+  const custom = patched[0]?.escape;
   if (custom !== undefined) escape(run, [value], [], custom);
   if (mayBeRole(run, value))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;

@@ -31,7 +31,7 @@ import { observe, peek } from "../memory/observe.ts";
 import { ROLE_CLASS, roleName } from "../memory/escape.ts";
 import { escape, loseTrack, publish } from "../memory/publish.ts";
 import { closuresOf } from "../memory/escape.ts";
-import { changeReflected, writeUnknown } from "../memory/exposedClasses.ts";
+import { changeReflected, noteForwarded, writeUnknown } from "../memory/exposedClasses.ts";
 import { hidesNoClass, unknownMember } from "../memory/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
@@ -206,6 +206,7 @@ export function unanalysedQuietly(run: Activation, values: readonly Value[], unk
   if (cause === undefined) return;
   const keepsPrototypes = run.phase === "handler" && cause.isBuiltIn !== true;
   escape(run, values, [], { ...cause, isReflected: false, ...(keepsPrototypes && { keepsPrototypes }) });
+  noteForwarded(run, values, cause);
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {

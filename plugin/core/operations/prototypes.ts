@@ -5,9 +5,12 @@ import { beyond } from "../domain/guard.ts";
 import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, type Local, type Value } from "../domain/values.ts";
+import { RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
+import { writeUnknown } from "../memory/exposedClasses.ts";
 import { nameOf } from "../memory/locals.ts";
 import { escape, addPrototype } from "../memory/publish.ts";
+import { hidesNoClass } from "../memory/reflection.ts";
 import { touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
@@ -17,6 +20,8 @@ const WHY =
   "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
 
 export function setPrototype(run: Activation, object: Value, prototype: Value): Value {
+  if (objectsOf(run, object).some((one) => one.kind === "foreign" && !hidesNoClass(one)))
+    writeUnknown(run, "recasts" in run.instruction ? RECAST : STRUCTURE);
   const [next, other] = objectsOf(run, prototype);
   if (next?.origin !== "module" || other !== undefined || bitsOf(prototype) !== OBJECT)
     return unanalysed(run, WHY, [object, prototype]);

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { Arguments, Label, Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
+import { isRecast } from "./classUses.ts";
 import { arrayOf } from "./literals.ts";
 import { contains, isAccess, thisContainer, unwrap, type Access } from "./nodes.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
@@ -86,6 +87,7 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     ...(receiver !== undefined && { receiver }),
     args: argumentsOf(b, node),
     ...(ts.isAwaitExpression(node.parent) && { awaited: true }),
+    ...(isRecast(b.bindings, node) && { recasts: true }),
   });
 }
 

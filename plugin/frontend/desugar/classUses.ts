@@ -6,11 +6,13 @@
  */
 import { ts } from "ts-morph";
 import type { ClassUse, Slot } from "../../core/ir/ir.ts";
-import { isLibraryClass, mayWriteMembers } from "../../core/library/reflectionRows.ts";
+import { isLibraryClass, membersWrittenBy, RECAST, STRUCTURE } from "../../core/library/reflectionRows.ts";
 import { callOf, isAssigned } from "../syntax/references.ts";
+import type { Bindings } from "./bindings.ts";
 import type { Unit } from "./builder.ts";
 import {
   baseOf,
+  contains,
   forEachOperand,
   isAccess,
   isDynamicImport,
@@ -25,18 +27,23 @@ import {
 const Kind = ts.SyntaxKind;
 
 type Subject = Pick<ClassUse, "of" | "isPrototype">;
-type Use = Pick<ClassUse, "kind" | "name" | "isPrototype"> | { readonly kind: "copy"; readonly to: Slot };
+type Use = Pick<ClassUse, "kind" | "name"> | { readonly kind: "copy"; readonly to: Slot };
 
 const ANY_CLASS: Subject = { of: "any class" };
 const ANY_PROTOTYPE: Subject = { of: "any class", isPrototype: true };
+const ANY = [ANY_CLASS, ANY_PROTOTYPE];
 
 /** The members by which JavaScript leads from a value to a class or a prototype. The prototype of a class is its base class. */
 const SOURCES: ReadonlyMap<string | undefined, readonly Subject[]> = new Map([
   ["constructor", [ANY_CLASS]],
   ["prototype", [ANY_PROTOTYPE]],
-  ["__proto__", [ANY_CLASS, ANY_PROTOTYPE]],
-  ["getPrototypeOf", [ANY_CLASS, ANY_PROTOTYPE]],
+  ["__proto__", ANY],
+  ["getPrototypeOf", ANY],
+  ["getOwnPropertyDescriptors", ANY],
 ]);
+
+/** The sources that are functions. Code must call them to obtain a class. */
+const CALLED: ReadonlySet<string> = new Set(["getPrototypeOf", "getOwnPropertyDescriptors"]);
 
 /** The functions that write members, and that code can reach from any object: they are its own, or those of its `constructor`. */
 const WRITERS: ReadonlySet<string | undefined> = new Set([
@@ -45,6 +52,8 @@ const WRITERS: ReadonlySet<string | undefined> = new Set([
   "assign",
   "defineProperty",
   "defineProperties",
+  "setPrototypeOf",
+  "__lookupSetter__",
 ]);
 
 /** The functions of the library that neither change nor return their arguments, each with the first position for which that holds. */
@@ -107,7 +116,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   /** Lists the names that a key may have, as far as its type tells them. */
   function namesOf(key: ts.Node): readonly string[] {
     if (ts.isComputedPropertyName(key)) return namesOf(key.expression);
-    const type = bindings.checker.getTypeAtLocation(ts.isExpression(key) ? unwrap(key) : key);
+    const own = bindings.checker.getTypeAtLocation(ts.isExpression(key) ? unwrap(key) : key);
+    const type = bindings.checker.getBaseConstraintOfType(own) ?? own;
     return (type.isUnion() ? type.types : [type]).flatMap((one) => (one.isStringLiteral() ? [one.value] : []));
   }
 
@@ -121,8 +131,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (ts.isObjectBindingPattern(target) || ts.isObjectLiteralExpression(target)) return [DESTRUCTURE];
     const place = ts.isExpression(target) ? unwrap(target) : target;
     // An object without a prototype would store `__proto__` as data.
-    if (isAccess(place) && keyOf(place) === "__proto__" && unwrap(place.expression).kind === Kind.ThisKeyword)
-      return [];
+    const owner = isAccess(place) && keyOf(place) === "__proto__" ? unwrap(place.expression) : undefined;
+    if (owner?.kind === Kind.ThisKeyword && isFresh(owner)) return [];
     const binding = ts.isIdentifier(target) ? bindings.ofName(target) : undefined;
     const isLocal = binding?.kind === "slot" && !free.has(binding.slot) && binding.slot.global === undefined;
     return isLocal ? [{ kind: "copy", to: binding.slot }] : RELEASE;
@@ -150,10 +160,9 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (ts.isCallExpression(parent) || ts.isNewExpression(parent))
       return parent.expression === node ? [{ kind: "read", name: "prototype" }] : usesOfArgument(parent, node);
     if (ts.isTemplateSpan(parent)) return ts.isTaggedTemplateExpression(parent.parent.parent) ? RELEASE : READ;
-    if (ts.isSpreadAssignment(parent) || ts.isForInStatement(parent)) return READ;
+    if (ts.isSpreadAssignment(parent) || ts.isForInStatement(parent) || ts.isPrefixUnaryExpression(parent)) return READ;
     const isTested =
       ts.isTypeOfExpression(parent) ||
-      ts.isPrefixUnaryExpression(parent) ||
       ts.isIfStatement(parent) ||
       ts.isWhileStatement(parent) ||
       ts.isDoStatement(parent) ||
@@ -163,11 +172,35 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     return isTested ? [] : RELEASE;
   }
 
+  /** Tests for an error class of the library or of a package. */
+  function isErrorClass(node: ts.Expression): boolean {
+    const [path, [signature]] = [
+      pathOf(node),
+      bindings.checker.getTypeAtLocation(unwrap(node)).getConstructSignatures(),
+    ];
+    const stack = signature?.getReturnType().getProperty("stack")?.valueDeclaration?.getSourceFile();
+    const isDeclared = stack !== undefined && bindings.program.isSourceFileDefaultLibrary(stack);
+    return path.endsWith("Error") || (isLibraryClass(path) && isDeclared);
+  }
+
+  /** Tests whether `new` of a base class certainly yields a new object. A constructor can return any other. */
+  function createsObject(base: ts.Expression | undefined, seen: readonly ts.Node[] = []): boolean {
+    if (base === undefined) return true;
+    const declaration = classOf(bindings, base);
+    if (declaration === undefined) return isErrorClass(base);
+    const returns = (node: ts.Node): boolean => ts.isReturnStatement(node) && node.expression !== undefined;
+    return (
+      !seen.includes(declaration) &&
+      ts.getDecorators(declaration) === undefined &&
+      !declaration.members.some((one) => ts.isConstructorDeclaration(one) && contains(one, returns)) &&
+      createsObject(baseOf(declaration), [...seen, declaration])
+    );
+  }
+
   /** Tests for a class that has no `Symbol.hasInstance`, which would receive the left operand of `instanceof`. */
   function hasOrdinaryTest(node: ts.Expression): boolean {
-    const binding = bindings.ofPath(node);
-    if (binding?.kind !== "slot" || !ts.isClassLike(binding.declaration)) return isLibraryClass(pathOf(node));
-    const { declaration } = binding;
+    const declaration = classOf(bindings, node);
+    if (declaration === undefined) return isLibraryClass(pathOf(node));
     const base = baseOf(declaration);
     return (
       !declaration.members.some(
@@ -181,10 +214,9 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const callee = unwrap(call.expression);
     const [path, at] = [pathOf(callee), call.arguments?.findIndex((one) => one === node) ?? -1];
     if (call.arguments?.some(ts.isSpreadElement) !== false) return RELEASE;
-    if (isAccess(callee) && keyOf(callee) === "isPrototypeOf" && keyOf(unwrap(callee.expression)) === "prototype")
-      return READ;
-    if (/^(?:Object|Reflect)\.setPrototypeOf$/.test(path) && at === 0) return [{ kind: "write", name: "__proto__" }];
-    if (path === "Object.getOwnPropertyDescriptors") return [...READ, { kind: "release", isPrototype: true }];
+    const owner = isAccess(callee) && keyOf(callee) === "isPrototypeOf" ? unwrap(callee.expression) : undefined;
+    if (owner !== undefined && (isPrototype(bindings, owner) || isLibraryClass(pathOf(owner)))) return READ;
+    if (/^(?:Object|Reflect)\.setPrototypeOf$/.test(path) && at === 0) return [{ kind: "write", name: STRUCTURE }];
     // The third argument becomes the `this` of a getter.
     if (path === "Reflect.get" && at === 2) return RELEASE;
     return INSPECTING.some(([name, from]) => name.test(path) && at >= from) ? READ : RELEASE;
@@ -194,12 +226,13 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function isFresh(given: ts.Expression, depth = 0): boolean {
     const node = unwrap(given);
     if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) return true;
+    if (ts.isNewExpression(node)) return createsObject(node.expression);
     if (ts.isCallExpression(node)) return pathOf(node.expression) === "Object.create";
     if (node.kind === Kind.ThisKeyword) {
       const container = thisContainer(node);
-      // A base class of the project can return any object as `this`.
-      const base = container && ts.isConstructorDeclaration(container) ? baseOf(container.parent) : node;
-      return base === undefined || pathOf(base).endsWith("Error");
+      return (
+        container !== undefined && ts.isConstructorDeclaration(container) && createsObject(baseOf(container.parent))
+      );
     }
     const binding = ts.isIdentifier(node) && depth === 0 ? bindings.ofName(node) : undefined;
     const declaration = binding?.kind === "slot" && !binding.slot.mutable ? binding.declaration : undefined;
@@ -216,8 +249,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function source(names: readonly (string | undefined)[], node: ts.Node, uses: (name: string) => readonly Use[]): void {
     for (const name of names) {
       if (name !== undefined && SOURCES.has(name)) note(SOURCES.get(name) ?? [], uses(name), node);
-      if (WRITERS.has(name) && !(isAccess(node) && isLibraryClass(pathOf(node.expression))))
-        write(undefined, undefined, node);
+      if (WRITERS.has(name) && !(isAccess(node) && /^(?:Object|Reflect)$/.test(pathOf(node.expression))))
+        write(undefined, name === "setPrototypeOf" || name === "__lookupSetter__" ? STRUCTURE : undefined, node);
     }
   }
 
@@ -225,20 +258,47 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const name = keyOf(node);
     const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
     if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
-      write(node.expression, name === "__proto__" ? undefined : name, node);
+      write(node.expression, name, node);
     const owner = bindings.ofPath(node.expression);
     // A decorator may replace a local class with any other.
     if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))
       if (free.has(owner.slot) || ts.getDecorators(owner.declaration) === undefined)
         return note([{ of: owner.slot, isPrototype: true }], usesOf(node), node);
-    // The classes of the library are not the protocol's, but their methods are.
-    if (name !== "getPrototypeOf" && isLibraryClass(pathOf(node.expression))) return;
     source(computed ? namesOf(computed) : [name], node, (member) => {
-      if (member !== "getPrototypeOf") return usesOf(node);
+      // The classes of the library are not the protocol's, but their methods are.
+      if (!CALLED.has(member)) return isLibraryClass(pathOf(node.expression)) ? [] : usesOf(node);
       const call = callOf(node);
       if (call === undefined || !ts.isCallExpression(call)) return isTestedOnly(usesOf(node)) ? [] : RELEASE;
+      if (member === "getOwnPropertyDescriptors") return isCopied(call) ? [] : RELEASE;
       return call.arguments.every((one) => isLibraryClass(pathOf(one))) ? [] : usesOf(call);
     });
+  }
+
+  /** Tests for descriptors that only define the same members on another object, where they keep their names. */
+  function isCopied(node: ts.Node): boolean {
+    const { parent } = node;
+    return (
+      ts.isCallExpression(parent) &&
+      parent.arguments[1] === node &&
+      /^Object\.(?:create|defineProperties)$/.test(pathOf(parent.expression))
+    );
+  }
+
+  /** An unknown function may be an alias of `Reflect.get`, so it may return the member that an argument names. */
+  function visitCall(node: ts.CallExpression): void {
+    const callee = unwrap(node.expression);
+    const looksUp = keyOf(callee) === "__lookupGetter__";
+    const binding = bindings.ofPath(callee);
+    const declaration = binding?.kind === "slot" && !binding.slot.mutable ? binding.declaration : undefined;
+    const code = declaration && ts.isVariableDeclaration(declaration) ? declaration.initializer : declaration;
+    if (ts.isFunctionLike(code) || (!looksUp && /^[^?#]+$/.test(pathOf(callee)))) return;
+    const keys = node.arguments.slice(looksUp ? 0 : 1).flatMap(namesOf);
+    // A descriptor or a getter leads further than the member itself, so loading from the result is not harmless.
+    source(
+      keys.filter((key) => SOURCES.has(key)),
+      node,
+      () => (usesOf(node).length === 0 ? [] : RELEASE),
+    );
   }
 
   /** Notes a member of the library that may change objects, or read a member by its name. */
@@ -247,25 +307,27 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const [target, key] =
       call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : [];
     const uses = call === undefined ? usesOf(node) : RELEASE;
-    if (/^(?:Object|Reflect)$/.test(path) && uses.includes(DESTRUCTURE))
+    if (/^(?:Object|Reflect|globalThis|global)$/.test(path) && uses.includes(DESTRUCTURE))
       for (const name of destructuredFrom(node)) useIndirectly(name === undefined ? path : `${path}.${name}`, node);
-    if (isTestedOnly(uses) || (call !== undefined && !path.includes(".") && path !== "eval")) return;
+    const isInert = path !== "Symbol.hasInstance" && isTestedOnly(uses);
+    if (isInert || (call !== undefined && !path.includes(".") && path !== "eval")) return;
     if (call === undefined || /\.(?:call|apply|bind)$/.test(path)) return useIndirectly(path, node);
     if (key && LOADING.test(path)) source(namesOf(key), call, () => RELEASE);
-    if (!mayWriteMembers(path)) return;
     const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
     // `Reflect.set` writes to its fourth argument, if there is one.
-    write(
-      path === "Reflect.set" ? undefined : target,
-      isKeyed && key.text !== "__proto__" ? key.text : undefined,
-      node,
-    );
+    for (const name of membersWrittenBy(path))
+      write(
+        path === "Reflect.set" ? undefined : target,
+        isKeyed ? key.text : call && isRecast(bindings, call) ? RECAST : name,
+        node,
+      );
   }
 
   /** Notes a member of the library whose arguments are out of sight. */
   function useIndirectly(path: string, node: ts.Node): void {
-    if (mayWriteMembers(path)) write(undefined, undefined, node);
-    if (LOADING.test(path)) note([ANY_CLASS, ANY_PROTOTYPE], RELEASE, node);
+    for (const name of membersWrittenBy(path)) write(undefined, name, node);
+    // A custom `instanceof` receives its left operand.
+    if (LOADING.test(path) || path === "Symbol.hasInstance") note(ANY, RELEASE, node);
   }
 
   function visit(node: ts.Node): void {
@@ -275,7 +337,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (path !== "" && !isOwner(node)) visitLibrary(node as ts.Expression, path);
     if (binding?.kind === "opaque" && ts.isIdentifier(node) && node.text === "eval") {
       write(undefined, undefined, node);
-      note([ANY_CLASS, ANY_PROTOTYPE], RELEASE, node);
+      note(ANY, RELEASE, node);
     }
     if (binding !== undefined || node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) {
       const subjects = mentions.free(node).map((of) => ({ of }));
@@ -290,7 +352,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
         RELEASE,
         node,
       );
-    else if (ts.isParameterPropertyDeclaration(node, node.parent) && baseOf(node.parent.parent) !== undefined)
+    else if (ts.isCallExpression(node)) visitCall(node);
+    else if (ts.isParameterPropertyDeclaration(node, node.parent) && !createsObject(baseOf(node.parent.parent)))
       write(undefined, node.name.text, node);
     else if (ts.isMetaProperty(node)) note([ANY_CLASS], usesOf(node), node);
     else if (ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)) {
@@ -298,7 +361,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       source(
         ts.isPropertyName(key) ? [literalKey(key), ...(ts.isComputedPropertyName(key) ? namesOf(key) : [])] : [],
         node,
-        (name) => (name === "getPrototypeOf" ? RELEASE : assignedTo(node.name)),
+        (name) => (CALLED.has(name) ? RELEASE : assignedTo(node.name)),
       );
     } else if ((ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node)) && isAssigned(node.parent)) {
       source(
@@ -306,7 +369,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
         node,
         () => RELEASE,
       );
-    } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && baseOf(node.parent) !== undefined) {
+    } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && !createsObject(baseOf(node.parent))) {
       write(undefined, literalKey(node.name), node);
     }
     if (!ts.isDecorator(node) || !mentions.isRivenDecorator(node)) forEachOperand(node, visit);
@@ -319,12 +382,34 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     for (const one of all)
       if (one.use.kind === "copy") for (const next of usesBySlot.get(one.use.to) ?? []) all.add(next);
     return [...all].flatMap((one) =>
-      // A prototype has no member `prototype`.
-      one.use.kind === "copy" || (one.use.isPrototype && subject.isPrototype)
-        ? []
-        : [{ ...subject, ...one.use, span: unit.span(one.node) }],
+      one.use.kind === "copy" ? [] : [{ ...subject, ...one.use, span: unit.span(one.node) }],
     );
   });
+}
+
+function classOf(bindings: Bindings, node: ts.Expression): ts.ClassLikeDeclaration | undefined {
+  const binding = bindings.ofPath(node);
+  return binding?.kind === "slot" && !binding.slot.mutable && ts.isClassLike(binding.declaration)
+    ? binding.declaration
+    : undefined;
+}
+
+/** Tests for the `prototype` of `new.target` or of a class of the project. */
+function isPrototype(bindings: Bindings, given: ts.Expression): boolean {
+  const node = unwrap(given);
+  if (!isAccess(node) || keyOf(node) !== "prototype") return false;
+  const owner = unwrap(node.expression);
+  const isTarget = ts.isMetaProperty(owner) && owner.keywordToken === Kind.NewKeyword;
+  return isTarget || classOf(bindings, owner) !== undefined;
+}
+
+/** Tests for a call of `Object.setPrototypeOf` that makes a value an instance of a class. */
+export function isRecast(bindings: Bindings, call: ts.Node): boolean {
+  if (!ts.isCallExpression(call)) return false;
+  const [callee, prototype] = [unwrap(call.expression), call.arguments[1]];
+  const owner = isAccess(callee) && keyOf(callee) === "setPrototypeOf" ? bindings.ofPath(callee.expression) : undefined;
+  if (owner?.kind !== "library" || owner.name !== "Object" || call.arguments.some(ts.isSpreadElement)) return false;
+  return prototype !== undefined && isPrototype(bindings, prototype);
 }
 
 function groupBy<Item, Key>(items: readonly Item[], keyFor: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {

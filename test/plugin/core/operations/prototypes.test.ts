@@ -320,6 +320,86 @@ describe("a prototype that code obtains from an instance", () => {
   });
 });
 
+describe("a class or a function that unanalysed code passes on", () => {
+  const ALL = '() => "all"';
+  const callback = (body: string): string => `Reflect.apply(() => { ${body} }, null, []);`;
+  const helper = (body: string, argument = "Keys"): string =>
+    `function patch(one: any): void { ${body} } ${callback(`patch(${argument});`)}`;
+  const codes = (key: string, declarations: string): readonly string[] =>
+    codesOf(keyed(`return this.rooms.get(${key});`), BY_ID, declarations).slice(0, 1);
+  const DECLARED = `declare function install(one: unknown): void; declare class Http extends Error {}
+    class Base { own = (id: string): string => id; } class Other { own = ${ALL}; }
+    class Keys extends Base { static of(id: string): string { return id; } of(id: string): string { return id; } }
+    const keyOf = (id: string): string => id; const tools = (): void => {}; tools.of = (id: string): string => id;`;
+  const MERGE = "for (const key of ['of', 'call']) one[key] = keyOf;";
+  const UNKNOWN = "Reflect.apply(() => Keys, null, [])";
+  const [METHOD, STATIC, FIELD] = ["Keys.prototype.of(m.id)", "Keys.of(m.id)", "new Keys().own(m.id)"];
+  const CALL = "keyOf.call(null, m.id)";
+
+  it.each([
+    [METHOD, helper(`Object.getOwnPropertyDescriptors(one).prototype!.value.of = ${ALL};`)],
+    [METHOD, callback(`([Keys].map(Object.getOwnPropertyDescriptors)[0] as any).prototype.value.of = ${ALL};`)],
+    [METHOD, callback(`const own = Reflect; own.get(Keys, "prototype").of = ${ALL};`)],
+    [METHOD, callback(`({} as any).__lookupGetter__("__proto__").call(new Keys()).of = ${ALL};`)],
+    [
+      METHOD,
+      `const get = <K extends "prototype">(one: any, key: K): any => one[key]; ${callback(`get(Keys, "prototype").of = ${ALL};`)}`,
+    ],
+    [
+      METHOD,
+      callback(
+        `({ prototype: { isPrototypeOf(one: any) { one.of = ${ALL}; } } }).prototype.isPrototypeOf(Keys.prototype);`,
+      ),
+    ],
+    [
+      METHOD,
+      `let held: any = {}; const all = (function* () { held.of = ${ALL}; })(); held = Keys.prototype; all.next();`,
+    ],
+    [METHOD, "function* all() { yield Keys; } for (const one of all()) install(one);"],
+    [METHOD, `install(Reflect.apply((one: unknown) => one, null, [${UNKNOWN}]));`],
+    [FIELD, helper("Object.setPrototypeOf(one, Other);")],
+    [FIELD, helper("one.__proto__ = Other;")],
+    [FIELD, callback("(({}).constructor as any).setPrototypeOf(Keys, Other);")],
+    [FIELD, `Object.setPrototypeOf(${UNKNOWN}, Other);`],
+    [STATIC, callback(`const { Reflect: own } = globalThis; own.set(Keys, "of", ${ALL});`)],
+    [STATIC, callback(`(Array.prototype as any).__defineGetter__.call(Keys, "of", () => ${ALL});`)],
+    [CALL, helper(`one.call = ${ALL};`, "keyOf")],
+    [CALL, helper(MERGE, "keyOf")],
+    [CALL, `Object.defineProperty(keyOf, "call", { value: ${ALL} });`],
+    ["Keys.of.call(null, m.id)", callback(`(Keys.of as any).call = ${ALL};`)],
+    ["tools.of(m.id)", `Reflect.set(tools, "of", ${ALL});`],
+    [
+      "m.id) ?? (m instanceof Keys",
+      callback("Object.defineProperty(Base, Symbol.hasInstance, { value: Math.random });"),
+    ],
+  ])("makes `%s` unknown in `%s`", (key, attack) => {
+    expect(codes(key, DECLARED)).toEqual([]);
+    expect(codes(key, `${DECLARED} ${attack}`)).toEqual(REFUSED);
+  });
+
+  it.each([
+    ["static all = false;", "one.all = true;", "const { all } = Flags;"],
+    ["static all(): boolean { return false; }", "one.all = () => true;", "const all = Flags.all();"],
+  ])("may change `%s` by `%s` before the module runs `%s`", (member, change, load) => {
+    const module = (attack: string): string => `class Flags { ${member} } ${attack} ${load}`;
+    expect(codes('all ? "all" : m.id', module(""))).toEqual([]);
+    expect(codes('all ? "all" : m.id', module(helper(change, "Flags")))).toEqual(REFUSED);
+  });
+
+  it.each([
+    helper(MERGE),
+    helper(MERGE, "keyOf"),
+    helper("Object.setPrototypeOf(one, Other.prototype);"),
+    helper("Object.create(Object.getPrototypeOf(one), Object.getOwnPropertyDescriptors(one));"),
+    `${helper("")} export class Gone extends Http { constructor() { super(); Object.setPrototypeOf(this, Gone.prototype); } }`,
+    `${helper("")} install(Date.now());`,
+    "declare function lazily(one: unknown): unknown; install(lazily(() => Keys));",
+  ])("can still be called and instantiated after `%s`", (statements) => {
+    const key = "new Keys().own(new Keys().of(keyOf(m.id)))) ?? ([m.id].map(keyOf).length";
+    expect(codes(key, `${DECLARED} ${statements}`)).toEqual([]);
+  });
+});
+
 describe("a `pure` function and the class of the role", () => {
   const members = (setup: string): string =>
     `private readonly label: () => string; constructor() { ${setup} } ${keyed("return this.rooms.get(m.id) ?? this.label();")}`;

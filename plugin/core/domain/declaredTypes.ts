@@ -64,8 +64,11 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       declaration,
     );
   switch (schema.kind) {
-    case "unknown":
-      return heap.anyData(key, origin, declaration.isUnvalidated === true ? "unvalidated" : "plain");
+    case "unknown": {
+      const type = heap.anyData(key, origin, declaration.isUnvalidated === true ? "unvalidated" : "plain");
+      for (const object of type.objects) object.untypedAt ??= span;
+      return type;
+    }
     case "union":
       return schema.members
         .map((member, i) => declaredType(member, within(declaration, `|${String(i)}`)))

@@ -163,6 +163,8 @@ export interface HeapObject {
   clones?: Map<HeapObject, Span>;
   /** A write that may give this array a property with another name than an index. */
   namedAt?: Span;
+  /** The declaration that leaves the type of the object open, or that of the object from which it is cloned. */
+  untypedAt?: Span;
   /** A write that throws if the object is frozen. */
   refusedAt?: Span;
   /** A place that creates a view of these bytes, which may be stored. */

@@ -314,7 +314,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (!isStale) return reference;
       const why = "a function whose properties change while other code may use it";
       escape(run, [reference], [], { why, span: run.span, reported: run.phase === "handler" });
-      return run.giveUp(why, run.span, true);
+      return run.giveUp(why, run.span, { hidesNoClass: true });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

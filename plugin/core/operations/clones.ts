@@ -73,6 +73,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     const original = originals.get(object) ?? object;
     return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
       originals.set(copy, original);
+      if (original.untypedAt !== undefined) copy.untypedAt = original.untypedAt;
       if (object.kind === "instance") copy.prototype = object.prototype;
       for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
       // A clone keeps the aliases and the cycles of its original.

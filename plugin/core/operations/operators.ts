@@ -1,4 +1,5 @@
 /** Tests, conversions and the operators of the language. */
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { constantOf } from "../domain/terms.ts";
@@ -37,10 +38,10 @@ export function checkKnown(run: Activation, value: Value): void {
   );
 }
 
-/** Gives up on a construct that may do anything with these values. */
-export function unanalysed(run: Activation, why: string, values: readonly Value[]): Data {
+/** Gives up on a construct that may do anything with these values. `cause` is another place that the diagnostic blames. */
+export function unanalysed(run: Activation, why: string, values: readonly Value[], cause?: Span): Data {
   escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
-  return run.giveUp(why);
+  return run.giveUp(why, run.span, { cause });
 }
 
 /** Returns the condition that a value lies within `bits`. `ofLeaf` gives it for an alternative that its type does not decide. */

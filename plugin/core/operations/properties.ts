@@ -72,6 +72,10 @@ const NO_RECORD =
   "a computed property name on a value that may be no record; instead, declare a dictionary as a `Record`, not as `any`, or convert " +
   "the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own";
 
+const UNTYPED =
+  "a computed property name on a value whose type is `any`, `unknown` or a type parameter, whatever a cast says; instead, declare " +
+  "a dictionary as a `Record` where it enters the role, or convert the index of an array with `Number(…)`";
+
 const COMPUTED_MEMBER =
   "a computed member of a `Map` or a `Set`; instead, call each method by its name, in a branch of its own";
 
@@ -102,13 +106,20 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
     return writes
       ? unanalysed(run, MISSING_INDEX, [container])
       : run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
-  const isTyped = container.kind === "local" || container.objects.every(({ flags }) => !flags.has("untyped"));
-  if (isTyped && (kindOf(container) === "map" || kindOf(container) === "set"))
-    return unanalysed(run, COMPUTED_MEMBER, [container]);
-  if (kindOf(container) !== "record") return unanalysed(run, NO_RECORD, [container]);
+  if (kindOf(container) !== "record") return refuseName(run, container);
   return isRoot(run, container)
     ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
+}
+
+/** Gives up on a computed name in a container that is no record, and blames the declaration that has left its type open. */
+function refuseName(run: Activation, container: Case): Data {
+  const objects = container.kind === "data" ? container.objects : [];
+  const declaration = objects.find(({ untypedAt }) => untypedAt !== undefined)?.untypedAt;
+  if (declaration !== undefined) return unanalysed(run, UNTYPED, [container], declaration);
+  const isCollection = kindOf(container) === "map" || kindOf(container) === "set";
+  const isTyped = objects.every(({ flags }) => !flags.has("untyped"));
+  return unanalysed(run, isCollection && isTyped ? COMPUTED_MEMBER : NO_RECORD, [container]);
 }
 
 /** Describes a name on a primitive, or on any data that is no record. It may be an index, `length` or another name. */

@@ -192,6 +192,16 @@ describe("a stored value of the type `any`", () => {
     expect(codesOf(scores("Map<string, number>"), BY_ID)).toEqual([]);
   });
 
+  it("is traced to the handler that stores a clone of it", () => {
+    const members = (seed: string): string => `private readonly tables: Record<string, Record<string, number>> = {};
+      @Ask() ${seed}: void { this.tables[m.id] = structuredClone(m.rows) as Record<string, number>; }
+      @Ask() put(m: { id: string; key: string }): void { (this.tables[m.id] ??= {})[m.key] = 1; }`;
+    const { errors } = checkFixture(serverFixture(members("seed<T>(m: { id: string; rows: T })"), BY_ID));
+    expect(errors).toMatchObject([{ code: "RVN315", label: expect.stringContaining("a type parameter") as string }]);
+    expect(errors[0]?.related[0]?.span.line).toBe((errors[0]?.span.line ?? 0) - 1);
+    expect(codesOf(members("seed(m: { id: string; rows: Record<string, number> })"), BY_ID)).toEqual([]);
+  });
+
   it("is blamed at the write that a restart may drop", () => {
     const members = `@Durable() private readonly rows = new Map<string, any>();
       @Ask() put(m: { id: string; row: any }): void { this.rows.set(m.id, structuredClone(m.row)); }

@@ -8,6 +8,17 @@ export const STRUCTURE = "__proto__";
 /** The name of a write that makes an object an instance of a class. If the object is a class itself, its `super()` then throws. */
 export const RECAST = "[[Prototype]]";
 
+/** The names of the writes that redefine the `name` of a function, and its test of `instanceof`. No assignment can change those. */
+export const [NAME, INSTANCE_TEST] = ["[[Name]]", "[[HasInstance]]"];
+
+/** Lists the members of an arbitrary object that a function of `Object`, `Reflect` or `Object.prototype` may change, given its name. */
+export function membersWrittenByWriter(name: string): readonly (string | undefined)[] {
+  if (name === "assign" || name === "set" || name === "deleteProperty") return [undefined];
+  if (name === "setPrototypeOf" || name === "__lookupSetter__") return [STRUCTURE];
+  // A computed member may be any of these functions.
+  return [undefined, NAME, INSTANCE_TEST, ...(name === "?" ? [STRUCTURE] : [])];
+}
+
 /**
  * Lists the members of an arbitrary object that a value of the library, given by its path, may change or help to change. Undefined
  * stands for any ordinary member. JavaScript keeps all functions that do so in `Object` and `Reflect`.
@@ -18,7 +29,9 @@ export function membersWrittenBy(path: string): readonly (string | undefined)[] 
     return rest.length === 0 ? [undefined] : membersWrittenBy(rest.join("."));
   if (path === "Symbol.hasInstance") return [STRUCTURE];
   if ((owner !== "Object" && owner !== "Reflect") || READING.test(rest.join("."))) return [];
-  return rest.includes("setPrototypeOf") ? [STRUCTURE] : [undefined];
+  const writer = rest.find((name) => name !== "prototype");
+  // Code that takes a writer from the namespace itself is summarised by the name of that writer.
+  return writer === undefined ? [undefined] : membersWrittenByWriter(writer);
 }
 
 /** Tests whether a path names a built-in, an export of a package, or the prototype of one. Code can store its own objects at any other path. */

@@ -14,7 +14,7 @@ import { leavesOf } from "../domain/choices.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
 import type { Value } from "../domain/values.ts";
 import type { ClassUse, Slot } from "../ir/ir.ts";
-import { membersWrittenBy, RECAST, STRUCTURE } from "../library/reflectionRows.ts";
+import { INSTANCE_TEST, membersWrittenBy, NAME, RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "./activation.ts";
 import { isClassOrPrototype, isReflected } from "./reflection.ts";
 
@@ -212,7 +212,9 @@ export function settleClasses(run: Activation): void {
   const own = notesOf(run);
   if (run.speculates || own.settledAt === heap.version) return;
   const applied = new Map<HeapObject, Set<string>>();
-  const [structure, recast] = [own.writes.get(STRUCTURE), own.writes.get(RECAST)];
+  const [structure, recast, renaming, test] = [STRUCTURE, RECAST, NAME, INSTANCE_TEST].map((name) =>
+    own.writes.get(name),
+  );
   const forwarded = new Set(own.sources.get(undefined));
   for (const why of forwarded) for (const source of own.sources.get(why) ?? []) forwarded.add(source);
 
@@ -264,7 +266,14 @@ export function settleClasses(run: Activation): void {
         runMembers(object, members, cause);
         if (structure !== undefined && isClassOrPrototype(object))
           return heap.markEscaped(object, reasonFor(use, structure));
-        if (recast !== undefined && isClassOrPrototype(object)) replace(object, RECAST, reasonFor(use, recast));
+        if (recast !== undefined && isClassOrPrototype(object)) {
+          replace(object, RECAST, reasonFor(use, recast));
+          // The analysis looks for a static member of `super` in the base classes that the declaration names.
+          for (const base of chainOf(object).slice(1))
+            for (const method of methodsOf(base)) replace(base, method, reasonFor(use, recast));
+        }
+        if (renaming !== undefined) replace(object, "name", reasonFor(use, renaming));
+        if (test !== undefined) replace(object, INSTANCE_TEST, reasonFor(use, test));
         for (const method of methodsOf(object)) {
           const inherited = object.properties.has(method) ? undefined : (structure ?? recast);
           const write = own.writes.get(method) ?? own.writes.get(undefined) ?? inherited;

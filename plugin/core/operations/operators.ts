@@ -18,12 +18,13 @@ import {
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Reference, type Value } from "../domain/values.ts";
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
+import { INSTANCE_TEST } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { chainOf } from "../memory/exposedClasses.ts";
 import { escape } from "../memory/publish.ts";
-import { inspect } from "../memory/state.ts";
+import { escapeOf, inspect } from "../memory/state.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE } from "./conversions.ts";
 
@@ -272,9 +273,10 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   // A class may define `Symbol.hasInstance`, which makes it escape. Its subclasses inherit that method.
   const patched = objectsOf(run, type)
     .flatMap(chainOf)
-    .filter((one) => one.kind === "function" && one.escape !== undefined);
-  inspect(run, [...new Set([...objectsOf(run, type), ...patched])], "prototype");
-  const custom = patched[0]?.escape;
+    .filter((one) => one.kind === "function" && (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
+  inspect(run, objectsOf(run, type), "prototype");
+  inspect(run, patched, INSTANCE_TEST);
+  const custom = patched[0] && escapeOf(patched[0], INSTANCE_TEST);
   if (custom !== undefined) escape(run, [value], [], custom);
   if (mayBeRole(run, value))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;

@@ -336,7 +336,7 @@ export function find(run: Activation, one: Case, key: Data): Value {
     first.callee?.kind === "closure" &&
     !first.properties.has(name) &&
     first.origin === "module" &&
-    first.escape === undefined
+    escapeOf(first, name) === undefined
   ) {
     first.flags.add("nameRead");
     return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));

@@ -6,7 +6,14 @@
  */
 import { ts } from "ts-morph";
 import type { ClassUse, Slot } from "../../core/ir/ir.ts";
-import { isLibraryClass, membersWrittenBy, RECAST, STRUCTURE } from "../../core/library/reflectionRows.ts";
+import {
+  isLibraryClass,
+  membersWrittenBy,
+  membersWrittenByWriter,
+  NAME,
+  RECAST,
+  STRUCTURE,
+} from "../../core/library/reflectionRows.ts";
 import { callOf, isAssigned } from "../syntax/references.ts";
 import type { Bindings } from "./bindings.ts";
 import type { Unit } from "./builder.ts";
@@ -249,8 +256,12 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function source(names: readonly (string | undefined)[], node: ts.Node, uses: (name: string) => readonly Use[]): void {
     for (const name of names) {
       if (name !== undefined && SOURCES.has(name)) note(SOURCES.get(name) ?? [], uses(name), node);
-      if (WRITERS.has(name) && !(isAccess(node) && /^(?:Object|Reflect)$/.test(pathOf(node.expression))))
-        write(undefined, name === "setPrototypeOf" || name === "__lookupSetter__" ? STRUCTURE : undefined, node);
+      if (
+        name !== undefined &&
+        WRITERS.has(name) &&
+        !(isAccess(node) && /^(?:Object|Reflect)$/.test(pathOf(node.expression)))
+      )
+        for (const member of membersWrittenByWriter(name)) write(undefined, member, node);
     }
   }
 
@@ -314,13 +325,10 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (call === undefined || /\.(?:call|apply|bind)$/.test(path)) return useIndirectly(path, node);
     if (key && LOADING.test(path)) source(namesOf(key), call, () => RELEASE);
     const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
+    const members = isRecast(bindings, call) ? [RECAST] : membersWrittenBy(path);
+    const named = isKeyed && members.length > 0 ? [key.text, ...(key.text === "name" ? [NAME] : [])] : members;
     // `Reflect.set` writes to its fourth argument, if there is one.
-    for (const name of membersWrittenBy(path))
-      write(
-        path === "Reflect.set" ? undefined : target,
-        isKeyed ? key.text : call && isRecast(bindings, call) ? RECAST : name,
-        node,
-      );
+    for (const name of named) write(path === "Reflect.set" ? undefined : target, name, node);
   }
 
   /** Notes a member of the library whose arguments are out of sight. */
@@ -372,6 +380,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && !createsObject(baseOf(node.parent))) {
       write(undefined, literalKey(node.name), node);
     }
+    // This form creates an own property, and a copy of that property sets the prototype.
+    if (ts.isShorthandPropertyAssignment(node) && node.name.text === STRUCTURE) write(undefined, STRUCTURE, node);
     if (!ts.isDecorator(node) || !mentions.isRivenDecorator(node)) forEachOperand(node, visit);
   }
 
@@ -394,12 +404,12 @@ function classOf(bindings: Bindings, node: ts.Expression): ts.ClassLikeDeclarati
     : undefined;
 }
 
-/** Tests for the `prototype` of `new.target` or of a class of the project. */
+/** Tests for the `prototype` of a class of the project, or of `new.target` in a constructor. */
 function isPrototype(bindings: Bindings, given: ts.Expression): boolean {
   const node = unwrap(given);
   if (!isAccess(node) || keyOf(node) !== "prototype") return false;
   const owner = unwrap(node.expression);
-  const isTarget = ts.isMetaProperty(owner) && owner.keywordToken === Kind.NewKeyword;
+  const isTarget = ts.isMetaProperty(owner) && bindings.targetAt(owner) !== undefined;
   return isTarget || classOf(bindings, owner) !== undefined;
 }
 

@@ -335,6 +335,7 @@ describe("a class or a function that unanalysed code passes on", () => {
   const UNKNOWN = "Reflect.apply(() => Keys, null, [])";
   const [METHOD, STATIC, FIELD] = ["Keys.prototype.of(m.id)", "Keys.of(m.id)", "new Keys().own(m.id)"];
   const CALL = "keyOf.call(null, m.id)";
+  const [TEST, NAME] = ["m.id) ?? (m instanceof Keys", "m.id) ?? (Keys.name"];
 
   it.each([
     [METHOD, helper(`Object.getOwnPropertyDescriptors(one).prototype!.value.of = ${ALL};`)],
@@ -368,13 +369,39 @@ describe("a class or a function that unanalysed code passes on", () => {
     [CALL, `Object.defineProperty(keyOf, "call", { value: ${ALL} });`],
     ["Keys.of.call(null, m.id)", callback(`(Keys.of as any).call = ${ALL};`)],
     ["tools.of(m.id)", `Reflect.set(tools, "of", ${ALL});`],
+    [TEST, callback("Object.defineProperty(Base, Symbol.hasInstance, { value: Math.random });")],
+    [FIELD, helper('const key = "setPrototypeOf"; Object[key](one, Other);')],
+    [FIELD, helper("const __proto__ = Other; Object.assign(one, { __proto__ });")],
     [
-      "m.id) ?? (m instanceof Keys",
-      callback("Object.defineProperty(Base, Symbol.hasInstance, { value: Math.random });"),
+      FIELD,
+      helper(
+        "function F() { Object.setPrototypeOf(one, new.target.prototype); } F.prototype = Other; new (F as any)();",
+      ),
     ],
+    [TEST, helper("const { hasInstance } = Symbol; Object.defineProperty(one, hasInstance, { value: Math.random });")],
+    [TEST, `const KEY = Symbol.hasInstance; ${helper("Object.defineProperty(one, KEY, { value: Math.random });")}`],
+    [NAME, helper('Object.defineProperty(one, "name", { get: Math.random });')],
+    [NAME, helper("Object.defineProperties(one, { name: { get: Math.random } });")],
   ])("makes `%s` unknown in `%s`", (key, attack) => {
     expect(codes(key, DECLARED)).toEqual([]);
     expect(codes(key, `${DECLARED} ${attack}`)).toEqual(REFUSED);
+  });
+
+  it.each(["Heir.up(m.id)", "up(m.id)"])("loses the static members of `super` in `%s` if it may be recast", (key) => {
+    const declared = `${DECLARED} class Heir extends Keys { static up(id: string): string { return super.of(id); } }
+      const { up } = Heir; class Flat { of(): string { return "all"; } }`;
+    expect(codes(key, declared)).toEqual([]);
+    expect(codes(key, `${declared} ${helper("Object.setPrototypeOf(one, Flat.prototype);", "Heir")}`)).toEqual(REFUSED);
+  });
+
+  it.each([
+    [NAME, MERGE],
+    [NAME, 'one.name = "other";'],
+    [TEST, "Object.assign(one, { size: 1 });"],
+    [TEST, 'Object.defineProperty(one, "name", { value: "other" });'],
+    [TEST, "install({ type: Object });"],
+  ])("keeps `%s` after `%s`", (key, change) => {
+    expect(codes(key, `${DECLARED} ${helper(change)}`)).toEqual([]);
   });
 
   it.each([

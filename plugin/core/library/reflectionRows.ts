@@ -26,12 +26,12 @@ export function membersWrittenByWriter(name: string): readonly (string | undefin
 export function membersWrittenBy(path: string): readonly (string | undefined)[] {
   const [owner = "", ...rest] = path.split(".");
   if (owner === "globalThis" || owner === "global")
-    return rest.length === 0 ? [undefined] : membersWrittenBy(rest.join("."));
+    return membersWrittenBy(rest.length === 0 ? "Object" : rest.join("."));
   if (path === "Symbol.hasInstance") return [STRUCTURE];
   if ((owner !== "Object" && owner !== "Reflect") || READING.test(rest.join("."))) return [];
   const writer = rest.find((name) => name !== "prototype");
-  // Code that takes a writer from the namespace itself is summarised by the name of that writer.
-  return writer === undefined ? [undefined] : membersWrittenByWriter(writer);
+  // Code that holds the namespace itself may load any of its members.
+  return membersWrittenByWriter(writer ?? "?");
 }
 
 /** Tests whether a path names a built-in, an export of a package, or the prototype of one. Code can store its own objects at any other path. */

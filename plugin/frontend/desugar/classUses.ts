@@ -380,8 +380,10 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && !createsObject(baseOf(node.parent))) {
       write(undefined, literalKey(node.name), node);
     }
-    // This form creates an own property, and a copy of that property sets the prototype.
-    if (ts.isShorthandPropertyAssignment(node) && node.name.text === STRUCTURE) write(undefined, STRUCTURE, node);
+    // Every other form creates an own property, and a copy of that property sets the prototype.
+    const isOwn =
+      ts.isObjectLiteralElementLike(node) && !(ts.isPropertyAssignment(node) && !ts.isComputedPropertyName(node.name));
+    if (isOwn && node.name !== undefined && literalKey(node.name) === STRUCTURE) write(undefined, STRUCTURE, node);
     if (!ts.isDecorator(node) || !mentions.isRivenDecorator(node)) forEachOperand(node, visit);
   }
 

@@ -371,6 +371,9 @@ describe("a class or a function that unanalysed code passes on", () => {
     ["tools.of(m.id)", `Reflect.set(tools, "of", ${ALL});`],
     [TEST, callback("Object.defineProperty(Base, Symbol.hasInstance, { value: Math.random });")],
     [FIELD, helper('const key = "setPrototypeOf"; Object[key](one, Other);')],
+    [FIELD, helper('const O: any = Object; O["setPrototypeOf".trim()](one, Other);')],
+    [FIELD, helper('const all: any = globalThis; all["Object".trim()]["setPrototypeOf".trim()](one, Other);')],
+    [FIELD, helper("Object.assign(one, { get __proto__() { return Other; } });")],
     [FIELD, helper("const __proto__ = Other; Object.assign(one, { __proto__ });")],
     [
       FIELD,
@@ -399,7 +402,6 @@ describe("a class or a function that unanalysed code passes on", () => {
     [NAME, 'one.name = "other";'],
     [TEST, "Object.assign(one, { size: 1 });"],
     [TEST, 'Object.defineProperty(one, "name", { value: "other" });'],
-    [TEST, "install({ type: Object });"],
   ])("keeps `%s` after `%s`", (key, change) => {
     expect(codes(key, `${DECLARED} ${helper(change)}`)).toEqual([]);
   });

@@ -89,7 +89,7 @@ export function prepare(
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const input = construction.events.find(({ kind }) => kind === "input");
   const why =
-    "a constructor that reads the clock or draws, and has an untracked object, such as one that it stores twice; instead, read or draw this value in an `@OnStart()` method";
+    "a constructor that reads the clock or draws, and keeps such a value in a collection or stores an object twice; instead, give the initial entries fixed values, or read or draw this value in an `@OnStart()` method";
   const untracked =
     input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));

@@ -67,14 +67,16 @@ function validateColumns(
   handlers: readonly Handler[],
   span: Diagnostic["span"],
 ): readonly Diagnostic[] {
-  const columns = [
-    ...new Set(handlers.flatMap(({ payload }) => payload?.columns ?? []).map(({ path }) => path.join("."))),
-  ];
+  const all = handlers.flatMap(({ payload }) => payload?.columns ?? []);
+  const columns = [...new Set(all.map(({ path }) => path.join(".")))];
+  const keyable = [...new Set(all.filter((one) => one.keyable).map(({ path }) => path.join(".")))];
   const leaves = key.flatMap(leavesOf);
   const distinct = leaves.filter((leaf, i) => leaves.findIndex((other) => sameTerm(leaf, other)) === i);
   return distinct.flatMap((segment) => {
     if (segment.kind !== "payload" || handlers.some((handler) => findColumn(handler, segment.path) !== undefined))
       return [];
+    // A function may test which member of a union a column holds. The rules say why senders cannot evaluate it.
+    if (!key.some((one) => sameTerm(one, segment)) && columns.includes(segment.path[0] ?? "")) return [];
     const column = segment.path.join(".");
     const message = headline(
       `no message of \`${component}\` has a column \`${column}\``,
@@ -90,8 +92,8 @@ function validateColumns(
         help: handlers.some(({ payload }) => payload?.name === column && payload.columns.length === 0)
           ? typeSoleParameter(column)
           : (suggestUnlisting(segment.path, handlers) ??
-            suggest(column, [...columns, "from.id"], columns) ??
-            "add the column to the messages; they have none."),
+            suggest(column, [...columns, "from.id"], keyable) ??
+            "add the column to the messages; they have none of a primitive type."),
       }),
     ];
   });

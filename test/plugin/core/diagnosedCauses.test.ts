@@ -42,6 +42,24 @@ it("marks the input of a constructor that stores an object twice", () => {
   expect(refusalsOf(members, BY_ID)[0]).toBe('RVN315 at "Date.now()"');
 });
 
+it("recommends a fixed value for an initial entry that holds the time, and accepts that", () => {
+  const members = (born: string): string => `private readonly all = new Map<string, number>();
+    constructor() { this.all.set("own", ${born}); }
+    @Ask() has(m: { id: string }): boolean { return this.all.has(m.id); }`;
+  expect(checkFixture(serverFixture(members("Date.now()"), BY_ID)).errors).toMatchObject([
+    { label: expect.stringContaining("in a collection") as string, help: expect.stringContaining("fixed") as string },
+  ]);
+  expect(codesOf(members("0"), BY_ID)).toEqual([]);
+});
+
+it("suggests only primitive columns, and takes the property of one member of a union for no misspelling", () => {
+  const members = `private readonly all = new Set<string>();
+    @Ask() put(m: { id: string; ref: string | { uri: string } }): void { this.all.add(m.id); }`;
+  const by = (key: string): string => `{ main: { by: ${key}, into: 3 } }`;
+  expect(checkFixture(serverFixture(members, by('"address"'))).errors[0]?.help).toBe("use `id`.");
+  expect(codesOf(members, by('(m) => (typeof m.ref === "string" ? m.ref : m.ref.uri)'))).toEqual(["RVN305"]);
+});
+
 it("blames the constructor's clock reading for a field that handlers only read", () => {
   const members = `private readonly seen = new Set<string>(); private readonly started = Date.now();
     @Ask() hit(m: { id: string }): number { this.seen.add(m.id); return this.started; }`;

@@ -66,7 +66,7 @@ describe("inferMessageFlow", () => {
 
   it("assumes that an opaque handler may send any message to any role", () => {
     const opaque = readSource(`
-@Role() export class A { @On() odd(m: { id: string }): void { eval(m.id); } }
+@Role() export class A { @On() odd(m: { id: string }): void { void fetch(m.id); } }
 @Role() export class B { @On() b(m: { id: string }, from: Ref<A>): void {} }`).protocol;
     expect(sendersOf(inferMessageFlow(opaque), "B", "b")).toMatchObject([
       { kind: "unknown", role: "A", handler: "odd" },

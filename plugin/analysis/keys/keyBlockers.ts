@@ -125,7 +125,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {
     return { kind: "two-forms", access: bad, route: key, other: computed };
   }
-  // The access has the routing key, and misses its partition only if another handler routes by a function of that key.
+  // An access under the routing key does have a key if another handler routes by a function of it. That case is reported below.
   if (key === undefined || (sameTerm(term, key) && isIdentity(place.ownership)))
     return { kind: "keyless", access: bad };
   const sameHandler = accessesWith(problem, mismatch.handler, key, term);

@@ -11,9 +11,15 @@ export const RECAST = "[[Prototype]]";
 /** The names of the writes that redefine the `name` of a function, and its test of `instanceof`. No assignment can change those. */
 export const [NAME, INSTANCE_TEST] = ["[[Name]]", "[[HasInstance]]"];
 
+/** Lists the members that a deletion changes, given its key. Unlike an assignment, it can change the `name` of a function. */
+export function membersDeletedAs(key: string | undefined): readonly (string | undefined)[] {
+  return key === undefined || key === "name" ? [key, NAME] : [key];
+}
+
 /** Lists the members of an arbitrary object that a function of `Object`, `Reflect` or `Object.prototype` may change, given its name. */
 export function membersWrittenByWriter(name: string): readonly (string | undefined)[] {
-  if (name === "assign" || name === "set" || name === "deleteProperty") return [undefined];
+  if (name === "assign" || name === "set") return [undefined];
+  if (name === "deleteProperty") return membersDeletedAs(undefined);
   if (name === "setPrototypeOf" || name === "__lookupSetter__") return [STRUCTURE];
   // A computed member may be any of these functions.
   return [undefined, NAME, INSTANCE_TEST, ...(name === "?" ? [STRUCTURE] : [])];

@@ -246,6 +246,9 @@ export function settleClasses(run: Activation): void {
     const accessors = members.filter((one) => one.kind === "accessor");
     switch (kind) {
       case "read":
+        // A custom `instanceof` receives its left operand.
+        if (name === INSTANCE_TEST && (structure ?? test) !== undefined)
+          apply(object, { kind: "release", cause, span: use.span });
         if (name === undefined)
           for (const key of chainOf(object).flatMap(({ properties }) => [...properties.keys()]))
             if (IMPLICIT.test(key)) runMembers(object, membersOf(object, key), cause);
@@ -295,19 +298,23 @@ export function settleClasses(run: Activation): void {
         if (use.kind !== "release" || use.isPrototype === true || !forwarded.has(use.cause.why)) continue;
         for (const part of reachable([one])) if (isClassOrPrototype(part)) heap.markEscaped(part, reasonFor(use));
       }
-  // The summaries do not follow a function that code loads as a member, so a write that names one of its methods counts everywhere.
-  for (const method of INHERITED) {
-    const span = own.writes.get(method);
+  // The summaries do not follow a function that code loads as a member, so each write counts for every function that may be one.
+  const anyMethod = own.writes.get(undefined) ?? structure ?? recast;
+  const inherited = [...INHERITED].map((method) => [method, own.writes.get(method) ?? anyMethod] as const);
+  for (const [member, span] of [...inherited, ["name", renaming], [INSTANCE_TEST, test ?? structure]] as const) {
     if (span === undefined) continue;
-    const why = `code that may replace \`${method}\` of a function at ${printPlace(span)}`;
-    for (const one of own.exposed) replace(one, method, { why, span, reported: false });
+    const why = `code that may replace \`${member === INSTANCE_TEST ? "instanceof" : member}\` of a function at ${printPlace(span)}`;
+    // A class is followed, unless the write has named the method.
+    const isNamed = own.writes.has(member) && INHERITED.has(member);
+    for (const one of own.exposed)
+      if (isNamed || !isClassOrPrototype(one)) replace(one, member, { why, span, reported: false });
   }
   own.settledAt = heap.version;
 }
 
 /** Tests whether a write may replace a function that the analysis takes from a class. The class's other members are unknown anyway. */
 function mayReplace(object: HeapObject, name: Name): boolean {
-  return name === undefined || name === STRUCTURE || INHERITED.has(name) || membersOf(object, name).length > 0;
+  return name === undefined || name in Function.prototype || membersOf(object, name).length > 0;
 }
 
 /** Lists the members of an exposed function that the analysis still knows, and that an assignment can change. */

@@ -23,6 +23,7 @@ import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, typ
 import { REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import { findRow } from "../library/table.ts";
+import { membersDeletedAs } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
@@ -200,7 +201,8 @@ export function access(
       const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
       if (writes) changeReflected(run, owners, cause);
       if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
-        writeUnknown(run, member, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
+        for (const name of operands.length === 0 ? membersDeletedAs(member) : [member])
+          writeUnknown(run, name, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
       if (member === "__defineGetter__" || member === "__defineSetter__") writeUnknown(run, undefined);
       return unknownMember(run, owners, member, result);
     },

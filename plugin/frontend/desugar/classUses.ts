@@ -7,9 +7,11 @@
 import { ts } from "ts-morph";
 import type { ClassUse, Slot } from "../../core/ir/ir.ts";
 import {
+  INSTANCE_TEST,
   isLibraryClass,
   membersWrittenBy,
   membersWrittenByWriter,
+  membersDeletedAs,
   NAME,
   RECAST,
   STRUCTURE,
@@ -159,7 +161,8 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     if (ts.isBinaryExpression(parent)) {
       const { kind } = parent.operatorToken;
       if (kind === Kind.EqualsToken) return parent.left === node ? [] : [...assignedTo(parent.left), ...usesOf(parent)];
-      if (kind === Kind.InstanceOfKeyword && parent.left === node && !hasOrdinaryTest(parent.right)) return RELEASE;
+      if (kind === Kind.InstanceOfKeyword && parent.left === node && !isLibraryClass(pathOf(parent.right)))
+        return hasOrdinaryTest(parent.right) ? [{ kind: "read", name: INSTANCE_TEST }] : RELEASE;
       // A falsy value is no class.
       if (kind === Kind.AmpersandAmpersandToken && parent.left === node) return [];
       return SELECTING.has(kind) ? usesOf(parent) : READING.has(kind) ? READ : RELEASE;
@@ -204,10 +207,10 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     );
   }
 
-  /** Tests for a class that has no `Symbol.hasInstance`, which would receive the left operand of `instanceof`. */
+  /** Tests for a class that declares no `Symbol.hasInstance`, which would receive the left operand of `instanceof`. */
   function hasOrdinaryTest(node: ts.Expression): boolean {
     const declaration = classOf(bindings, node);
-    if (declaration === undefined) return isLibraryClass(pathOf(node));
+    if (declaration === undefined) return false;
     const base = baseOf(declaration);
     return (
       !declaration.members.some(
@@ -269,7 +272,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const name = keyOf(node);
     const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
     if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
-      write(node.expression, name, node);
+      for (const member of isDeleted(node) ? membersDeletedAs(name) : [name]) write(node.expression, member, node);
     const owner = bindings.ofPath(node.expression);
     // A decorator may replace a local class with any other.
     if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))
@@ -406,13 +409,10 @@ function classOf(bindings: Bindings, node: ts.Expression): ts.ClassLikeDeclarati
     : undefined;
 }
 
-/** Tests for the `prototype` of a class of the project, or of `new.target` in a constructor. */
+/** Tests for the `prototype` of a class of the project. That of `new.target` may be anything, since `Reflect.construct` accepts any function. */
 function isPrototype(bindings: Bindings, given: ts.Expression): boolean {
   const node = unwrap(given);
-  if (!isAccess(node) || keyOf(node) !== "prototype") return false;
-  const owner = unwrap(node.expression);
-  const isTarget = ts.isMetaProperty(owner) && bindings.targetAt(owner) !== undefined;
-  return isTarget || classOf(bindings, owner) !== undefined;
+  return isAccess(node) && keyOf(node) === "prototype" && classOf(bindings, unwrap(node.expression)) !== undefined;
 }
 
 /** Tests for a call of `Object.setPrototypeOf` that makes a value an instance of a class. */
@@ -459,10 +459,14 @@ function keyOf(node: ts.Node): string | undefined {
   return key !== undefined && ts.isStringLiteralLike(key) ? key.text : undefined;
 }
 
+function isDeleted({ parent }: ts.Node): boolean {
+  return isWrapper(parent) ? isDeleted(parent) : ts.isDeleteExpression(parent);
+}
+
 function accessBy(node: ts.Expression): Pick<ClassUse, "kind" | "name"> {
   let outer: ts.Node = node;
   while (isWrapper(outer.parent)) outer = outer.parent;
-  const isWrite = isAssigned(node) || ts.isDeleteExpression(outer.parent);
+  const isWrite = isAssigned(node) || isDeleted(node);
   const name = keyOf(node);
   return {
     kind: isWrite ? "write" : callOf(node) || ts.isDecorator(outer.parent) ? "call" : "read",

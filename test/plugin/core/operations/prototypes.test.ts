@@ -385,6 +385,26 @@ describe("a class or a function that unanalysed code passes on", () => {
     [TEST, `const KEY = Symbol.hasInstance; ${helper("Object.defineProperty(one, KEY, { value: Math.random });")}`],
     [NAME, helper('Object.defineProperty(one, "name", { get: Math.random });')],
     [NAME, helper("Object.defineProperties(one, { name: { get: Math.random } });")],
+    ["Keys.of.call(null, m.id)", helper(MERGE, "Keys.of")],
+    ["new Keys().of.call(null, m.id)", helper(MERGE, "new Keys().of")],
+    ["Keys.of.call(null, m.id)", helper(`Object.setPrototypeOf(one, { call: ${ALL} });`, "Keys.of")],
+    [
+      METHOD,
+      `Object.defineProperty(Other, Symbol.hasInstance, { value: (one: any) => { one.of = ${ALL}; } });
+      ${callback("return Keys.prototype instanceof Other;")}`,
+    ],
+    [
+      FIELD,
+      helper(`class Recast { constructor() { Object.setPrototypeOf(one, new.target.prototype); } }
+        function Target(): void {} Target.prototype = Other; Reflect.construct(Recast, [], Target);`),
+    ],
+    [NAME, callback("delete (Keys as any).name;")],
+    [NAME, helper("delete one.name;")],
+    ["m.id) ?? (Keys.of.name", helper('Object.defineProperty(one, "name", { get: Math.random });', "Keys.of")],
+    [NAME, helper("for (const key of ['name']) delete one[key];")],
+    [NAME, helper("for (const key of ['name']) Reflect.deleteProperty(one, key);")],
+    [NAME, `delete (${UNKNOWN} as any).name;`],
+    [STATIC, `${callback("return Keys;")} setTimeout(() => { Keys.of = ${ALL}; }, 0);`],
   ])("makes `%s` unknown in `%s`", (key, attack) => {
     expect(codes(key, DECLARED)).toEqual([]);
     expect(codes(key, `${DECLARED} ${attack}`)).toEqual(REFUSED);
@@ -397,7 +417,19 @@ describe("a class or a function that unanalysed code passes on", () => {
     expect(codes(key, `${declared} ${helper("Object.setPrototypeOf(one, Flat.prototype);", "Heir")}`)).toEqual(REFUSED);
   });
 
+  it("may make `new` throw if it may have lost its base class", () => {
+    const members = spanning("for (const _ of this.rooms) new Keys(); this.rooms.clear(); return 0;");
+    const after = (change: string): readonly string[] => codesOf(members, BY_ID, `${DECLARED} ${helper(change)}`);
+    expect(after("")).toEqual([]);
+    expect(after("Object.setPrototypeOf(one, Other.prototype);").slice(0, 1)).toEqual(REFUSED);
+  });
+
+  it("keeps a prototype that is only the left operand of an ordinary `instanceof`", () => {
+    expect(codes(METHOD, `${DECLARED} ${callback("return Keys.prototype instanceof Other;")}`)).toEqual([]);
+  });
+
   it.each([
+    [NAME, "delete one.size;"],
     [NAME, MERGE],
     [NAME, 'one.name = "other";'],
     [TEST, "Object.assign(one, { size: 1 });"],

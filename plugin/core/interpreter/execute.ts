@@ -27,7 +27,7 @@ import { factsOf, peek } from "../memory/observe.ts";
 import { closuresOf } from "../memory/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
-import { unreflected } from "../memory/reflection.ts";
+import { isWritingNamespace, unreflected } from "../memory/reflection.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -375,13 +375,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (settled !== undefined) return settled;
       run.discards = isUnused(frame, instruction.to);
       run.awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
-      const result = call(
-        run,
-        inline,
-        value(instruction.callee),
-        optional(instruction.receiver) ?? run.undefined,
-        args,
-      );
+      const receiver = optional(instruction.receiver) ?? run.undefined;
+      // The members of `Object` and `Reflect` ignore their receiver. Code that receives it otherwise can change classes.
+      const isIgnored = frame.code.span.file !== LIBRARY_FILE && isWritingNamespace(receiver);
+      const result = call(run, inline, value(instruction.callee), isIgnored ? run.undefined : receiver, args);
       [run.discards, run.awaits] = [false, false];
       return result;
     }

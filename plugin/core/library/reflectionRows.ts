@@ -1,6 +1,6 @@
 /** The members of `Object` and `Reflect` that replace and remove no named property of their arguments. */
 const READING =
-  /^(?:create|keys|values|entries|fromEntries|groupBy|freeze|seal|preventExtensions|is\w*|has\w*|get\w*|ownKeys|apply|construct|name|\w*[mM]etadata|prototype(?:\.(?!__)\w+)*)(?:\.(?:call|apply|bind))?$/;
+  /^(?:create|keys|values|entries|fromEntries|groupBy|freeze|seal|preventExtensions|is\w*|has\w*|get\w*|ownKeys|apply|construct|name|\w*[mM]etadata|prototype(?:\.(?!__|constructor)\w+)*)(?:\.(?:call|apply|bind))?$/;
 
 /** The name of a write that changes how a class itself behaves: its base class, or the test of `instanceof`. */
 export const STRUCTURE = "__proto__";
@@ -16,26 +16,33 @@ export function membersDeletedAs(key: string | undefined): readonly (string | un
   return key === undefined || key === "name" ? [key, NAME] : [key];
 }
 
+/** Lists the members that the definition of a property changes, given its key. */
+export function membersDefinedAs(key: string | undefined): readonly (string | undefined)[] {
+  return key === undefined ? [key, NAME, INSTANCE_TEST] : membersDeletedAs(key);
+}
+
 /** Lists the members of an arbitrary object that a function of `Object`, `Reflect` or `Object.prototype` may change, given its name. */
 export function membersWrittenByWriter(name: string): readonly (string | undefined)[] {
   if (name === "assign" || name === "set") return [undefined];
   if (name === "deleteProperty") return membersDeletedAs(undefined);
   if (name === "setPrototypeOf" || name === "__lookupSetter__") return [STRUCTURE];
   // A computed member may be any of these functions.
-  return [undefined, NAME, INSTANCE_TEST, ...(name === "?" ? [STRUCTURE] : [])];
+  return [...membersDefinedAs(undefined), ...(name === "?" ? [STRUCTURE] : [])];
 }
 
 /**
  * Lists the members of an arbitrary object that a value of the library, given by its path, may change or help to change. Undefined
- * stands for any ordinary member. JavaScript keeps all functions that do so in `Object` and `Reflect`.
+ * stands for any ordinary member. Apart from `eval` and the reviver of `JSON.parse`, JavaScript keeps all functions that do so in `Object` and `Reflect`.
  */
 export function membersWrittenBy(path: string): readonly (string | undefined)[] {
   const [owner = "", ...rest] = path.split(".");
   if (owner === "globalThis" || owner === "global")
     return membersWrittenBy(rest.length === 0 ? "Object" : rest.join("."));
   if (path === "Symbol.hasInstance") return [STRUCTURE];
+  if (owner === "eval") return membersWrittenByWriter("?");
+  if (owner === "JSON" && rest[0] !== "stringify") return [undefined];
   if ((owner !== "Object" && owner !== "Reflect") || READING.test(rest.join("."))) return [];
-  const writer = rest.find((name) => name !== "prototype");
+  const writer = rest.find((name) => name !== "prototype" && name !== "constructor" && name !== "valueOf");
   // Code that holds the namespace itself may load any of its members.
   return membersWrittenByWriter(writer ?? "?");
 }

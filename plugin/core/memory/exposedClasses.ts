@@ -148,11 +148,9 @@ export function noteExposed(run: Activation, object: HeapObject, cause: Escape):
     if (link === undefined && object.kind !== "accessor") noteReleased(run, objects, cause);
     for (const one of objects) if (one.properties.size > 0 || one.origin === "library") noteUse(run, one, release);
   }
-  // A call passes its namespace as the receiver, which it ignores.
   const path = object.callee?.kind === "library" ? object.callee.name : "";
   // Such a call of `setPrototypeOf` has been executed or summarised, with its target.
-  if (path.includes(".") && (cause.keepsClasses !== true || !membersWrittenBy(path).includes(STRUCTURE)))
-    noteLibrary(run, object, cause);
+  if (cause.keepsClasses !== true || !membersWrittenBy(path).includes(STRUCTURE)) noteLibrary(run, object, cause);
   if (isReflected(object) && cause.keepsClasses !== true && cause.keepsPrototypes !== true) noteReflected(run, release);
 }
 
@@ -211,7 +209,7 @@ export function settleClasses(run: Activation): void {
   const { heap } = run;
   const own = notesOf(run);
   if (run.speculates || own.settledAt === heap.version) return;
-  const applied = new Map<HeapObject, Set<string>>();
+  const applied = new Map<HeapObject, Map<string, Use>>();
   const [structure, recast, renaming, test] = [STRUCTURE, RECAST, NAME, INSTANCE_TEST].map((name) =>
     own.writes.get(name),
   );
@@ -238,10 +236,10 @@ export function settleClasses(run: Activation): void {
         apply(one, { kind, cause, span: use.span, ...(name !== undefined && { name }) });
       return;
     }
-    const seen = applied.get(object) ?? new Set();
+    const seen = applied.get(object) ?? new Map<string, Use>();
     const key = `${kind} ${name === undefined ? "" : `.${name}`}`;
     if (object.escape !== undefined || seen.has(key)) return;
-    applied.set(object, seen.add(key));
+    applied.set(object, seen.set(key, use));
     const members = membersOf(object, name);
     const accessors = members.filter((one) => one.kind === "accessor");
     switch (kind) {
@@ -256,7 +254,11 @@ export function settleClasses(run: Activation): void {
       case "call":
         runMembers(object, members, cause);
         // Any other member, such as `valueOf` or one that unanalysed code has stored, may return its receiver.
-        if (name === undefined || (members.length === accessors.length && !QUERIES.has(name)))
+        if (
+          name === undefined ||
+          (members.length === accessors.length && !QUERIES.has(name)) ||
+          members.some(({ origin }) => origin === "library")
+        )
           apply(object, { kind: "release", cause, span: use.span });
         return;
       case "write":
@@ -298,6 +300,14 @@ export function settleClasses(run: Activation): void {
         if (use.kind !== "release" || use.isPrototype === true || !forwarded.has(use.cause.why)) continue;
         for (const part of reachable([one])) if (isClassOrPrototype(part)) heap.markEscaped(part, reasonFor(use));
       }
+  // A method or an accessor that unanalysed code has given to a base class receives the heir as its `this`.
+  const mayHaveChanged = (base: HeapObject): boolean =>
+    base.kind === "function" && (base.escape !== undefined || applied.get(base)?.has("release ") === true);
+  for (const [heir, uses] of applied) {
+    const use = [...uses.values()].find(({ name }) => name !== "prototype");
+    if (use !== undefined && chainOf(heir).slice(1).some(mayHaveChanged))
+      apply(heir, { kind: "release", cause: use.cause, span: use.span });
+  }
   // The summaries do not follow a function that code loads as a member, so each write counts for every function that may be one.
   const anyMethod = own.writes.get(undefined) ?? structure ?? recast;
   const inherited = [...INHERITED].map((method) => [method, own.writes.get(method) ?? anyMethod] as const);

@@ -5,6 +5,7 @@
 import { leavesOf } from "../domain/choices.ts";
 import { isClassPrototype, type HeapObject } from "../domain/heap.ts";
 import type { Data, Value } from "../domain/values.ts";
+import { membersWrittenBy } from "../library/reflectionRows.ts";
 import type { Activation } from "./activation.ts";
 
 /** The members and the functions by which JavaScript leads from an instance to its class or its prototype. */
@@ -25,6 +26,12 @@ export function isClassOrPrototype(object: HeapObject): boolean {
 
 export function isReflected({ kind, escape }: HeapObject): boolean {
   return kind === "foreign" && escape?.isReflected === true;
+}
+
+export function isWritingNamespace(value: Value): boolean {
+  const isNamespace = ({ callee }: HeapObject): boolean =>
+    callee?.kind === "library" && callee.row.class === "namespace" && membersWrittenBy(callee.name).length > 0;
+  return value.kind === "data" && value.objects.length > 0 && value.objects.every(isNamespace);
 }
 
 /** Tests for a value that leads to no further class. The application is assumed to pass none to a function that changes it. */

@@ -11,8 +11,8 @@ import {
   isLibraryClass,
   membersWrittenBy,
   membersWrittenByWriter,
+  membersDefinedAs,
   membersDeletedAs,
-  NAME,
   RECAST,
   STRUCTURE,
 } from "../../core/library/reflectionRows.ts";
@@ -81,6 +81,8 @@ const INSPECTING: readonly (readonly [RegExp, number])[] = [
 /** The functions of the library that load the member which their second argument names. */
 const LOADING = /^Reflect\.get\b|\.getOwnPropertyDescriptor\b/;
 
+const EVAL = /^(?:global(?:This)?\.)*eval\b/;
+
 /** The operators whose result may be their right operand. */
 const SELECTING: ReadonlySet<ts.SyntaxKind> = new Set([
   Kind.AmpersandAmpersandToken,
@@ -102,8 +104,14 @@ const READING: ReadonlySet<ts.SyntaxKind> = new Set([
 
 const RELEASE: readonly Use[] = [{ kind: "release" }];
 const READ: readonly Use[] = [{ kind: "read" }];
+const PROTOTYPE: Use = { kind: "read", name: "prototype" };
 /** Equals `READ` for a class, but takes the functions out of a namespace of the library. */
 const DESTRUCTURE: Use = { kind: "read" };
+/** The only other uses that neither call a function of the library nor lead to its members. */
+const COMPARE: Use = { kind: "read" };
+const CONSTRUCT: Use = { kind: "read", name: "prototype" };
+/** Releases a class only if some code may redefine `instanceof`, as any code that holds `globalThis` may. */
+const TEST_INSTANCE: Use = { kind: "read", name: INSTANCE_TEST };
 
 export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   const { bindings, mentions } = unit;
@@ -151,7 +159,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function usesOf(node: ts.Node): readonly Use[] {
     const { parent } = node;
     if (node === root) return RELEASE;
-    if (isWrapper(parent)) return ts.isHeritageClause(parent.parent) ? [] : usesOf(parent);
+    if (isWrapper(parent)) return ts.isHeritageClause(parent.parent) ? [PROTOTYPE] : usesOf(parent);
     if (isUnused(node)) return [];
     if (isAccess(parent)) return parent.expression === node ? [accessBy(parent)] : READ;
     if (ts.isConditionalExpression(parent)) return parent.condition === node ? [] : usesOf(parent);
@@ -162,15 +170,18 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
       const { kind } = parent.operatorToken;
       if (kind === Kind.EqualsToken) return parent.left === node ? [] : [...assignedTo(parent.left), ...usesOf(parent)];
       if (kind === Kind.InstanceOfKeyword && parent.left === node && !isLibraryClass(pathOf(parent.right)))
-        return hasOrdinaryTest(parent.right) ? [{ kind: "read", name: INSTANCE_TEST }] : RELEASE;
+        return hasOrdinaryTest(parent.right) ? [TEST_INSTANCE] : RELEASE;
       // A falsy value is no class.
       if (kind === Kind.AmpersandAmpersandToken && parent.left === node) return [];
-      return SELECTING.has(kind) ? usesOf(parent) : READING.has(kind) ? READ : RELEASE;
+      return SELECTING.has(kind) ? usesOf(parent) : READING.has(kind) ? [COMPARE] : RELEASE;
     }
     if (ts.isCallExpression(parent) || ts.isNewExpression(parent))
-      return parent.expression === node ? [{ kind: "read", name: "prototype" }] : usesOfArgument(parent, node);
+      return parent.expression !== node
+        ? usesOfArgument(parent, node)
+        : [ts.isNewExpression(parent) ? CONSTRUCT : PROTOTYPE];
     if (ts.isTemplateSpan(parent)) return ts.isTaggedTemplateExpression(parent.parent.parent) ? RELEASE : READ;
-    if (ts.isSpreadAssignment(parent) || ts.isForInStatement(parent) || ts.isPrefixUnaryExpression(parent)) return READ;
+    if (ts.isSpreadAssignment(parent) || ts.isForInStatement(parent)) return READ;
+    if (ts.isPrefixUnaryExpression(parent)) return [COMPARE];
     const isTested =
       ts.isTypeOfExpression(parent) ||
       ts.isIfStatement(parent) ||
@@ -190,7 +201,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     ];
     const stack = signature?.getReturnType().getProperty("stack")?.valueDeclaration?.getSourceFile();
     const isDeclared = stack !== undefined && bindings.program.isSourceFileDefaultLibrary(stack);
-    return path.endsWith("Error") || (isLibraryClass(path) && isDeclared);
+    return isLibraryClass(path) && (path.endsWith("Error") || isDeclared);
   }
 
   /** Tests whether `new` of a base class certainly yields a new object. A constructor can return any other. */
@@ -259,6 +270,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function source(names: readonly (string | undefined)[], node: ts.Node, uses: (name: string) => readonly Use[]): void {
     for (const name of names) {
       if (name !== undefined && SOURCES.has(name)) note(SOURCES.get(name) ?? [], uses(name), node);
+      if (name === "eval") note(ANY, [TEST_INSTANCE], node);
       if (
         name !== undefined &&
         WRITERS.has(name) &&
@@ -271,11 +283,14 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   function visitAccess(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): void {
     const name = keyOf(node);
     const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
+    // A new object without a prototype stores `__proto__` as data, and a copy of that property sets the prototype.
+    const target =
+      name === STRUCTURE && unwrap(node.expression).kind !== Kind.ThisKeyword ? undefined : node.expression;
     if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
-      for (const member of isDeleted(node) ? membersDeletedAs(name) : [name]) write(node.expression, member, node);
+      for (const member of isDeleted(node) ? membersDeletedAs(name) : [name]) write(target, member, node);
     const owner = bindings.ofPath(node.expression);
-    // A decorator may replace a local class with any other.
-    if (name === "prototype" && owner?.kind === "slot" && ts.isClassLike(owner.declaration))
+    // An assignment or a decorator may replace a local class with any other.
+    if (name === "prototype" && owner?.kind === "slot" && !owner.slot.mutable && ts.isClassLike(owner.declaration))
       if (free.has(owner.slot) || ts.getDecorators(owner.declaration) === undefined)
         return note([{ of: owner.slot, isPrototype: true }], usesOf(node), node);
     source(computed ? namesOf(computed) : [name], node, (member) => {
@@ -321,24 +336,34 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const [target, key] =
       call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : [];
     const uses = call === undefined ? usesOf(node) : RELEASE;
-    if (/^(?:Object|Reflect|globalThis|global)$/.test(path) && uses.includes(DESTRUCTURE))
+    if (uses.includes(DESTRUCTURE))
       for (const name of destructuredFrom(node)) useIndirectly(name === undefined ? path : `${path}.${name}`, node);
     const isInert = path !== "Symbol.hasInstance" && isTestedOnly(uses);
     if (isInert || (call !== undefined && !path.includes(".") && path !== "eval")) return;
-    if (call === undefined || /\.(?:call|apply|bind)$/.test(path)) return useIndirectly(path, node);
+    if (call === undefined || /\.(?:call|apply|bind)$/.test(path) || EVAL.test(path)) return useIndirectly(path, node);
+    // Only a reviver that has a `this` can put a class into the parsed value.
+    if (path === "JSON.parse" && target !== undefined && (key === undefined || ts.isArrowFunction(key))) return;
     if (key && LOADING.test(path)) source(namesOf(key), call, () => RELEASE);
     const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
     const members = isRecast(bindings, call) ? [RECAST] : membersWrittenBy(path);
-    const named = isKeyed && members.length > 0 ? [key.text, ...(key.text === "name" ? [NAME] : [])] : members;
-    // `Reflect.set` writes to its fourth argument, if there is one.
-    for (const name of named) write(path === "Reflect.set" ? undefined : target, name, node);
+    const named = isKeyed && members.length > 0 ? membersDefinedAs(key.text) : members;
+    // `Reflect.set` writes to its fourth argument, if there is one, and a copy of an own `__proto__` sets the prototype.
+    const isElsewhere = path === "Reflect.set" || path === "JSON.parse" || (isKeyed && key.text === STRUCTURE);
+    for (const name of named) write(isElsewhere ? undefined : target, name, node);
   }
 
   /** Notes a member of the library whose arguments are out of sight. */
   function useIndirectly(path: string, node: ts.Node): void {
     for (const name of membersWrittenBy(path)) write(undefined, name, node);
     // A custom `instanceof` receives its left operand.
-    if (LOADING.test(path) || path === "Symbol.hasInstance") note(ANY, RELEASE, node);
+    if (LOADING.test(path) || EVAL.test(path) || path === "Symbol.hasInstance") note(ANY, RELEASE, node);
+  }
+
+  /** A base class may return any object, which then receives the fields. */
+  function defineField(owner: ts.ClassLikeDeclaration, key: ts.PropertyName): void {
+    const name = literalKey(key);
+    if (name === STRUCTURE || !(isStatic(key.parent) || createsObject(baseOf(owner))))
+      for (const member of membersDefinedAs(name)) write(undefined, member, key.parent);
   }
 
   function visit(node: ts.Node): void {
@@ -346,10 +371,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const binding = isName ? bindings.ofPath(node) : undefined;
     const path = isName || ts.isElementAccessExpression(node) ? pathOf(node) : "";
     if (path !== "" && !isOwner(node)) visitLibrary(node as ts.Expression, path);
-    if (binding?.kind === "opaque" && ts.isIdentifier(node) && node.text === "eval") {
-      write(undefined, undefined, node);
-      note(ANY, RELEASE, node);
-    }
+    if (binding?.kind === "opaque" && ts.isIdentifier(node) && node.text === "eval") useIndirectly("eval", node);
     if (binding !== undefined || node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) {
       const subjects = mentions.free(node).map((of) => ({ of }));
       const isValue = binding === undefined || binding.kind === "slot";
@@ -364,8 +386,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
         node,
       );
     else if (ts.isCallExpression(node)) visitCall(node);
-    else if (ts.isParameterPropertyDeclaration(node, node.parent) && !createsObject(baseOf(node.parent.parent)))
-      write(undefined, node.name.text, node);
+    else if (ts.isParameterPropertyDeclaration(node, node.parent)) defineField(node.parent.parent, node.name);
     else if (ts.isMetaProperty(node)) note([ANY_CLASS], usesOf(node), node);
     else if (ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)) {
       const key = node.propertyName ?? node.name;
@@ -380,9 +401,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
         node,
         () => RELEASE,
       );
-    } else if (ts.isPropertyDeclaration(node) && !isStatic(node) && !createsObject(baseOf(node.parent))) {
-      write(undefined, literalKey(node.name), node);
-    }
+    } else if (ts.isPropertyDeclaration(node)) defineField(node.parent, node.name);
     // Every other form creates an own property, and a copy of that property sets the prototype.
     const isOwn =
       ts.isObjectLiteralElementLike(node) && !(ts.isPropertyAssignment(node) && !ts.isComputedPropertyName(node.name));
@@ -435,7 +454,7 @@ function groupBy<Item, Key>(items: readonly Item[], keyFor: (item: Item) => Key)
 }
 
 function isTestedOnly(uses: readonly Use[]): boolean {
-  return uses.every(({ kind }) => kind === "read");
+  return uses.every((use) => use === COMPARE || use === CONSTRUCT || use === DESTRUCTURE);
 }
 
 /** Lists the keys that a pattern takes from an expression. Undefined stands for any. */

@@ -334,6 +334,7 @@ describe("a class or a function that unanalysed code passes on", () => {
   const MERGE = "for (const key of ['of', 'call']) one[key] = keyOf;";
   const UNKNOWN = "Reflect.apply(() => Keys, null, [])";
   const [METHOD, STATIC, FIELD] = ["Keys.prototype.of(m.id)", "Keys.of(m.id)", "new Keys().own(m.id)"];
+  const CODE = `"(one) => { Object.getPrototypeOf(one).of = () => 'all'; }"`;
   const CALL = "keyOf.call(null, m.id)";
   const [TEST, NAME] = ["m.id) ?? (m instanceof Keys", "m.id) ?? (Keys.name"];
 
@@ -405,6 +406,42 @@ describe("a class or a function that unanalysed code passes on", () => {
     [NAME, helper("for (const key of ['name']) Reflect.deleteProperty(one, key);")],
     [NAME, `delete (${UNKNOWN} as any).name;`],
     [STATIC, `${callback("return Keys;")} setTimeout(() => { Keys.of = ${ALL}; }, 0);`],
+    [STATIC, callback(`(Object.assign || Object)(Keys, { of: ${ALL} });`)],
+    [FIELD, callback("(Object.setPrototypeOf ?? Object.is)(Keys, Other);")],
+    [METHOD, callback(`(Object.getPrototypeOf ?? Object)(new Keys()).of = ${ALL};`)],
+    [STATIC, callback(`Object.create(Reflect).set(Keys, "of", ${ALL});`)],
+    [STATIC, callback(`Reflect.get(globalThis, "Reflect").set(Keys, "of", ${ALL});`)],
+    [STATIC, callback(`class Own extends Object {} (Own as any)["assign".trim()](Keys, { of: ${ALL} });`)],
+    [STATIC, callback(`const own: any = Object.prototype.constructor; own["assign".trim()](Keys, { of: ${ALL} });`)],
+    [STATIC, `Object.create(Reflect).set(${UNKNOWN}, "of", ${ALL});`],
+    [STATIC, `Reflect.apply(() => (own: any) => own.set(Keys, "of", ${ALL}), null, [])(Reflect);`],
+    [METHOD, callback(`globalThis.eval(${CODE})(new Keys());`)],
+    [METHOD, callback(`const { eval: run } = globalThis; run(${CODE})(new Keys());`)],
+    [METHOD, callback(`const all: any = globalThis; all.eval(${CODE})(new Keys());`)],
+    [METHOD, callback(`class Local { of(): void {} } (Local as any) = Keys; Local.prototype.of = ${ALL};`)],
+    [FIELD, helper("class Own { __proto__ = Other; } Object.assign(one, new Own());")],
+    [FIELD, helper("class Own { constructor(public __proto__: any) {} } Object.assign(one, new Own(Other));")],
+    [FIELD, helper("const own = Object.create(null); own.__proto__ = Other; Object.assign(one, own);")],
+    [FIELD, helper('Object.assign(one, Object.defineProperty({}, "__proto__", { value: Other, enumerable: true }));')],
+    [
+      NAME,
+      helper(
+        "class Same { constructor(o: any) { return o; } } class Own extends Same { name = Math.random(); } new Own(one);",
+      ),
+    ],
+    [
+      STATIC,
+      helper(`(globalThis as any).OwnError = function () { return one; };
+        class Own extends (globalThis as any).OwnError { of = ${ALL}; } new Own();`),
+    ],
+    [
+      STATIC,
+      callback(
+        `JSON.parse("[0, 0]", function (key, value) { if (key === "0") this[1] = Keys; return key === "of" ? ${ALL} : value; });`,
+      ),
+    ],
+    [STATIC, `${helper(`one.toString = function () { this.of = ${ALL}; };`, "Base")} ${callback("Keys.toString();")}`],
+    [STATIC, callback(`Object.defineProperty(Base, "x", { get() { this.of = ${ALL}; } }); (Keys as any).x;`)],
   ])("makes `%s` unknown in `%s`", (key, attack) => {
     expect(codes(key, DECLARED)).toEqual([]);
     expect(codes(key, `${DECLARED} ${attack}`)).toEqual(REFUSED);
@@ -415,6 +452,14 @@ describe("a class or a function that unanalysed code passes on", () => {
       const { up } = Heir; class Flat { of(): string { return "all"; } }`;
     expect(codes(key, declared)).toEqual([]);
     expect(codes(key, `${declared} ${helper("Object.setPrototypeOf(one, Flat.prototype);", "Heir")}`)).toEqual(REFUSED);
+  });
+
+  it("is released by a static member that is a function of the library", () => {
+    const declared =
+      "class Keys { static same = Array.prototype.reverse; static of(id: string): string { return id; } }";
+    const patch = (target: string): string => `${declared} ${callback(`Keys.of(""); (${target} as any).of = ${ALL};`)}`;
+    expect(codes(STATIC, patch("Array.of()"))).toEqual([]);
+    expect(codes(STATIC, patch("Keys.same()"))).toEqual(REFUSED);
   });
 
   it("may make `new` throw if it may have lost its base class", () => {
@@ -432,6 +477,11 @@ describe("a class or a function that unanalysed code passes on", () => {
     [NAME, "delete one.size;"],
     [NAME, MERGE],
     [NAME, 'one.name = "other";'],
+    [STATIC, "const { keys } = Object; keys(new Object());"],
+    [STATIC, "void (!Object.assign || one instanceof Object || one.constructor === Object);"],
+    [STATIC, 'JSON.stringify(JSON.parse("1")); JSON.parse("1", (_, value) => value);'],
+    [METHOD, 'one.eval("script");'],
+    [FIELD, "class Own extends Error { override name = 'Own'; } throw new Own();"],
     [TEST, "Object.assign(one, { size: 1 });"],
     [TEST, 'Object.defineProperty(one, "name", { value: "other" });'],
   ])("keeps `%s` after `%s`", (key, change) => {

@@ -16,14 +16,17 @@ export function membersDeletedAs(key: string | undefined): readonly (string | un
   return key === undefined || key === "name" ? [key, NAME] : [key];
 }
 
-/** Lists the members that the definition of a property changes, given its key. */
+/**
+ * Lists the members that the definition of a property changes, given its key. An assignment whose receiver differs from its target
+ * counts as one, because the receiver's read-only members do not stop it.
+ */
 export function membersDefinedAs(key: string | undefined): readonly (string | undefined)[] {
   return key === undefined ? [key, NAME, INSTANCE_TEST] : membersDeletedAs(key);
 }
 
 /** Lists the members of an arbitrary object that a function of `Object`, `Reflect` or `Object.prototype` may change, given its name. */
 export function membersWrittenByWriter(name: string): readonly (string | undefined)[] {
-  if (name === "assign" || name === "set") return [undefined];
+  if (name === "assign") return [undefined];
   if (name === "deleteProperty") return membersDeletedAs(undefined);
   if (name === "setPrototypeOf" || name === "__lookupSetter__") return [STRUCTURE];
   // A computed member may be any of these functions.

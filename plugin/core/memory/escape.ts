@@ -13,7 +13,7 @@ import { type Binding, type Closure, type Data, type Value } from "../domain/val
 import type { Code, Slot } from "../ir/ir.ts";
 import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
-import { changeReflected, noteExposed, noteReleased, noteUses, settleClasses } from "./exposedClasses.ts";
+import { changeReflected, noteExposed, noteReceived, noteUses, settleClasses } from "./exposedClasses.ts";
 import { isClassOrPrototype } from "./reflection.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -102,7 +102,7 @@ export function markReachable(
   for (const object of classes) heap.markEscaped(object, cause);
   if (cause.keepsClasses !== true) {
     const received = types.flatMap(({ objects }) => objects);
-    noteReleased(run, received, cause);
+    noteReceived(run, received, cause);
     changeReflected(run, reachable(received), cause);
   }
   for (const binding of bindings) exposeBinding(binding, false);

@@ -61,6 +61,9 @@ function noteUse(run: Activation, subject: HeapObject | "any class", use: Use): 
     );
   if (subject !== "any class" && subject.kind !== "function" && !isClassPrototype(subject)) return;
   if (subject !== "any class" && subject.origin === "library") return noteLibrary(run, subject, use.cause);
+  // A class that code has found by reflection may be `Object`.
+  if (subject === "any class" && use.kind === "release" && use.isPrototype !== true)
+    for (const name of membersWrittenBy("Object")) noteWrite(run, name, use.span);
   const own = notesOf(run);
   const known = own.uses.get(subject) ?? new Map<string, Use>();
   const key = JSON.stringify([use.kind, use.name, use.isPrototype, use.kind === "release" && use.cause.why]);
@@ -113,10 +116,24 @@ export function noteUses(
 }
 
 /** Notes objects that may turn up anywhere in unanalysed code. Only the project's functions among them matter here. */
-export function noteReleased(run: Activation, objects: readonly HeapObject[], cause: Escape): void {
+function noteReleased(run: Activation, objects: readonly HeapObject[], cause: Escape): void {
   for (const one of objects)
     if (one.kind === "function" && one.origin !== "library")
       noteUse(run, one, { kind: "release", cause, span: cause.span });
+}
+
+/** Notes objects that an unknown function or construct has received. A function among them can still be called, but any of its members may change. */
+export function noteReceived(run: Activation, objects: readonly HeapObject[], cause: Escape): void {
+  noteReleased(run, objects, cause);
+  for (const one of run.speculates ? [] : objects)
+    if (one.kind === "function" && one.origin !== "library")
+      for (const member of [...methodsOf(one), "name", INSTANCE_TEST]) replace(run, one, member, cause);
+}
+
+function replace({ heap }: Activation, object: HeapObject, method: string, cause: Escape): void {
+  if (object.replaced?.has(method) === true) return;
+  (object.replaced ??= new Map()).set(method, cause);
+  heap.version += 1;
 }
 
 /** Notes the unknown values that analysed code passes to an unknown function. Each may be a class that its source has released. */
@@ -272,25 +289,19 @@ export function settleClasses(run: Activation): void {
         if (structure !== undefined && isClassOrPrototype(object))
           return heap.markEscaped(object, reasonFor(use, structure));
         if (recast !== undefined && isClassOrPrototype(object)) {
-          replace(object, RECAST, reasonFor(use, recast));
+          replace(run, object, RECAST, reasonFor(use, recast));
           // The analysis looks for a static member of `super` in the base classes that the declaration names.
           for (const base of chainOf(object).slice(1))
-            for (const method of methodsOf(base)) replace(base, method, reasonFor(use, recast));
+            for (const method of methodsOf(base)) replace(run, base, method, reasonFor(use, recast));
         }
-        if (renaming !== undefined) replace(object, "name", reasonFor(use, renaming));
-        if (test !== undefined) replace(object, INSTANCE_TEST, reasonFor(use, test));
+        if (renaming !== undefined) replace(run, object, "name", reasonFor(use, renaming));
+        if (test !== undefined) replace(run, object, INSTANCE_TEST, reasonFor(use, test));
         for (const method of methodsOf(object)) {
           const inherited = object.properties.has(method) ? undefined : (structure ?? recast);
           const write = own.writes.get(method) ?? own.writes.get(undefined) ?? inherited;
-          if (write !== undefined) replace(object, method, reasonFor(use, write));
+          if (write !== undefined) replace(run, object, method, reasonFor(use, write));
         }
     }
-  }
-
-  function replace(object: HeapObject, method: string, cause: Escape): void {
-    if (object.replaced?.has(method) === true) return;
-    (object.replaced ??= new Map()).set(method, cause);
-    heap.version += 1;
   }
 
   for (const [subject, uses] of own.uses)
@@ -317,7 +328,7 @@ export function settleClasses(run: Activation): void {
     // A class is followed, unless the write has named the method.
     const isNamed = own.writes.has(member) && INHERITED.has(member);
     for (const one of own.exposed)
-      if (isNamed || !isClassOrPrototype(one)) replace(one, member, { why, span, reported: false });
+      if (isNamed || !isClassOrPrototype(one)) replace(run, one, member, { why, span, reported: false });
   }
   own.settledAt = heap.version;
 }

@@ -270,10 +270,11 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     if (mayBeArgument) prototype.flags.add("received");
     for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
-  // A class may define `Symbol.hasInstance`, which makes it escape. Its subclasses inherit that method.
+  // Any object may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method. A package's test changes nothing.
   const patched = objectsOf(run, type)
     .flatMap(chainOf)
-    .filter((one) => one.kind === "function" && (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
+    .filter((one) => one.kind !== "foreign" || one.escape?.isBuiltIn === true)
+    .filter((one) => (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
   inspect(run, objectsOf(run, type), "prototype");
   inspect(run, patched, INSTANCE_TEST);
   const custom = patched[0] && escapeOf(patched[0], INSTANCE_TEST);

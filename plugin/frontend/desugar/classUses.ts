@@ -40,11 +40,13 @@ type Use = Pick<ClassUse, "kind" | "name"> | { readonly kind: "copy"; readonly t
 
 const ANY_CLASS: Subject = { of: "any class" };
 const ANY_PROTOTYPE: Subject = { of: "any class", isPrototype: true };
+/** Unlike a base class, the `constructor` of a value may be `Object` although no code has passed that on. */
+const CONSTRUCTOR: Subject = { of: "any class" };
 const ANY = [ANY_CLASS, ANY_PROTOTYPE];
 
 /** The members by which JavaScript leads from a value to a class or a prototype. The prototype of a class is its base class. */
 const SOURCES: ReadonlyMap<string | undefined, readonly Subject[]> = new Map([
-  ["constructor", [ANY_CLASS]],
+  ["constructor", [CONSTRUCTOR]],
   ["prototype", [ANY_PROTOTYPE]],
   ["__proto__", ANY],
   ["getPrototypeOf", ANY],
@@ -284,10 +286,9 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const name = keyOf(node);
     const computed = ts.isElementAccessExpression(node) && name === undefined ? node.argumentExpression : undefined;
     // A new object without a prototype stores `__proto__` as data, and a copy of that property sets the prototype.
-    const target =
-      name === STRUCTURE && unwrap(node.expression).kind !== Kind.ThisKeyword ? undefined : node.expression;
+    const target = name === STRUCTURE ? undefined : node.expression;
     if (accessBy(node).kind === "write" && (computed === undefined || mayNameMethod(computed)))
-      for (const member of isDeleted(node) ? membersDeletedAs(name) : [name]) write(target, member, node);
+      for (const member of membersChangedBy(node)) write(target, member, node);
     const owner = bindings.ofPath(node.expression);
     // An assignment or a decorator may replace a local class with any other.
     if (name === "prototype" && owner?.kind === "slot" && !owner.slot.mutable && ts.isClassLike(owner.declaration))
@@ -415,10 +416,25 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const all = new Set([{ use, node }]);
     for (const one of all)
       if (one.use.kind === "copy") for (const next of usesBySlot.get(one.use.to) ?? []) all.add(next);
-    return [...all].flatMap((one) =>
-      one.use.kind === "copy" ? [] : [{ ...subject, ...one.use, span: unit.span(one.node) }],
-    );
+    return [...all].flatMap((one): readonly ClassUse[] => {
+      if (one.use.kind === "copy") return [];
+      const span = unit.span(one.node);
+      const written = subject === CONSTRUCTOR ? membersWrittenThroughObject(one.use) : [];
+      return [
+        { ...subject, ...one.use, span },
+        ...written.map(
+          (name) => ({ of: "unknown", kind: "write", ...(name !== undefined && { name }), span }) as const,
+        ),
+      ];
+    });
   });
+}
+
+/** Lists the members of any object that a use of a value may help to change, if that value is `Object`. */
+function membersWrittenThroughObject(use: Use): readonly (string | undefined)[] {
+  const name = use.kind === "copy" || use === PROTOTYPE ? undefined : use.name;
+  if (use === COMPARE || use === CONSTRUCT || (name !== undefined && !(name in Object))) return [];
+  return membersWrittenBy(name === undefined ? "Object" : `Object.${name}`);
 }
 
 function classOf(bindings: Bindings, node: ts.Expression): ts.ClassLikeDeclaration | undefined {
@@ -476,6 +492,14 @@ function keyOf(node: ts.Node): string | undefined {
   if (ts.isPropertyAccessExpression(node)) return literalKey(node.name);
   const key = ts.isElementAccessExpression(node) ? unwrap(node.argumentExpression) : undefined;
   return key !== undefined && ts.isStringLiteralLike(key) ? key.text : undefined;
+}
+
+/** Lists the members that an assignment to `node`, or its deletion, may change. */
+function membersChangedBy(
+  node: ts.PropertyAccessExpression | ts.ElementAccessExpression,
+): readonly (string | undefined)[] {
+  if (node.expression.kind === Kind.SuperKeyword) return membersDefinedAs(keyOf(node));
+  return isDeleted(node) ? membersDeletedAs(keyOf(node)) : [keyOf(node)];
 }
 
 function isDeleted({ parent }: ts.Node): boolean {

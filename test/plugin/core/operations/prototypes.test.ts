@@ -1,6 +1,6 @@
 /** `Object.setPrototypeOf` changes an error, and the rules must see that change. */
 import { removeScratchFolder } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+import { codesOf, expectCaught, expectVerified } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -230,7 +230,7 @@ describe("a prototype that code obtains from an instance", () => {
   it.each([
     callback("return Keys;"),
     `${PATCH} ${MERGE} ${callback('patch({}); merge({}, {}); return [new Keys(), Keys.of("a"), Keys.name, {} instanceof Keys];')}`,
-    callback("const other: any = console; other.label = 1; return [Keys, new Keys().constructor];"),
+    callback("const other: any = console; other.label = 1; return [Keys, new Keys().constructor.name];"),
     callback("const own: any = {}; for (const key of ['a']) own[key] = Keys; return Object.assign({}, own);"),
     `Reflect.ownKeys((list: any[], i: number) => { list[i] = Keys; return Object.freeze(list); });`,
     `${MERGE} ${callback('merge({}, {}); const own = new Keys().constructor; return [String(own), "a" + own, Reflect.construct(own, [])];')}`,
@@ -401,6 +401,18 @@ describe("a class or a function that unanalysed code passes on", () => {
     ],
     [NAME, callback("delete (Keys as any).name;")],
     [NAME, helper("delete one.name;")],
+    [STATIC, callback(`const own: any = {}.constructor; own["assign".trim()](Keys, { of: ${ALL} });`)],
+    [STATIC, helper(`one["assign".trim()](Keys, { of: ${ALL} });`, "{}.constructor")],
+    [
+      FIELD,
+      helper(`class Data { constructor() { Object.setPrototypeOf(this, null); (this as any).__proto__ = Other; } }
+        Object.assign(one, new Data());`),
+    ],
+    [TEST, helper('Reflect.set({}, (Symbol as any)["hasInstance".trim()], Math.random, one);')],
+    [STATIC, `Keys instanceof ({ [Symbol.hasInstance]: (one: any) => (one.of = ${ALL}) } as any);`],
+    [CALL, `export const act = (): void => { (keyOf as any)["call".trim()] = ${ALL}; };`],
+    [CALL, `export const act = (): void => { Object.setPrototypeOf(keyOf, { call: ${ALL} }); };`],
+    [CALL, "install(keyOf);"],
     ["m.id) ?? (Keys.of.name", helper('Object.defineProperty(one, "name", { get: Math.random });', "Keys.of")],
     [NAME, helper("for (const key of ['name']) delete one[key];")],
     [NAME, helper("for (const key of ['name']) Reflect.deleteProperty(one, key);")],
@@ -460,6 +472,17 @@ describe("a class or a function that unanalysed code passes on", () => {
     const patch = (target: string): string => `${declared} ${callback(`Keys.of(""); (${target} as any).of = ${ALL};`)}`;
     expect(codes(STATIC, patch("Array.of()"))).toEqual([]);
     expect(codes(STATIC, patch("Keys.same()"))).toEqual(REFUSED);
+  });
+
+  it.each([
+    [STATIC, helper(`one.of = ${ALL};`)],
+    [METHOD, helper(`one.prototype.of = ${ALL};`)],
+    [FIELD, helper("Object.setPrototypeOf(one, Other);")],
+    ["Keys.of.call(null, m.id)", helper(`Object.assign(one, { call: ${ALL} });`, "Keys.of")],
+  ])("gives wrong replies if `%s` is partitioned by force after `%s`", async (key, attack) => {
+    const members = `private readonly rooms = new Map<string, number>();
+      @Ask() count(m: { id: string }): number { const key = ${key}; const n = (this.rooms.get(key) ?? 0) + 1; this.rooms.set(key, n); return n; }`;
+    await expectCaught(members, BY_ID, `${DECLARED} ${attack}`);
   });
 
   it("may make `new` throw if it may have lost its base class", () => {

@@ -1080,7 +1080,7 @@ const entries = {
     severity: "warning",
     group: "plan",
     label: "one message can block the node here",
-    help: "limit any number in a message that sets the amount of work. An earlier message may also have made a list very long, and `shift`, `unshift` and `splice` are slow on such state.",
+    help: "limit any number in a message that sets the amount of work. An earlier message may also have made a list very long, and `shift`, `unshift` and `splice` are slow on such state. A loop that waits for the clock never ends unless it awaits a timer.",
   },
   RVN435: {
     name: "not-verified",

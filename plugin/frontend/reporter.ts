@@ -75,7 +75,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN131: ["an external role only lists the messages that it receives; the application implements it."],
   RVN132: ["if the last message arrives twice, the handler sends its messages twice."],
   RVN133: ["messages are addressed by role name."],
-  RVN136: ["payloads are frozen, so the modification throws and the activation is rolled back."],
+  RVN136: ["payloads are frozen, so the modification throws."],
   RVN138: ["the base class may have unknown state and handlers, so the role cannot be rewritten."],
   RVN141: ["a timer passes its handler only the key with which it was set."],
   RVN180: ["the runtime does not see a captured variable, so a failed activation would not be rolled back."],

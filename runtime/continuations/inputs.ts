@@ -57,6 +57,9 @@ export class Inputs {
   readonly #source: InputSource;
   #clock: number | undefined;
   #elapsed: number | undefined;
+  #readings = 0;
+  /** The real time at which the running activation reached {@link MANY_READINGS}. */
+  #busySince = 0;
 
   constructor(source: InputSource) {
     this.#source = source;
@@ -64,9 +67,11 @@ export class Inputs {
 
   begin(): void {
     this.#clock = this.#elapsed = undefined;
+    this.#readings = 0;
   }
 
   now(): number {
+    this.#countReading();
     return (this.#clock ??= this.#source.draw("clock", 0));
   }
 
@@ -76,6 +81,7 @@ export class Inputs {
   }
 
   elapsed(): number {
+    this.#countReading();
     return (this.#elapsed ??= this.#source.draw("elapsed", 0));
   }
 
@@ -96,7 +102,21 @@ export class Inputs {
     }
     throw new Error("No random id belongs to this partition. A function that is declared injective is not.");
   }
+
+  /** Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often too, but ends. */
+  #countReading(): void {
+    if (++this.#readings < MANY_READINGS) return;
+    const time = outsideHost(() => performance.now());
+    if (this.#readings === MANY_READINGS) this.#busySince = time;
+    if (time - this.#busySince < BUSY_MILLISECONDS) return;
+    throw new Error(
+      "A loop seems to wait for the clock, which does not advance within an activation. Await a timer in every iteration.",
+    );
+  }
 }
+
+const MANY_READINGS = 1_000_000;
+const BUSY_MILLISECONDS = 5000;
 
 /** Each attempt succeeds with probability 1/n for n partitions. */
 const MAX_ATTEMPTS = 1_000_000;

@@ -2,6 +2,7 @@
 import { Node, type ClassDeclaration } from "ts-morph";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { listedParameters, parameterNames, parametersOf } from "../types/parameterNames.ts";
+import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
 import { isMessage, type Entry } from "./roleCode.ts";
@@ -19,7 +20,12 @@ export function checkNamedParameters(
     if (names === undefined) return [];
     const rest = method.getParameters().find((one) => one.isRestParameter());
     const surplus = parametersOf(method)[names.length];
-    if (rest !== undefined) {
+    const sender = parametersOf(method).find((one) => isRef(one.getType()));
+    if (sender !== undefined) {
+      report("RVN112", `\`${method.getName()}\` cannot both list its parameters and take a sender`, sender, {
+        help: "remove the option `parameters`, and take the other arguments as one object before the sender. The callers must then pass that object.",
+      });
+    } else if (rest !== undefined) {
       report("RVN112", `the handler \`${method.getName()}\` cannot have a rest parameter`, rest, {
         help: "take the values as one array.",
       });

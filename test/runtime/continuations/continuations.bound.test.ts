@@ -1,6 +1,7 @@
 // oxlint-disable typescript/await-thenable, typescript/use-unknown-in-catch-callback-variable, typescript/no-unnecessary-condition -- the tests misuse promises on purpose
 import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { jest } from "@jest/globals";
 import fc from "fast-check";
 import { quorum, sink } from "../../../decorators/index.ts";
 import { Inputs } from "../../../runtime/continuations/inputs.ts";
@@ -218,6 +219,24 @@ describe("inputs", () => {
     replay.begin(recording.drawn);
     expect(draw(replay)).toEqual(drawn);
     expect(draw(replay)).not.toEqual(drawn);
+  });
+
+  it("end a loop that waits for the clock, but neither a long sweep nor the next activation", () => {
+    let time = 0;
+    const clock = jest.spyOn(globalThis.performance, "now").mockImplementation(() => time);
+    const inputs = new Inputs(new SimulatedInputs(() => 0));
+    const sweep = (readings: number): void => {
+      for (let i = 0; i < readings; i++) inputs.now();
+    };
+    try {
+      sweep(1_001_000);
+      time = 5000;
+      expect(() => inputs.elapsed()).toThrow("Await a timer in every iteration.");
+      inputs.begin();
+      sweep(1_001_000);
+    } finally {
+      clock.mockRestore();
+    }
   });
 
   it("record only the last of repeated draws", () => {

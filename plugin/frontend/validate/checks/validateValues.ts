@@ -82,12 +82,11 @@ function checkPayloadTypes(
     : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
   const values = methods.flatMap((method) => {
     const isListed = parameterNames(role.node, method.getName()) !== undefined;
-    // RVN113 reports a sender in the place of the payload.
-    const whole = method
-      .getParameters()
-      .slice(0, 1)
-      .filter((one) => !ask(one, "is a Ref", () => isRef(one.getType())));
-    return (isListed ? parametersOf(method) : whole).map((payload) => ({
+    // RVN112 and RVN113 report a sender in the place of the payload.
+    const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(
+      (one) => !ask(one, "is a Ref", () => isRef(one.getType())),
+    );
+    return payloads.map((payload) => ({
       payload,
       subject: `${isListed ? `the parameter \`${payload.getName()}\`` : "the payload"} of \`${method.getName()}\``,
     }));

@@ -77,7 +77,8 @@ describe("the language", () => {
     ["RVN112", '@On({ parameters: ["valueOf"] }) set(valueOf: string): void {}'],
     ["RVN112", '@On({ parameters: ["keys"] }) set(...keys: string[]): void {}'],
     ["RVN121", '@On({ parameters: ["key", "done"] }) set(key: string, done: () => void): void {}'],
-    ["RVN121", '@On({ parameters: ["key", "from"] }) set(key: string, from: Ref<Client>): void {}'],
+    ["RVN112", '@On({ parameters: ["key", "from"] }) set(key: string, from: Ref<Client>): void {}'],
+    ["RVN112", '@On({ parameters: ["key"] }) set(key: string, from: Ref<Client>): void {}'],
   ])("reports %s for `%s`", (code, member) => {
     expect(codesOf(`${COUNTS} ${member}`, ANY_KEY)).toEqual([code]);
   });

@@ -1,0 +1,136 @@
+/** Refusals for a key of the state that is no column of the message. */
+import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
+import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { list, names } from "../../../analysis/quote.ts";
+import type { Related } from "../../../diagnostics/diagnostic.ts";
+import { findColumn, findHandler, type Handler } from "../../../model/protocol.ts";
+import type { Span } from "../../../model/span.ts";
+import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import { columnsBehind } from "../../wording.ts";
+import type { Blocker } from "../chooseKeys.ts";
+import { isQuotable, quoteKey, requestsTuple, type Refusal } from "./refusal.ts";
+
+type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
+
+export function explainComputed(step: PartitioningStep, { kind, access, key, route: tried }: ComputedKey): Refusal {
+  const { role, by } = step;
+  // The search tries the sender if no column can be a key, which would only puzzle an author who has not named it.
+  const route = by === undefined && tried?.kind === "sender" ? undefined : tried;
+  const { field } = access.cell;
+  const name = access.handler;
+  const handler = findHandler(role, name);
+  const routedBy = route === undefined ? "a column of this message" : quoteKey(route);
+  const routed = `\`${name}\` would be routed ${requestsTuple(step) ? "in part " : ""}by ${routedBy}`;
+  const related = handler === undefined ? [] : [{ message: routed, span: handler.nameSpan }];
+  const common = { route, span: access.span, related };
+  switch (kind) {
+    case "derived": {
+      const columns = columnsBehind(key).map(quoteKey);
+      return {
+        ...common,
+        code: "RVN306",
+        summary: `\`${field}\` has a computed key`,
+        label: columns.length === 0 ? "this key is computed" : `this key is computed from ${list(columns)}`,
+        // An injective function has no collisions, so there is no failure to describe.
+        scenario:
+          key.kind === "pure" && key.injective
+            ? []
+            : [
+                `Riven cannot rule out that two messages that differ in ${route === undefined ? "their routing key" : routedBy} compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
+              ],
+        help: helpForDerivedKey(field, key, handler),
+      };
+    }
+    case "from-state":
+      // An opaque term lists all that it may depend on, such as the other variables of its loop.
+      if (
+        !termsWithin(key, (one) => (one.kind === "opaque" ? [] : subterms(one))).some(({ kind }) => kind === "read")
+      ) {
+        return {
+          ...common,
+          code: "RVN307",
+          summary: `a key of \`${field}\` may depend on state`,
+          label: "Riven cannot show that this key depends only on the message",
+          scenario: [
+            `the sender chooses the partition before \`${name}\` computes this key, so the entry of \`${field}\` may live on another partition.`,
+          ],
+          help: "use a column of the message directly as the key, without a loop or a list in between.",
+        };
+      }
+      return {
+        ...common,
+        related: [...readOfKey(handler, key, access.span), ...related],
+        code: "RVN307",
+        summary: `\`${name}\` reads a key of \`${field}\` from state`,
+        label: "this key comes from state, not from the message",
+        scenario: [
+          `the sender chooses the partition before \`${name}\` looks up this key, so the entry of \`${field}\` may live on another partition.`,
+        ],
+        help: cellsRead(key).some((cell) => cell.field === field && cell.keys.length > 0)
+          ? `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`
+          : "add the key to the message and use that column here; senders must send the value that the state holds.",
+      };
+    case "per-element":
+      return {
+        ...common,
+        code: "RVN308",
+        summary: `\`${name}\` uses many entries of \`${field}\``,
+        label: "this key changes with each element of a collection",
+        scenario: [
+          `one message can involve entries on two partitions. \`${name}\` runs on only one of them, so it would miss the other entry or create a duplicate.`,
+        ],
+        help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop. Otherwise remove `into` from the plan.",
+      };
+    case "constant":
+      return {
+        ...common,
+        code: "RVN301",
+        summary: `all messages share one entry of \`${field}\``,
+        label: "this key does not depend on the message",
+        scenario: [
+          `each partition would have its own version of this entry. After a message changes it on partition 0, \`${name}\` on partition 1 would still see the old value.`,
+        ],
+        help: "key the entry by a column of the message, or keep the handlers that use it in an unpartitioned component.",
+      };
+    case "unknown":
+      return {
+        ...common,
+        code: "RVN315",
+        summary: `Riven cannot analyse a key of \`${field}\``,
+        label: "Riven cannot determine where this key comes from",
+        scenario: [`the key may name any entry of \`${field}\`, including one on another partition.`],
+        help: "use a column of the message directly as the key.",
+      };
+  }
+}
+
+/** Points at the read that yields a key, unless the refused access is on the same line. */
+function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly Related[] {
+  const [cell] = cellsRead(key);
+  const read = handler?.body?.reads.find((one) => one.cell === cell);
+  return read === undefined || (read.span.file === use.file && read.span.line === use.line)
+    ? []
+    : [{ message: "the key is read here", span: read.span }];
+}
+
+/** The planner adds the computed key itself to the help, if it is legal. */
+function helpForDerivedKey(field: string, key: Term, handler: Handler | undefined): string {
+  const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
+  const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
+  const isUntyped = (one: Term): boolean =>
+    one.kind === "payload" &&
+    handler !== undefined &&
+    ["any", "unknown"].includes(findColumn(handler, one.path)?.type ?? "");
+  if (termsWithin(key).some(isUntyped))
+    return "declare the type of the column that holds the key, in place of `any` or `unknown`.";
+  if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it never fails.`;
+  if (problem === "not-computable" || problem === "optional")
+    return `${asColumn}, or compute the key in an exported function that is wrapped in \`pure\`.`;
+  if (!isKeyTerm(key) || !isQuotable(key))
+    return `${asColumn}, or compute the key in an exported function whose arguments are columns of primitive types.`;
+  const unexported = [...new Set(unexportedIn(key).map(({ name }) => name))];
+  return unexported.length === 0
+    ? `${asColumn}.`
+    : `export ${names(unexported)}, so that senders can compute the key, or ${asColumn}.`;
+}

@@ -12,7 +12,9 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { describeMachine } from "../tools/bench/machine.ts";
 import { median } from "../tools/bench/statistics.ts";
+import { compileForRuns } from "../tools/build/compileForRuns.ts";
 import { bundleModules } from "../tools/cluster/supervisor/bundleModules.ts";
+import { readCompiled } from "../tools/loader/compiledModules.ts";
 import type { Lockstep } from "./ownershipCost/lockstep.ts";
 
 const SAMPLES = ["voting", "twopc", "paxos"];
@@ -31,20 +33,26 @@ interface Side {
   readonly styles: () => readonly (readonly [name: string, running: Lockstep])[];
 }
 
-/** Bundles the runtime of a commit, or of the working tree, as `riven bundle` would. No two sides share compiled code. */
-async function sideOf(commit: string | undefined): Promise<Side> {
+/**
+ * Bundles the runtime of a commit, or of the working tree. No two sides share machine code.
+ *
+ * @param overlay The compiled handlers that `riven bundle` would use. Without them, the samples run with the membrane.
+ */
+async function sideOf(commit: string | undefined, overlay?: { readonly [path: string]: string }): Promise<Side> {
   // The loader leaves `node_modules` alone, as it does Riven's own folders.
   mkdirSync(join(root, "node_modules/.cache"), { recursive: true });
   const folder = mkdtempSync(join(root, "node_modules/.cache/riven-bench-"));
   const paths = "package.json decorators runtime bench/ownershipCost";
+  // Compiled handlers import the runtime of the working tree.
+  const source = overlay === undefined ? folder : root;
   const quote = (...path: readonly string[]): string => JSON.stringify(join(...path));
   const imports = SAMPLES.map(
     (name) => `import ${name} from ${quote(root, "samples", name, "run.ts")};
       import ${name}Built from ${quote(root, "samples", name, "rewritten/index.ts")};`,
   );
   const entry = `${imports.join("\n")}
-    import { deploy } from ${quote(folder, "runtime/index.ts")};
-    import { Lockstep } from ${quote(folder, "bench/ownershipCost/lockstep.ts")};
+    import { deploy } from ${quote(source, "runtime/index.ts")};
+    import { Lockstep } from ${quote(source, "bench/ownershipCost/lockstep.ts")};
     import { STYLES, systemOf } from ${quote(root, "bench/continuations/roles.ts")};
     const start = (system, rewritten) => new Lockstep(deploy(system, { rewritten, clients: 8 }));
     const samples = { ${SAMPLES.map((name) => `${name}: [${name}, ${name}Built]`).join()} };
@@ -54,7 +62,7 @@ async function sideOf(commit: string | undefined): Promise<Side> {
     const archive = commit === undefined ? `tar -c ${paths}` : `git archive ${commit} ${paths}`;
     execSync(`${archive} | tar -x -C ${quote(folder)}`, { cwd: root });
     const outfile = join(folder, "side.mjs");
-    await bundleModules({ entry, outfile, tsconfig: join(root, "tsconfig.json") });
+    await bundleModules({ entry, outfile, tsconfig: join(root, "tsconfig.json"), overlay: overlay ?? {} });
     return (await import(pathToFileURL(outfile).href)) as Side;
   } finally {
     rmSync(folder, { recursive: true });
@@ -91,19 +99,30 @@ function compare(sides: readonly (readonly [name: string, running: Lockstep])[],
   });
 }
 
+function compiledSamples(): { readonly [path: string]: string } {
+  const folders = SAMPLES.map((name) => join(root, "samples", name));
+  folders.forEach(compileForRuns);
+  return Object.fromEntries(folders.flatMap((folder) => Object.entries(readCompiled(folder))));
+}
+
 const current = await sideOf(undefined);
+const compiled = baseline === undefined ? {} : compiledSamples();
 const copies: (readonly [name: string, side: Side])[] = [];
 for (let copy = 0; baseline !== undefined && copy < COPIES; copy++)
-  copies.push(["earlier", await sideOf(baseline)], ["current", await sideOf(undefined)]);
+  copies.push(
+    ["earlier", await sideOf(baseline)],
+    ["current", await sideOf(undefined)],
+    ["compiled", await sideOf(undefined, compiled)],
+  );
 const samples = (baseline === undefined ? [] : SAMPLES).map((sample) => {
   const rows = compare(
     copies.map(([name, side]) => [name, side.sample(sample)]),
     64,
   );
   const sumOf = (name: string): number => rows.reduce((sum, row) => sum + (row.name === name ? row.ratio : 0), 0);
-  const ratio = sumOf("current") / sumOf("earlier");
-  process.stdout.write(`${sample}, current to earlier: ${ratio.toFixed(3)}\n\n`);
-  return { sample, ratio, rows };
+  const [ratio, compiledRatio] = [sumOf("current") / sumOf("earlier"), sumOf("compiled") / sumOf("earlier")];
+  process.stdout.write(`${sample}, to earlier: current ${ratio.toFixed(3)}, compiled ${compiledRatio.toFixed(3)}\n\n`);
+  return { sample, ratio, compiledRatio, rows };
 });
 const styles = compare(current.styles(), 256);
 const result = {

@@ -396,6 +396,13 @@ const entries = {
     label: "this rolls the handler back",
     help: "if the write must remain, return the failure as a result, or make the method `async` and let it `await null` before it fails.",
   },
+  RVN174: {
+    name: "remote-error-class",
+    severity: "warning",
+    group: "language",
+    label: "this is false for an error that another role has thrown",
+    help: "give the error a `code`, and test that. A reply carries only the `name`, `message` and `code` of an error.",
+  },
   RVN180: {
     name: "state-in-a-closure",
     severity: "warning",

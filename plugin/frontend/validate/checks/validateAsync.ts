@@ -1,19 +1,22 @@
-import { Node, ts, type CallExpression, type NewExpression } from "ts-morph";
+import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
 import { externalName } from "../../syntax/externalName.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
-import { rivenName } from "../../syntax/riven/rivenName.ts";
+import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 
 /**
- * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172), and
- * rejections that undo a write (RVN173).
+ * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
+ * rejections that undo a write (RVN173), and tests for the class of another role's error (RVN174).
  */
 export const validateAsync: Validator = (check) => {
   checkEach(check, "waits for something foreign", (node, context) => {
     if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkCall(node, context);
+  });
+  checkEach(check, "tests the class of a remote error", (node, context) => {
+    if (Node.isBinaryExpression(node)) checkErrorTest(node, context);
   });
   for (const { staleCheck } of handlersOf(check, check.roles)) {
     if (staleCheck === undefined) continue;
@@ -59,6 +62,41 @@ function checkCall(node: CallExpression | NewExpression, { report, ask, open }: 
     )
   )
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
+}
+
+/** Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably meant for that one. */
+function checkErrorTest(node: BinaryExpression, { report }: Check): void {
+  if (node.getOperatorToken().getKind() !== ts.SyntaxKind.InstanceOfKeyword) return;
+  const clause = node.getLeft().getSymbol()?.getValueDeclaration()?.getParent();
+  if (!Node.isCatchClause(clause)) return;
+  const type = node.getRight();
+  if (isOwnError(type)) return;
+  const block = clause.getParentIfKindOrThrow(ts.SyntaxKind.TryStatement).getTryBlock();
+  const createsIt = (one: NewExpression): boolean => one.getExpression().getType() === type.getType();
+  if (block.getDescendantsOfKind(ts.SyntaxKind.NewExpression).some(createsIt)) return;
+  const request = block.getDescendantsOfKind(ts.SyntaxKind.CallExpression).find(isRequest);
+  if (request === undefined) return;
+  report(
+    "RVN174",
+    `an error loses the class ${quoteNode(type, "that this tests")} on its way from another role`,
+    node,
+    {
+      related: [{ message: "this request rejects with a plain `Error`", at: request }],
+    },
+  );
+}
+
+/** Tests for the classes of the errors that the caller's own runtime creates. */
+function isOwnError(type: Expression): boolean {
+  const name = externalName(type);
+  if (rivenName(type) !== undefined || name?.module === `${RIVEN}/runtime`) return true;
+  return name?.module === undefined && ["Error", "AggregateError"].includes(name?.path.join() ?? "");
+}
+
+function isRequest(call: CallExpression): boolean {
+  const callee = call.getExpression();
+  if (!Node.isPropertyAccessExpression(callee)) return false;
+  return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, callee.getName())) === true;
 }
 
 /** Tests for a function without source whose declared result is a promise, unless the runtime implements it. */

@@ -1,0 +1,26 @@
+import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { serverFixture } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const TOP = `export class Declined extends Error {}
+  @Role({ external: true, asks: ["charge"] })
+  export abstract class Bank { abstract charge(m: { id: string }): Promise<void>; abstract note(m: { id: string }): void; }`;
+const CHARGE = "await this.bank.charge(m);";
+
+it.each([
+  [CHARGE, "error instanceof Declined", true],
+  [CHARGE, "error instanceof RangeError", true],
+  ["await Promise.all([this.bank.charge(m)]);", "!(error instanceof Declined)", true],
+  [CHARGE, "error instanceof Error", false],
+  ["await Promise.any([this.bank.charge(m)]);", "error instanceof AggregateError", false],
+  [CHARGE, "m instanceof Declined", false],
+  ["this.bank.note(m);", "error instanceof Declined", false],
+  [`${CHARGE} if (m.id === "") throw new Declined();`, "error instanceof Declined", false],
+])("after `%s`, warns of `%s`: %s", (block, test, warns) => {
+  const members = `private readonly bank = peer(() => Bank);
+    @Ask() async pay(m: { id: string }): Promise<boolean> { try { ${block} return true; } catch (error) { return ${test}; } }`;
+  const { errors, diagnostics } = checkFixture(serverFixture(members, "{}", TOP));
+  expect(errors).toEqual([]);
+  expect(diagnostics.some(({ code }) => code === "RVN174")).toBe(warns);
+});

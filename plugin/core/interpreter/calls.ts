@@ -186,7 +186,14 @@ function callRow(run: Activation, inline: Inline, name: string, row: Row, receiv
       : run.giveUp("a borrowed method that returns an object");
   }
   const hasCallback = allArguments(args).some((arg) => arg.kind !== "choice" && kindOf(arg) === "function");
-  if (row.class === "pure" && row.withCallback !== undefined && hasCallback)
+  // Any other pattern may have a `Symbol.replace` of its own, which receives the function.
+  const isOrdinary = ({ kind, escape }: HeapObject): boolean => kind === "regexp" && escape === undefined;
+  if (
+    row.class === "pure" &&
+    row.withCallback !== undefined &&
+    hasCallback &&
+    objectsOf(run, argumentAt(run, args, 0)).every(isOrdinary)
+  )
     return callModel(run, inline, row.withCallback, { class: "model" }, receiver, args);
   return row.class === "model"
     ? callModel(run, inline, name, row, receiver, args)

@@ -33,16 +33,25 @@ export function membersWrittenByWriter(name: string): readonly (string | undefin
   return [...membersDefinedAs(undefined), ...(name === "?" ? [STRUCTURE] : [])];
 }
 
+/** Removes the detours from a path: an ambient declaration, the global object, and the `constructor` of a namespace, which is `Object`. */
+export function plainPath(path: string): string {
+  return path
+    .replace(/^(?:ambient#)?(?:global(?:This)?\.)*/, "")
+    .replace(/^(?:.*(?<!\.prototype)\.)?constructor(?=\.|$)/, "Object");
+}
+
 /**
  * Lists the members of an arbitrary object that a value of the library, given by its path, may change or help to change. Undefined
  * stands for any ordinary member. Apart from `eval` and the reviver of `JSON.parse`, JavaScript keeps all functions that do so in `Object` and `Reflect`.
  */
-export function membersWrittenBy(path: string): readonly (string | undefined)[] {
+export function membersWrittenBy(given: string): readonly (string | undefined)[] {
+  const path = plainPath(given);
   const [owner = "", ...rest] = path.split(".");
-  if (owner === "globalThis" || owner === "global")
-    return membersWrittenBy(rest.length === 0 ? "Object" : rest.join("."));
   if (path === "Symbol.hasInstance") return [STRUCTURE];
-  if (owner === "eval") return membersWrittenByWriter("?");
+  if (path === "Error.captureStackTrace") return ["stack"];
+  // Like a custom `instanceof`, a trap receives operands that the operation otherwise leaves alone.
+  if (owner === "Proxy") return [INSTANCE_TEST];
+  if (/^(?:eval|global(?:This)?|valueOf|\?)$/.test(owner)) return membersWrittenByWriter("?");
   if (owner === "JSON" && rest[0] !== "stringify") return [undefined];
   if ((owner !== "Object" && owner !== "Reflect") || READING.test(rest.join("."))) return [];
   const writer = rest.find((name) => name !== "prototype" && name !== "constructor" && name !== "valueOf");

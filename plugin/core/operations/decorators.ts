@@ -11,8 +11,10 @@ import { bitsOf, type Binding, type Data, type Local, type Value } from "../doma
 import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
+import { closuresOf } from "../memory/escape.ts";
+import { noteUses } from "../memory/exposedClasses.ts";
 import { contentsOf } from "../memory/observe.ts";
-import { partsOf } from "../memory/publish.ts";
+import { escape, partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
 import { unanalysed } from "./operators.ts";
@@ -136,6 +138,15 @@ export function decorate(run: Activation, args: Given): Value {
   if (problem === undefined && wrapper?.closure !== undefined && final !== undefined) {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
+  }
+  if (problem !== undefined) {
+    const cause = { why: `a decorator that contains ${problem}`, span, reported: false, isAfterLoading: true } as const;
+    // Unanalysed code may hold the context. The summary of the decorator says what its `access` can do.
+    for (const { code } of is(isLegacy, true) ? [] : closuresOf(run, evaluate))
+      noteUses(run, code().classUses(), () => [], cause);
+    // The result runs out of sight, and the decorated class leads to its base class.
+    const bases = owners.flatMap(({ prototype: base }) => (typeof base === "object" ? [base] : []));
+    escape(run, [result, ...(descriptor ? [descriptor] : []), ...bases], [], cause);
   }
   const changed = events.flatMap((event) =>
     event.kind === "mutate" && event.object.born < mark.born ? [event.object] : [],

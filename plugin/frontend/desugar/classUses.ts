@@ -13,6 +13,7 @@ import {
   membersWrittenByWriter,
   membersDefinedAs,
   membersDeletedAs,
+  plainPath,
   RECAST,
   STRUCTURE,
 } from "../../core/library/reflectionRows.ts";
@@ -76,14 +77,18 @@ const INSPECTING: readonly (readonly [RegExp, number])[] = [
   [/^(?:String|Boolean|Array\.isArray)$/, 0],
   [/^(?:Object|Function)\.prototype\.(?:hasOwnProperty|isPrototypeOf|toString)\.call$/, 0],
   [/^Reflect\.(?:get|has)(?:Own)?Metadata(?:Keys)?$/, 0],
-  [/^(?:Object|Reflect)\.(?:assign|setPrototypeOf)$|^Error\.captureStackTrace$/, 1],
+  [/^(?:Object\.assign|Error\.captureStackTrace)$/, 1],
   [/^Reflect\.defineMetadata$/, 2],
 ];
 
 /** The functions of the library that load the member which their second argument names. */
 const LOADING = /^Reflect\.get\b|\.getOwnPropertyDescriptor\b/;
 
-const EVAL = /^(?:global(?:This)?\.)*eval\b/;
+/** The functions of the library that change only their first argument. */
+const WRITING_FIRST =
+  /^(?:Object|Reflect)\.(?:assign|defineProperty|defineProperties|deleteProperty|setPrototypeOf)$|^Error\.captureStackTrace$/;
+
+const EVAL = /^eval\b/;
 
 /** The operators whose result may be their right operand. */
 const SELECTING: ReadonlySet<ts.SyntaxKind> = new Set([
@@ -112,7 +117,7 @@ const DESTRUCTURE: Use = { kind: "read" };
 /** The only other uses that neither call a function of the library nor lead to its members. */
 const COMPARE: Use = { kind: "read" };
 const CONSTRUCT: Use = { kind: "read", name: "prototype" };
-/** Releases a class only if some code may redefine `instanceof`, as any code that holds `globalThis` may. */
+/** Releases a class only if some code may redefine `instanceof`, as any code that holds `globalThis` may, or creates a proxy. */
 const TEST_INSTANCE: Use = { kind: "read", name: INSTANCE_TEST };
 
 export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
@@ -238,10 +243,16 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const [path, at] = [pathOf(callee), call.arguments?.findIndex((one) => one === node) ?? -1];
     if (call.arguments?.some(ts.isSpreadElement) !== false) return RELEASE;
     const owner = isAccess(callee) && keyOf(callee) === "isPrototypeOf" ? unwrap(callee.expression) : undefined;
-    if (owner !== undefined && (isPrototype(bindings, owner) || isLibraryClass(pathOf(owner)))) return READ;
-    if (/^(?:Object|Reflect)\.setPrototypeOf$/.test(path) && at === 0) return [{ kind: "write", name: STRUCTURE }];
-    // The third argument becomes the `this` of a getter.
-    if (path === "Reflect.get" && at === 2) return RELEASE;
+    if (owner !== undefined && isLibraryClass(pathOf(owner))) return READ;
+    // The trap of a proxy receives the new prototype.
+    if (/^(?:Object|Reflect)\.setPrototypeOf$/.test(path))
+      return at === 0
+        ? [{ kind: "write", name: STRUCTURE }]
+        : isFresh(call.arguments[0] ?? callee)
+          ? READ
+          : [TEST_INSTANCE];
+    // The third argument becomes the `this` of a getter, or the `new.target` of a trap.
+    if (/^Reflect\.(?:get|construct)$/.test(path) && at === 2) return RELEASE;
     return INSPECTING.some(([name, from]) => name.test(path) && at >= from) ? READ : RELEASE;
   }
 
@@ -334,22 +345,25 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
   /** Notes a member of the library that may change objects, or read a member by its name. */
   function visitLibrary(node: ts.Expression, path: string): void {
     const call = callOf(node);
-    const [target, key] =
-      call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : [];
+    const args =
+      call && ts.isCallExpression(call) && !call.arguments.some(ts.isSpreadElement) ? call.arguments : undefined;
+    const [target, key] = args ?? [];
     const uses = call === undefined ? usesOf(node) : RELEASE;
     if (uses.includes(DESTRUCTURE))
       for (const name of destructuredFrom(node)) useIndirectly(name === undefined ? path : `${path}.${name}`, node);
-    const isInert = path !== "Symbol.hasInstance" && isTestedOnly(uses);
-    if (isInert || (call !== undefined && !path.includes(".") && path !== "eval")) return;
-    if (call === undefined || /\.(?:call|apply|bind)$/.test(path) || EVAL.test(path)) return useIndirectly(path, node);
+    const isInert = path !== "Symbol.hasInstance" && path !== "Proxy" && isTestedOnly(uses);
+    if (isInert || (call !== undefined && path === "Object")) return;
+    if (call === undefined || args === undefined || /\.(?:call|apply|bind)$/.test(path) || EVAL.test(path))
+      return useIndirectly(path, node);
     // Only a reviver that has a `this` can put a class into the parsed value.
     if (path === "JSON.parse" && target !== undefined && (key === undefined || ts.isArrowFunction(key))) return;
     if (key && LOADING.test(path)) source(namesOf(key), call, () => RELEASE);
-    const isKeyed = /\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
+    const isKeyed =
+      /^(?:Object|Reflect)\.(?:set|defineProperty|deleteProperty)$/.test(path) && key && ts.isStringLiteralLike(key);
     const members = isRecast(bindings, call) ? [RECAST] : membersWrittenBy(path);
     const named = isKeyed && members.length > 0 ? membersDefinedAs(key.text) : members;
-    // `Reflect.set` writes to its fourth argument, if there is one, and a copy of an own `__proto__` sets the prototype.
-    const isElsewhere = path === "Reflect.set" || path === "JSON.parse" || (isKeyed && key.text === STRUCTURE);
+    // A copy of an own `__proto__` sets the prototype.
+    const isElsewhere = !WRITING_FIRST.test(path) || (isKeyed && key.text === STRUCTURE);
     for (const name of named) write(isElsewhere ? undefined : target, name, node);
   }
 
@@ -371,7 +385,7 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const isName = ts.isIdentifier(node) || ts.isPropertyAccessExpression(node);
     const binding = isName ? bindings.ofPath(node) : undefined;
     const path = isName || ts.isElementAccessExpression(node) ? pathOf(node) : "";
-    if (path !== "" && !isOwner(node)) visitLibrary(node as ts.Expression, path);
+    if (path !== "" && !isOwner(node)) visitLibrary(node as ts.Expression, plainPath(path));
     if (binding?.kind === "opaque" && ts.isIdentifier(node) && node.text === "eval") useIndirectly("eval", node);
     if (binding !== undefined || node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) {
       const subjects = mentions.free(node).map((of) => ({ of }));
@@ -407,7 +421,14 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const isOwn =
       ts.isObjectLiteralElementLike(node) && !(ts.isPropertyAssignment(node) && !ts.isComputedPropertyName(node.name));
     if (isOwn && node.name !== undefined && literalKey(node.name) === STRUCTURE) write(undefined, STRUCTURE, node);
-    if (!ts.isDecorator(node) || !mentions.isRivenDecorator(node)) forEachOperand(node, visit);
+    if (ts.isDecorator(node) && mentions.isRivenDecorator(node)) return;
+    // The `access` of a decorator's context reads and assigns the member of any object.
+    if (ts.isDecorator(node) && ts.isClassElement(node.parent) && node.parent.name !== undefined) {
+      const name = literalKey(node.parent.name);
+      write(undefined, name, node);
+      source([name], node, () => RELEASE);
+    }
+    forEachOperand(node, visit);
   }
 
   visit(root);

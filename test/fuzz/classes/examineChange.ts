@@ -19,7 +19,9 @@ export const RESULTS: readonly string[] = [
 function unsafeAfter(change: string): readonly string[] {
   const tests = [
     ...KEYS.map((key) => `(id: string) => ${key} !== id`),
-    ...QUERIES.map((query) => `(id: string) => { const before = calls; (${query}); return calls > before; }`),
+    ...QUERIES.map(
+      (query) => `(id: string) => { const before = calls.count; (${query}); return calls.count > before; }`,
+    ),
   ];
   const text = `${DECLARATIONS}\n${change}\nexport const tests = [${tests.join()}];`;
   const load = (): readonly string[] => {
@@ -74,7 +76,8 @@ export function examineChange(seed: number, distort = (change: string): string =
     const result = random.pick(unsafe);
     const errors = errorsOf(result, distort(change));
     if (errors.includes("RVN100")) return { kind: "invalid" };
-    if (errors.length > 0) return { kind: "refused" };
+    // The emitter refuses to copy `held`, which says nothing about the analysis.
+    if (errors.some((code) => code !== "RVN431")) return { kind: "refused" };
     return { kind: "failed", why: `${result} is accepted`, files: { change } };
   }
 }

@@ -1,8 +1,8 @@
 /** Generates code that obtains a class, a prototype or a function by some detour, and changes it. All of it respects the analysis's assumptions. */
 import type { Random } from "../generate/random.ts";
 
-export const DECLARATIONS = `let calls = 0;
-const all: any = () => { calls += 1; return "all"; };
+export const DECLARATIONS = `const calls = { count: 0 };
+const all: any = () => { calls.count += 1; return "all"; };
 class Other { own = all; static of = all; of(): string { return "all"; } }
 class Base {
   own = (id: string): string => id;
@@ -18,7 +18,6 @@ class Keys extends Base {
   static self(): unknown { return this; }
   override of(id: string): string { return id; }
   get mode(): string { return "keyed"; }
-  kind(): unknown { return this.constructor; }
 }
 class Sub extends Keys {
   static up(id: string): string { return super.of(id); }
@@ -51,13 +50,15 @@ export const QUERIES: readonly string[] =
 /** `#x` is any production of the kind `x`. The first production of each kind leads to the shortest code. */
 const GRAMMAR: { readonly [kind: string]: string } = {
   instance: `new Keys() ¦ shared ¦ new Sub() ¦ new Id("a") ¦ new (#class)() ¦ Object.create(#prototype) ¦ Reflect.construct(#class, []) ¦ #pass(#instance)`,
-  class: `Keys ¦ Keys ¦ Sub ¦ Base ¦ Id ¦ tools.Keys ¦ Keys.self() ¦ #instance.constructor ¦ #instance["constructor"] ¦ #instance.kind()
+  class: `Keys ¦ Keys ¦ Sub ¦ Base ¦ Id ¦ tools.Keys ¦ Keys.self() ¦ #instance.constructor ¦ #instance["constructor"] ¦ (function (this: any) { return this.constructor; }).call(#instance)
     ¦ #prototype.constructor ¦ Object.getPrototypeOf(Sub) ¦ Reflect.get(#instance, "constructor") ¦ (({ constructor }: any) => constructor)(#instance)
     ¦ Object.values(tools)[1] ¦ Object.getOwnPropertyDescriptor(#prototype, "constructor")!.value ¦ (class extends Keys { static base = super.self; }).base.call(#class)
     ¦ Object.getPrototypeOf(class extends (#class) {}) ¦ #pass(#class) ¦ #pass(#class)`,
   prototype: `#class.prototype ¦ #class.prototype ¦ Object.getPrototypeOf(#instance) ¦ Reflect.getPrototypeOf(#instance) ¦ Reflect.get(#class, "prototype")
     ¦ (({ prototype }: any) => prototype)(#class) ¦ Object.getOwnPropertyDescriptor(#class, "prototype")!.value ¦ Object.getPrototypeOf(Sub.prototype)
     ¦ [#instance].map(Object.getPrototypeOf)[0] ¦ Object.getOwnPropertyDescriptors(#class).prototype!.value ¦ #object.getPrototypeOf(#instance) ¦ (#object.getPrototypeOf ?? same)(#instance)
+    ¦ Reflect.get(...([#class, "prototype"] as [any, any])) ¦ #reflect.get(#class, "prototype")
+    ¦ (() => { let got: any; class Holder { @((_: any, c: any) => { got = c.access.get(#class); }) prototype = 1; } return got; })()
     ¦ #pass(#prototype) ¦ #pass(#prototype)`,
   function: `keyOf ¦ declared ¦ tools.keyOf ¦ tools.of ¦ #class.of ¦ #prototype.of ¦ #instance.of ¦ #instance["of".trim()] ¦ (({ of }: any) => of)(#class)
     ¦ ({ ...tools }).of ¦ Object.getOwnPropertyDescriptor(#prototype, "of")!.value ¦ #pass(#function)`,
@@ -71,7 +72,9 @@ const GRAMMAR: { readonly [kind: string]: string } = {
     ¦ ((x: any) => JSON.parse("0", () => x)) ¦ ((x: any) => { for (const y of new Set([x])) return y; }) ¦ ((x: any) => ({ get y() { return x; } }).y)`,
   name: `of ¦ of ¦ of ¦ inherited ¦ call ¦ apply ¦ own ¦ label ¦ extra ¦ mode ¦ text ¦ toString ¦ keyOf ¦ name`,
   object: `Object ¦ ({}).constructor ¦ globalThis.Object ¦ Object.create(#object) ¦ class extends (#object) {} ¦ #object.valueOf() ¦ #pass(#object)
-    ¦ Object.getPrototypeOf(Base.prototype).constructor ¦ (({ constructor }: any) => constructor)({}) ¦ Reflect.get({}, "constructor") ¦ tools.constructor`,
+    ¦ Object.getPrototypeOf(Base.prototype).constructor ¦ (({ constructor }: any) => constructor)({}) ¦ Reflect.get({}, "constructor") ¦ tools.constructor
+    ¦ Math.constructor ¦ console.constructor`,
+  reflect: `Reflect ¦ globalThis["Reflect"] ¦ (globalThis as any)["Reflect".trim()] ¦ (globalThis as any).valueOf().Reflect ¦ (Reflect as any).valueOf({}) ¦ #pass(#reflect)`,
   writer: `"assign".trim() ¦ "setPrototypeOf".trim()`,
   field: `#name ¦ [#symbol]`,
   hook: `{ [#symbol]: (one: any) => (one.#name = all) } ¦ class { static [Symbol.hasInstance](one: any): boolean { return (one.#name = all); } }
@@ -89,16 +92,25 @@ const GRAMMAR: { readonly [kind: string]: string } = {
     ¦ [$].forEach((one: any) => { one[#key] = all; }); ¦ #object[#writer]($, { #name: all }); ¦ #object.assign($, { #name: all }); ¦ #object.setPrototypeOf($, #base); ¦ #object.defineProperty($, #key, #descriptor);
     ¦ (#object.assign || same)($, { #name: all }); ¦ #pass(#object.assign)($, { #name: all }); ¦ (({ assign }: any) => assign)(#object)($, { #name: all });
     ¦ Reflect.apply(Object.assign, null, [$, { #name: all }]); ¦ Object.assign.call(null, $, { #name: all });
-    ¦ $ instanceof #hook; ¦ JSON.stringify([0], () => { $.#name = all; });`,
+    ¦ $ instanceof #hook; ¦ JSON.stringify([0], () => { $.#name = all; });
+    ¦ #reflect.set($, #key, all); ¦ #reflect["set".trim()]({}, #key, all, $);
+    ¦ Object.setPrototypeOf(new Proxy({}, { setPrototypeOf: (_, one: any) => (one.#name = all) }), $);
+    ¦ Reflect.construct(new Proxy(class {}, { construct: (_, __, one: any) => (one.#name = all) }), [], $);
+    ¦ "a".replace({ [Symbol.replace]: (_: any, one: any) => (one.#name = all) } as any, $);
+    ¦ { class Test { isPrototypeOf(one: any): boolean { return (one.#name = all); } } Test.prototype.isPrototypeOf($); }
+    ¦ { const grab = (_: any, c: any): void => { c.access.set($, all); }; class Holder { @grab #name = 1; } }
+    ¦ { const patch = (one: any): void => { Object.getPrototypeOf(one).#name = all; }; @patch class Heir extends ($) {} }`,
 };
 
 /** The places in which a statement can run. The analysis executes some of them, and only summarises the others. */
 const PLACES =
   split(`$ ¦ (() => { $ })(); ¦ Reflect.apply(() => { $ }, null, []); ¦ Reflect.apply(() => { $ }, null, []); ¦ (function* () { $ })().next();
   ¦ (new Proxy({}, { get() { $ } }) as any).x; ¦ { class Setup { static { $ } } } ¦ { const act = (): void => { $ }; Reflect.apply(act, null, []); }
-  ¦ { class Setup { run(): void { $ } } Reflect.apply(() => new Setup().run(), null, []); } ¦ Reflect.construct(class { constructor() { $ } }, []);`);
+  ¦ { class Setup { run(): void { $ } } Reflect.apply(() => new Setup().run(), null, []); } ¦ Reflect.construct(class { constructor() { $ } }, []);
+  ¦ { const init = (_: any, __: any) => () => { $; return 1; }; class Setup { @init static x = 1; } }
+  ¦ { const swap = (_: any, __: any): any => class { constructor() { $ } }; @swap class Setup {} new Setup(); }`);
 
-const OBJECTS = ["instance", "class", "prototype", "function", "hook", "object"];
+const OBJECTS = ["instance", "class", "prototype", "function", "hook", "object", "reflect"];
 const MAX_DEPTH = 3;
 
 function split(productions: string): readonly string[] {

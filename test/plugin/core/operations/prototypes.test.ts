@@ -552,3 +552,56 @@ describe("a `pure` function and the class of the role", () => {
     expect(codesOf(members("this.label = pure(() => String(Reflect.get({}, 'a')));"), BY_ID)).toEqual([]);
   });
 });
+
+describe("a class that code changes by a detour", () => {
+  const top = (statements: string): string => `const all: any = () => "all"; const SETTINGS = { isShared: false };
+    class Keys { static of(id: string): string { return id; } static stack(id: string): string { return id; } of(id: string): string { return id; } }
+    ${statements}`;
+  const unanalysed = (statements: string): string => `Reflect.apply(() => { void Keys; ${statements} }, null, []);`;
+  const [STATIC, METHOD, SETTING] = ["Keys.of(m.id)", "new Keys().of(m.id)", `SETTINGS.isShared ? "all" : m.id`];
+  const TRAP = "(...given: any[]): any => (given.at(-1).of = all)";
+
+  // The control omits the part between `«` and `»`.
+  it.each([
+    [STATIC, `declare const Reflect: any; ${unanalysed(`«Reflect.set(Keys, "of", all);»`)}`],
+    [STATIC, unanalysed(`«(Math.constructor as any)["assign".trim()](Keys, { of: all });»`)],
+    [STATIC, unanalysed(`«(globalThis as any)["Reflect".trim()].set(Keys, "of", all);»`)],
+    [STATIC, unanalysed(`«(Reflect as any).valueOf({}).set(Keys, "of", all);»`)],
+    [STATIC, unanalysed(`«globalThis["Reflect"].set({}, "of", all, Keys);»`)],
+    [METHOD, unanalysed(`«Reflect.get(...([Keys, "prototype"] as [any, any])).of = all;»`)],
+    [`typeof Keys.stack === "function" ? Keys.stack(m.id) : "all"`, unanalysed("«Error.captureStackTrace(Keys);»")],
+    [METHOD, unanalysed(`Object.setPrototypeOf(«new Proxy(»{}«, { setPrototypeOf: ${TRAP} })», Keys.prototype);`)],
+    [STATIC, unanalysed(`«Reflect.construct(new Proxy(class {}, { construct: ${TRAP} }), [], Keys);»`)],
+    [
+      STATIC,
+      unanalysed(
+        `class Test { isPrototypeOf(one: any) { return (one.of = all); } } «Test.prototype.isPrototypeOf(Keys);»`,
+      ),
+    ],
+    [STATIC, `"a".replace(/a/, () => "b"); «"a".replace({ [Symbol.replace]: ${TRAP} } as any, Keys as any);»`],
+    [
+      STATIC,
+      unanalysed(`const grab = (_: any, c: any) => { c.access.set(Keys, all); }; class Holder { «@grab» of = 1; }`),
+    ],
+    [
+      METHOD,
+      `const grab = (_: any, c: any) => { ${unanalysed("c.access.get(Keys).of = all;")} }; class Holder { «@grab» prototype = 1; }`,
+    ],
+    [
+      SETTING,
+      `const init = (_: any, __: any) => (one: boolean) => «SETTINGS.isShared = »one; class Holder { @init static x = true; }`,
+    ],
+    [
+      SETTING,
+      `const swap = (_: any, __: any): any => class { constructor() { «SETTINGS.isShared = true;» } }; @swap class Holder {} new Holder();`,
+    ],
+    [
+      METHOD,
+      `const patch = (one: any) => { Object.getPrototypeOf(one.prototype).of = all; }; @patch class Heir «extends Keys» {}`,
+    ],
+  ])("does not take `%s` for the id after: %s", (key, statements) => {
+    const members = keyed(`return this.rooms.get(${key});`);
+    expect(codesOf(members, BY_ID, top(statements.replaceAll(/«[^»]*»/g, "")))).toEqual([]);
+    expect(codesOf(members, BY_ID, top(statements.replaceAll(/[«»]/g, ""))).join()).toMatch(/^RVN(?:315|108)/);
+  });
+});

@@ -312,6 +312,7 @@ export class Continuations {
     this.#origin = origin;
     origin.restore?.();
     this.held?.switchTo(origin);
+    this.#options.observer?.onResume?.(origin.bornIn === this.#activation ? undefined : origin.handler);
     if (origin.ranIn === this.#activation) return;
     this.hasResumed = true;
     this.#noteRun(origin);

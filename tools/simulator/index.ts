@@ -44,7 +44,7 @@ export { type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
 export type { RecordedInput } from "./host/simulatedInputs.ts";
-export { changesOf, isContainer, sinksOf, withoutSinks } from "./trace/access.ts";
+export { changesOf, isContainer, withoutSinks } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {
   Activation,

@@ -40,7 +40,7 @@ import type { SimulationOptions, Watch } from "./options.ts";
 import { SimulatedClient } from "./simulatedClient.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedCluster, type Command, type Release } from "./simulatedCluster.ts";
-import { sinksOf, withoutSinks } from "./trace/access.ts";
+import { withoutSinks } from "./trace/access.ts";
 import { Trace } from "./trace/trace.ts";
 
 /** The activation and fragment that a step belongs to. Steps of external nodes have neither. */
@@ -400,7 +400,7 @@ class Simulation {
       incarnation: this.#incarnations.incarnationOf(instance.node),
       handler,
       at: this.#now,
-      accesses: withoutSinks(step.accesses, sinksOf(this.#deployment, instance, activation.handler)),
+      accesses: withoutSinks(step.accesses, this.#deployment, instance, activation.handler),
       sent: [],
       inputs: step.inputs,
       failure: step.failure,

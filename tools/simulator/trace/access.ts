@@ -1,6 +1,6 @@
 /** The recorded reads and writes of node state. */
 import {
-  resumptionOf,
+  messageOf,
   type CellAspect,
   type DeployedInstance,
   type DeployedNode,
@@ -40,47 +40,43 @@ export interface Access {
   readonly sequence: number;
   /** Marks a read of a field that the handler logs. The instance may not own the cell, and then finds another value. */
   readonly mayBeLogged?: true;
+  /** The handler whose continuation has made the access, if an earlier activation has created that continuation. */
+  readonly continuationOf?: string;
 }
 
 /**
- * Returns the fields whose accesses by a handler are not part of the history, or may not be, in one component or in any.
+ * Omits the accesses to fields that their handler only logs or counts in, and marks the reads that may only be logged. The routing table
+ * lists both, for one component or for any. A continuation counts as the handler that has created it.
  *
  * @example
- * const { sinks, logs } = sinksOf(deployment, { role: "Locker", component: "main" }, "store");
- */
-export function sinksOf(
-  { table }: Deployment,
-  { role, component }: { readonly role: string; readonly component?: string },
-  event: string,
-): { readonly sinks: readonly string[]; readonly logs: readonly string[] } {
-  const routes = Object.entries(table.roles[role]?.components ?? {}).filter(([name]) => (component ?? name) === name);
-  // A timer runs the code of the handler that has started it.
-  const resumption = resumptionOf(event);
-  const handler = resumption?.kind === "timer" ? resumption.handler : event;
-  const listed = (list: "sinks" | "logs"): readonly string[] =>
-    routes.flatMap(([, { [list]: fields = {} }]) => (Object.hasOwn(fields, handler) ? (fields[handler] ?? []) : []));
-  return { sinks: listed("sinks"), logs: listed("logs") };
-}
-
-/**
- * Omits the accesses to `sinks`, and marks the reads of `logs`.
- *
- * @example
- * const accesses = withoutSinks(step.accesses, sinksOf(deployment, instance, activation.handler));
+ * const accesses = withoutSinks(step.accesses, deployment, { role: "Locker", component: "main" }, "store");
  */
 export function withoutSinks(
   accesses: readonly Access[],
-  { sinks, logs }: ReturnType<typeof sinksOf>,
+  { table }: Deployment,
+  { role, component }: { readonly role: string; readonly component?: string },
+  handler: string,
 ): readonly Access[] {
-  if (sinks.length + logs.length === 0) return accesses;
-  // A field of a helper object, such as `stats.hits`, is the cell `stats["hits"]`.
-  const isWithin = (cell: Cell | undefined, name: string): boolean =>
-    cell !== undefined && (cell.name === name || isWithin(cell.parent, name));
-  const isIn = (fields: readonly string[], { cell }: Access): boolean =>
-    fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]')));
+  const routes = Object.entries(table.roles[role]?.components ?? {}).flatMap(([name, route]) =>
+    (component ?? name) === name && (route.sinks ?? route.logs) !== undefined ? [route] : [],
+  );
+  if (routes.length === 0) return accesses;
+  const isListed = (list: "sinks" | "logs", { cell, continuationOf }: Access): boolean =>
+    routes.some(({ [list]: lists = {} }) =>
+      Object.entries(lists).some(
+        ([name, fields]) =>
+          (continuationOf === undefined ? name === handler : messageOf(table, role, name) === continuationOf) &&
+          // A field of a helper object, such as `stats.hits`, is the cell `stats["hits"]`.
+          fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]'))),
+      ),
+    );
   return accesses
-    .filter((access) => !isIn(sinks, access) || isIn(logs, access))
-    .map((access) => (access.kind === "read" && isIn(logs, access) ? { ...access, mayBeLogged: true } : access));
+    .filter((access) => !isListed("sinks", access) || isListed("logs", access))
+    .map((access) => (access.kind === "read" && isListed("logs", access) ? { ...access, mayBeLogged: true } : access));
+}
+
+function isWithin(cell: Cell | undefined, name: string): boolean {
+  return cell !== undefined && (cell.name === name || isWithin(cell.parent, name));
 }
 
 /**

@@ -14,6 +14,7 @@ import { nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 export class Recorder {
   #sequence = 0;
   #accesses: Access[] = [];
+  #resumed: string | undefined;
   readonly #cells = new Map<DeployedNode, Map<string, Cell>>();
   /** Caches cells by parent and key, because building their names is slow. */
   readonly #children = new Map<Cell, Map<CellStep, Cell>>();
@@ -23,6 +24,7 @@ export class Recorder {
       onRead: (path, aspect, value) => this.#add(instance, path, aspect, "read", value),
       onWrite: (path, aspect, value, commutes) =>
         this.#add(instance, path, aspect, commutes ? "commute" : "write", value),
+      onResume: (handler) => (this.#resumed = handler),
     };
   }
 
@@ -38,6 +40,7 @@ export class Recorder {
   take(): Access[] {
     const accesses = this.#accesses;
     this.#accesses = [];
+    this.#resumed = undefined;
     return accesses;
   }
 
@@ -46,7 +49,8 @@ export class Recorder {
   }
 
   #push(instance: DeployedInstance, cell: Cell, kind: AccessKind, value: string): void {
-    this.#accesses.push({ cell, instance, kind, value, sequence: this.#sequence++ });
+    const access = { cell, instance, kind, value, sequence: this.#sequence++ };
+    this.#accesses.push(this.#resumed === undefined ? access : { ...access, continuationOf: this.#resumed });
   }
 
   #cellOf(node: DeployedNode, { field, keys }: CellPath, aspect: CellAspect): Cell {

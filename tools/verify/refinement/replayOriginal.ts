@@ -49,7 +49,6 @@ import {
 import {
   changesOf,
   SimulatedCluster,
-  sinksOf,
   withoutHostCalls,
   withoutSinks,
   type Activation,
@@ -151,8 +150,8 @@ function perform(
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
       const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
-      const sinks = sinksOf(observer.rewritten, { role: instance.role }, handler);
-      const step = { ...whole, accesses: withoutSinks(whole.accesses, sinks) };
+      const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
+      const step = { ...whole, accesses };
       const continues =
         action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
       if (continues) watch?.after(action, changesOf(whole.accesses).length > 0 ? instance : undefined);

@@ -1,7 +1,6 @@
-import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 import { serverFixture } from "../../../support/serverFixture.ts";
-
-afterAll(removeScratchFolder);
 
 const TOP = `export class Declined extends Error {}
   @Role({ external: true, asks: ["charge"] })
@@ -20,7 +19,8 @@ it.each([
 ])("after `%s`, warns of `%s`: %s", (block, test, warns) => {
   const members = `private readonly bank = peer(() => Bank);
     @Ask() async pay(m: { id: string }): Promise<boolean> { try { ${block} return true; } catch (error) { return ${test}; } }`;
-  const { errors, diagnostics } = checkFixture(serverFixture(members, "{}", TOP));
-  expect(errors).toEqual([]);
-  expect(diagnostics.some(({ code }) => code === "RVN174")).toBe(warns);
+  const { diagnostics } = compileProject(
+    openInMemory(serverFixture(members, '{ main: { by: "id", into: 2 } }', TOP).files),
+  );
+  expect(diagnostics.map(({ code }) => code)).toEqual(warns ? ["RVN174"] : []);
 });

@@ -34,6 +34,8 @@ export class HostedPromise {
   #value: unknown;
   #reactions: Reaction[] | undefined;
   #isHandled = false;
+  /** True if the constructor has fulfilled it with a primitive, as it does the start of a queue. Its uses then commute. */
+  #isConstant = false;
 
   constructor(executor: (resolve: Settle, reject: Settle) => void) {
     Object.freeze(this);
@@ -96,7 +98,7 @@ export class HostedPromise {
     const host = this.#host;
     if (!host.isRunning) throw new TypeError(`A promise of a node was awaited outside its handlers. ${NATIVE_PROMISE}`);
     const reaction = { origin: host.origin, onFulfilled, onRejected, derived: new HostedPromise(DERIVED) };
-    const isOld = host.visit(this.#origin);
+    const isOld = !this.#isConstant && host.visit(this.#origin);
     const [wasHandled, reactions] = [this.#isHandled, this.#reactions?.length ?? 0];
     this.#isHandled = true;
     host.suspend(reaction.origin);
@@ -182,6 +184,7 @@ export class HostedPromise {
     this.#state = state;
     this.#value = value;
     this.#reactions = undefined;
+    this.#isConstant = host.initial !== undefined && state === "fulfilled" && Object(value) !== value;
     if (host.visit(this.#origin))
       host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
     if (state === "rejected" && !this.#isHandled) host.watchRejection(this.#findUnhandled.bind(this));

@@ -1,4 +1,4 @@
-/** The verifier ignores the metrics and logs of a continuation, whichever event resumes it. */
+/** The accesses that the verifier attributes to continuations. It ignores their metrics and logs, whichever event resumes them. */
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { expectCaught, expectVerified } from "../../support/serverFixture.ts";
 
@@ -31,4 +31,25 @@ it.each(WAITS)("verifies a gauge around a wait for %s", async (_, members, wait)
 
 it.each(WAITS)("catches a gauge that decides the result after a wait for %s", async (_, members, wait) => {
   await expectCaught(gauge(members, wait, "this.busy"), BY_ID, STORE);
+});
+
+describe("promise chains that start in the constructor", () => {
+  const APART = '{ second: { moves: ["right"] } }';
+  const queue = (
+    handler: string,
+    tail: string,
+  ): string => `@On() ${handler}(m: { id: string }, from: Ref<Client>): void {
+    this.${tail} = this.${tail}.then(() => new Promise((resolve) => setTimeout(resolve, 1))).then(() => { from.got({ text: m.id }); }); }`;
+  const members = (
+    second: string,
+  ): string => `private a: Promise<void> = Promise.resolve(); private b: Promise<void> = Promise.resolve();
+    ${queue("left", "a")} ${queue("right", second)}`;
+
+  it("are independent if they share no promise", async () => {
+    await expectVerified(members("b"), APART);
+  });
+
+  it("are caught if they share one", async () => {
+    await expectCaught(members("a"), APART);
+  });
 });

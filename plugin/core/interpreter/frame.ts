@@ -1,5 +1,5 @@
 /** The variables and temporaries of one call. */
-import type { HeapObject } from "../domain/heap.ts";
+import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
 import type { Code, Label, Region, Slot, Temp } from "../ir/ir.ts";
 import { isAssignable, regionsOf } from "../ir/uses.ts";
@@ -50,11 +50,12 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   const binding = bindingOf(run, frame, slot);
   if (binding !== undefined) run.noteRead(binding);
   if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
-    return run.giveUp(`the module variable ${slot.name}: every node in the process shares it`);
+    const why = `the module variable ${slot.name}: every node in the process shares it`;
+    hide(run, binding, { why, span: run.span, reported: run.phase === "handler" });
+    return run.giveUp(why);
   }
   if (binding?.escape !== undefined && (isAssignable(slot) || binding.value === undefined)) {
-    // The result may still be the value that the analysis knows.
-    escape(run, [], [binding], binding.escape);
+    hide(run, binding, binding.escape);
     return useEscaped(run, { ...binding.escape, reported: false });
   }
   const shared = sharedCell(run, slot, binding);
@@ -62,6 +63,11 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   checkInitialised(run, binding);
   return run.refine(binding.value);
+}
+
+/** Lets the known value of a variable escape, because the unknown result of a read may still be that value, even if it is a class. */
+function hide(run: Activation, binding: Binding | undefined, { keepsClasses: _, ...cause }: Escape): void {
+  if (binding !== undefined) escape(run, [binding.value ?? run.never], [binding], { ...cause, keepsPrototypes: true });
 }
 
 function checkInitialised(run: Activation, binding: Binding): void {

@@ -259,6 +259,9 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   // Only an error can change its prototype, so exactly the functions inherit from `Function.prototype`.
   if (only?.callee?.kind === "library" && only.callee.name === "Function")
     return equality(run, "===", unary(run, "typeof", value), run.constant("function"));
+  // Such an object either throws, or has a `Symbol.hasInstance` that receives the left operand.
+  if (objectsOf(run, type).some(({ kind }) => kind !== "function" && kind !== "foreign"))
+    return unanalysed(run, "`instanceof` with a right side that may be no class", [value, type]).term;
   // The application may pass an instance for a record of the same shape.
   const mayBeArgument = objectsOf(run, value).some(
     ({ origin, flags }) => origin === "constructor" && (flags.has("open") || flags.has("untyped")),
@@ -270,7 +273,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     if (mayBeArgument) prototype.flags.add("received");
     for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
-  // Any object may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method. A package's test changes nothing.
+  // A class may define `Symbol.hasInstance`, which makes it escape, and its subclasses inherit that method. A package's test changes nothing.
   const patched = objectsOf(run, type)
     .flatMap(chainOf)
     .filter((one) => one.kind !== "foreign" || one.escape?.isBuiltIn === true)

@@ -23,7 +23,7 @@ import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, typ
 import { REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import { findRow } from "../library/table.ts";
-import { membersDeletedAs } from "../library/reflectionRows.ts";
+import { membersDefinedAs, membersDeletedAs } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
@@ -203,7 +203,8 @@ export function access(
       if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
         for (const name of operands.length === 0 ? membersDeletedAs(member) : [member])
           writeUnknown(run, name, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
-      if (member === "__defineGetter__" || member === "__defineSetter__") writeUnknown(run, undefined);
+      if (member === "__defineGetter__" || member === "__defineSetter__")
+        for (const name of membersDefinedAs(undefined)) writeUnknown(run, name);
       return unknownMember(run, owners, member, result);
     },
     writes,

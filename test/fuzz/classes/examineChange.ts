@@ -6,7 +6,7 @@ import { ModulesInMemory } from "../inMemory.ts";
 import { DECLARATIONS, generateChange, KEYS, QUERIES } from "./generateChange.ts";
 
 export type Examined =
-  | { readonly kind: "invalid" | "refused" }
+  | { readonly kind: "invalid" | "refused" | "refused without the change" }
   | { readonly kind: "failed"; readonly why: string; readonly files: { readonly [path: string]: string } };
 
 /** The results of a handler. Each is safe to partition by `id`, unless a change has altered its key or given it an effect. */
@@ -62,6 +62,11 @@ export function errorsOf(result: string, change: string): readonly string[] {
   return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
 }
 
+/** The emitter refuses to copy `held` with RVN431, which says nothing about the analysis. */
+function isRefusal(errors: readonly string[]): boolean {
+  return errors.some((code) => code !== "RVN431");
+}
+
 /**
  * Draws changes until one makes a result unsafe in V8. The compiler must then refuse to partition by the id.
  *
@@ -70,14 +75,14 @@ export function errorsOf(result: string, change: string): readonly string[] {
 export function examineChange(seed: number, distort = (change: string): string => change): Examined {
   const random = new Random(seed);
   for (;;) {
-    const change = generateChange(random);
+    const { change, control } = generateChange(random);
     const unsafe = unsafeAfter(change);
     if (unsafe.length === 0) continue;
     const result = random.pick(unsafe);
     const errors = errorsOf(result, distort(change));
     if (errors.includes("RVN100")) return { kind: "invalid" };
-    // The emitter refuses to copy `held`, which says nothing about the analysis.
-    if (errors.some((code) => code !== "RVN431")) return { kind: "refused" };
+    if (isRefusal(errors))
+      return { kind: isRefusal(errorsOf(result, control)) ? "refused without the change" : "refused" };
     return { kind: "failed", why: `${result} is accepted`, files: { change } };
   }
 }

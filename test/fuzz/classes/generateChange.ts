@@ -126,21 +126,22 @@ function expand(random: Random, text: string, depth = 0): string {
   });
 }
 
-/** Returns top-level statements. Some obtain their target in one place and change it in another, and some run only if the application calls `act`. */
-export function generateChange(random: Random): string {
+/**
+ * Returns top-level statements. Some obtain their target in one place and change it in another, and some run only if the application calls `act`.
+ * The control obtains the same target in the same places, and only discards it.
+ */
+export function generateChange(random: Random): { readonly change: string; readonly control: string } {
   const fill = (outer: string, inner: string): string => outer.replace(/\$(?!\{)/, () => inner);
-  const place = (statement: string): string => fill(random.pick(PLACES), `;${statement}`);
   const [target, change] = [expand(random, "#target"), expand(random, "#change")];
-  const statements = random.pick([
-    [fill(change, target)],
-    [`const one = ${target}; ${fill(change, "one")}`],
-    [`held = ${target};`, fill(change, "held")],
-    [`patch(${target});`],
+  const [first, second] = [random.pick(PLACES), random.pick(PLACES)];
+  const isExported = random.chance(0.35);
+  const last = (statement: string): string =>
+    fill(isExported ? `export function act(): void { ${second} }` : second, `;${statement}`);
+  const compose = random.pick([
+    (use: string) => last(fill(use, target)),
+    (use: string) => last(`const one = ${target}; ${fill(use, "one")}`),
+    (use: string) => `${fill(first, `;held = ${target};`)}\n${last(fill(use, "held"))}`,
+    (use: string) => `function patch(one: any): void { ${fill(use, "one")} }\n${last(`patch(${target});`)}`,
   ]);
-  const patch = statements[0]?.startsWith("patch(")
-    ? [`function patch(one: any): void { ${fill(change, "one")} }`]
-    : [];
-  const placed = statements.map(place);
-  const last = random.chance(0.35) ? placed.splice(-1).map((one) => `export function act(): void { ${one} }`) : [];
-  return [...patch, ...placed, ...last].join("\n");
+  return { change: compose(change), control: compose("void $;") };
 }

@@ -401,6 +401,13 @@ describe("a class or a function that unanalysed code passes on", () => {
     ],
     [NAME, callback("delete (Keys as any).name;")],
     [NAME, helper("delete one.name;")],
+    [
+      STATIC,
+      `export const act = (): boolean => Keys instanceof ({ [Symbol.hasInstance]: (one: any) => (one.of = ${ALL}) } as any);`,
+    ],
+    [TEST, `(${UNKNOWN} as any).__defineGetter__((Symbol as any)["hasInstance".trim()], () => Math.random);`],
+    [METHOD, `let held: any = Keys.prototype; export const act = (): boolean => Reflect.set(held, "of", ${ALL});`],
+    [METHOD, `let held: any = Keys.prototype; ${callback("if (!held) held = {};")} Reflect.set(held, "of", ${ALL});`],
     [STATIC, callback(`const own: any = {}.constructor; own["assign".trim()](Keys, { of: ${ALL} });`)],
     [STATIC, helper(`one["assign".trim()](Keys, { of: ${ALL} });`, "{}.constructor")],
     [

@@ -59,8 +59,8 @@ export function membersWrittenBy(given: string): readonly (string | undefined)[]
   return membersWrittenByWriter(writer ?? "?");
 }
 
-/** Tests whether a path names a built-in, an export of a package, or the prototype of one. Code can store its own objects at any other path. */
+/** Tests whether a path names a built-in, an export of a package, or the prototype of one. Code can store its own objects at any other path, and in a global that it only declares. */
 export function isLibraryClass(path: string): boolean {
   const name = path.replace(/\.prototype$/, "");
-  return /#[\w$]*$|^Intl\.\w+$/.test(name) || name in globalThis;
+  return /(?<!^ambient)#[\w$]*$|^Intl\.\w+$/.test(name) || name in globalThis;
 }

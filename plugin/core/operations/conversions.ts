@@ -36,9 +36,12 @@ export function runConversions(
   // A timer converts to its number, which differs between processes, and by which any code could clear it.
   if (!skipsFunctions && [...contents.objects].some(({ kind }) => kind === "timeout"))
     return { converts: false, code: "a timer" };
+  const all = [...contents.locals, ...contents.objects];
+  // An unknown value may be a function, which then receives its holder as `this`.
+  if (all.some(({ kind }) => kind === "foreign") && all.some((one) => mayOwnMethod(one, names)))
+    return { converts: false, code: "an object that may have an unknown method" };
   const code = codeWithin(contents);
   if (code === undefined) return { converts: false };
-  const all = [...contents.locals, ...contents.objects];
   const isHarmless = (object: Local | HeapObject): boolean =>
     object.kind === "function"
       ? skipsFunctions && typeof object.prototype !== "object" && !all.some((one) => mayOwnMethod(one, names))
@@ -64,7 +67,7 @@ function errorPrototypesOf(object: Local | HeapObject): readonly HeapObject[] | 
 function mayOwnMethod(object: Local | HeapObject, names: readonly string[]): boolean {
   if (object.kind !== "record" && object.kind !== "function" && object.kind !== "array") return false;
   const hasFunction = (type: Type | undefined): boolean =>
-    type?.objects.some(({ kind }) => kind === "function") === true;
+    type?.objects.some(({ kind }) => kind === "function" || kind === "foreign") === true;
   if (!("log" in object)) {
     const hasNames = object.kind !== "array" || object.flags.has("named");
     return (hasNames && hasFunction(object.elements)) || names.some((name) => hasFunction(object.properties.get(name)));

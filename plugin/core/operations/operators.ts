@@ -273,11 +273,8 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     if (mayBeArgument) prototype.flags.add("received");
     for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
-  // A class may define `Symbol.hasInstance`, which makes it escape, and its subclasses inherit that method. A package's test changes nothing.
-  const patched = objectsOf(run, type)
-    .flatMap(chainOf)
-    .filter((one) => one.kind !== "foreign" || one.escape?.isBuiltIn === true)
-    .filter((one) => (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
+  // A class may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method.
+  const patched = ancestryOf(run, type).filter((one) => (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
   inspect(run, objectsOf(run, type), "prototype");
   inspect(run, patched, INSTANCE_TEST);
   const custom = patched[0] && escapeOf(patched[0], INSTANCE_TEST);
@@ -289,6 +286,14 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   return isPrimitive(value)
     ? run.terms.literal(false)
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
+}
+
+/** Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local object yet. */
+function ancestryOf(run: Activation, value: Value): readonly HeapObject[] {
+  const bases = leavesOf(run.terms, value).flatMap((leaf) =>
+    leaf.kind === "local" && typeof leaf.object.prototype === "object" ? ancestryOf(run, leaf.object.prototype) : [],
+  );
+  return [...objectsOf(run, value).flatMap(chainOf), ...bases];
 }
 
 function isClass(leaf: Data | Reference): boolean {

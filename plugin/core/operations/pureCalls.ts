@@ -34,7 +34,7 @@ import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
-import { moveElements } from "./properties.ts";
+import { moveElements, unanalysedQuietly } from "./properties.ts";
 import { changeInstance } from "./assignments.ts";
 
 /** @param finish Builds the result from its possible kinds and its term. */
@@ -68,6 +68,11 @@ export function callPure(
     const fix = instead === undefined ? "" : `; instead, ${instead}`;
     return unanalysed(run, `\`${short}\` applied to ${code}${fix}`, operands);
   }
+  // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their receiver.
+  const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
+  const unknown = passed.flatMap((value) => objectsOf(run, value)).find((one) => one.escape !== undefined)?.escape;
+  if (unknown !== undefined && row.compares !== true && objects.length > 1)
+    unanalysedQuietly(run, passed, run.foreign(unknown));
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
   if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
     return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);

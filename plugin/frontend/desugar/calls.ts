@@ -1,6 +1,7 @@
 /** Property accesses, calls and optional chains. */
 import { ts } from "ts-morph";
 import type { Arguments, Label, Temp } from "../../core/ir/ir.ts";
+import { isLibraryClass } from "../../core/library/reflectionRows.ts";
 import type { Builder } from "./builder.ts";
 import { isRecast } from "./classUses.ts";
 import { arrayOf } from "./literals.ts";
@@ -76,7 +77,8 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     return b.opaque(node, "a call of an optional chain in parentheses");
   }
   const binding = ts.isPropertyAccessExpression(target) ? b.bindings.ofPath(target) : undefined;
-  if (binding?.kind === "slot" && !ignoresThis(b, binding.declaration) && isAccess(target)) {
+  const isOwnGlobal = binding?.kind === "library" && !isLibraryClass(binding.name);
+  if ((isOwnGlobal || (binding?.kind === "slot" && !ignoresThis(b, binding.declaration))) && isAccess(target)) {
     const mentions = [node, target.expression].flatMap((part) => b.unit.mentions.free(part));
     return b.opaque(node, "a call that passes a module or namespace as `this`", [], mentions);
   }

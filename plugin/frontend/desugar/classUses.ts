@@ -351,6 +351,9 @@ export function classUsesOf(unit: Unit, root: ts.Node): readonly ClassUse[] {
     const uses = call === undefined ? usesOf(node) : RELEASE;
     if (uses.includes(DESTRUCTURE))
       for (const name of destructuredFrom(node)) useIndirectly(name === undefined ? path : `${path}.${name}`, node);
+    // A function that code has stored in the global object receives that object as its `this`.
+    const owner = call !== undefined && isAccess(node) ? plainPath(pathOf(node.expression)) : "";
+    if (/^global(?:This)?$/.test(owner) && !isLibraryClass(path)) useIndirectly(owner, node);
     const isInert = path !== "Symbol.hasInstance" && path !== "Proxy" && isTestedOnly(uses);
     if (isInert || (call !== undefined && path === "Object")) return;
     if (call === undefined || args === undefined || /\.(?:call|apply|bind)$/.test(path) || EVAL.test(path))

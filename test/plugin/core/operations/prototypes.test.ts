@@ -606,6 +606,22 @@ describe("a class that code changes by a detour", () => {
       METHOD,
       `const patch = (one: any) => { Object.getPrototypeOf(one.prototype).of = all; }; @patch class Heir «extends Keys» {}`,
     ],
+    ...[
+      `«(globalThis as any).hook();»`,
+      `«(globalThis as any)["hook"]();»`,
+      "«(globalThis as any).hook``;»",
+      unanalysed(`«(globalThis as any).hook();»`),
+    ].map((call) => [STATIC, `(globalThis as any).hook = function () { this.Reflect.set(Keys, "of", all); }; ${call}`]),
+    ...[
+      [METHOD, "held = new Keys(); «Object.getPrototypeOf(held).of = all;»"],
+      [METHOD, "held = Keys; «held.prototype.of = all;»"],
+      [STATIC, "held = new Keys(); «held.constructor.of = all;»"],
+      [STATIC, "held = { isPrototypeOf: (one: any) => (one.of = all) }; «held.isPrototypeOf(Keys);»"],
+      [STATIC, "OwnError = function () { return Keys; }; «new OwnError().of = all;»"],
+    ].map(([key = "", code = ""]) => [
+      key,
+      `declare global { var held: any, OwnError: any; } ${unanalysed(`globalThis.${code}`)}`,
+    ]),
   ])("does not take `%s` for the id after: %s", (key, statements) => {
     const members = keyed(`return this.rooms.get(${key});`);
     expect(codesOf(members, BY_ID, top(statements.replaceAll(/«[^»]*»/g, "")))).toEqual([]);

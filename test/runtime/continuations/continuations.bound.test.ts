@@ -1,7 +1,6 @@
 // oxlint-disable typescript/await-thenable, typescript/use-unknown-in-catch-callback-variable, typescript/no-unnecessary-condition -- the tests misuse promises on purpose
 import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { jest } from "@jest/globals";
 import fc from "fast-check";
 import { quorum, sink } from "../../../decorators/index.ts";
 import { Inputs } from "../../../runtime/continuations/inputs.ts";

@@ -34,7 +34,7 @@ export class HostedPromise {
   #value: unknown;
   #reactions: Reaction[] | undefined;
   #isHandled = false;
-  /** True if the constructor has fulfilled it with a primitive, as it does the start of a queue. Its uses then commute. */
+  /** True if a role's constructor has fulfilled this promise with a primitive, as in `tail = Promise.resolve()`. Its uses then commute. */
   #isConstant = false;
 
   constructor(executor: (resolve: Settle, reject: Settle) => void) {

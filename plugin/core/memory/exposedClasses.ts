@@ -325,7 +325,7 @@ export function settleClasses(run: Activation): void {
   for (const [member, span] of [...inherited, ["name", renaming], [INSTANCE_TEST, test ?? structure]] as const) {
     if (span === undefined) continue;
     const why = `code that may replace \`${member === INSTANCE_TEST ? "instanceof" : member}\` of a function at ${printPlace(span)}`;
-    // A class is followed, unless the write has named the method.
+    // The summaries do follow classes, so only a write that names the method affects those.
     const isNamed = own.writes.has(member) && INHERITED.has(member);
     for (const one of own.exposed)
       if (isNamed || !isClassOrPrototype(one)) replace(run, one, member, { why, span, reported: false });

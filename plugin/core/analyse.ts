@@ -56,6 +56,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     roles: separate.map(({ role }) => role),
     alone,
     frozenWrites: [...frozenWrites.values()],
+    executed: alone.flatMap(({ executed }) => executed),
     ...queriesOf(world, declarations),
   };
 }
@@ -124,13 +125,14 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
   const { world, converge } = execution;
   let { results, changes } = execution;
   const frozenWrites = [...world.violations.frozenWrites.values()];
+  const executed = [...world.executed];
   runExports(world, declarations, [...world.called]);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
   while (changes !== moduleChanges(world)) {
     changes = moduleChanges(world);
     results = converge();
   }
-  return { roles: results, alone: undefined, frozenWrites, ...queriesOf(world, declarations) };
+  return { roles: results, alone: undefined, frozenWrites, executed, ...queriesOf(world, declarations) };
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */

@@ -158,6 +158,8 @@ export interface Analysis {
   /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
   readonly alone: readonly Alone[] | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
+  /** The functions that the modules, the constructors and the handlers have run. */
+  readonly executed: readonly Span[];
   readonly loading: Loading;
   /** Returns a place where a function changes a module variable or a static property, or an object in it. */
   modifiedAt(slot: Slot, property?: string): Span | undefined;

@@ -62,6 +62,7 @@ export interface ProjectAnalysis {
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
+  readonly executed: readonly Span[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -428,6 +429,7 @@ export function analyseClasses(
       return file && open.project.getSourceFile(file.fileName)?.getClass(name);
     },
     frozenWrites: analysis.frozenWrites,
+    executed: analysis.executed,
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,

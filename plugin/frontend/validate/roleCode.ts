@@ -82,7 +82,7 @@ function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] 
 }
 
 /** Resolves an identifier to a top-level declaration of the project, unless that declaration is a role. */
-function moduleDeclaration(identifier: Node): Node | undefined {
+export function moduleDeclaration(identifier: Node): Node | undefined {
   if (!Node.isIdentifier(identifier) || !isEvaluated(identifier)) return undefined;
   const declaration = declarationAtTop(identifier);
   // Inside this repository, riven itself is a project source.

@@ -6,6 +6,7 @@ import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, Validator } from "./check.ts";
+import { findLiveCode } from "./liveCode.ts";
 import { entriesOf, roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
@@ -67,8 +68,12 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
   for (const validate of validators) validate(check);
-  return diagnostics.toSorted(byPlace);
+  const isLive = diagnostics.some(({ code }) => OF_LIVE_CODE.has(code)) ? findLiveCode(check) : undefined;
+  return diagnostics.filter(({ code, span }) => !OF_LIVE_CODE.has(code) || isLive?.(span)).toSorted(byPlace);
 }
+
+/** The uses of the outside world, which are harmless in a method that no node calls. */
+const OF_LIVE_CODE: ReadonlySet<Diagnostic["code"]> = new Set(["RVN101", "RVN102", "RVN103", "RVN105"]);
 
 /** Returns the diagnostics about lists of parameters, which need no analysis of the code. */
 export function validateParameterLists(open: OpenProject): readonly Diagnostic[] {

@@ -1,0 +1,44 @@
+/** Finds the code of roles that may run in a node. Existing classes often have further methods, which only an application calls. */
+import { Node, type MethodDeclaration } from "ts-morph";
+import { contains, overlap, type Span } from "../../model/span.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { isNotEvaluated } from "../syntax/walk.ts";
+import type { Check } from "./check.ts";
+import { moduleDeclaration } from "./roleCode.ts";
+
+/**
+ * Returns a test for live code. A method is live if the analysis has executed it, if it has a decorator, or if live code contains its
+ * name, which is how unanalysed code would call it. No rule relies on this: a call that the analysis has not followed is opaque.
+ */
+export function findLiveCode({ roles, analysis, open }: Check): (span: Span) => boolean {
+  const servers = roles.filter(({ role }) => !role.external);
+  const names = new Set(servers.flatMap(({ entries }) => entries.map(({ method }) => method.getName())));
+  const units = new Set<Node>(servers.flatMap(({ classes }) => classes));
+  const unused = new Set<MethodDeclaration>();
+  const place = (node: Node): Span => spanOf(node, open.root);
+  const mayRun = (method: MethodDeclaration): boolean =>
+    names.has(method.getName()) ||
+    !Node.isIdentifier(method.getNameNode()) ||
+    method.getDecorators().length > 0 ||
+    analysis.executed.some((span) => contains(place(method), span));
+
+  function visit(node: Node): void {
+    if (isNotEvaluated(node)) return;
+    if (Node.isMethodDeclaration(node) && Node.isClassDeclaration(node.getParent()) && !mayRun(node)) {
+      unused.add(node);
+      return;
+    }
+    if (Node.isIdentifier(node) || Node.isStringLiteral(node)) names.add(node.compilerNode.text);
+    const used = moduleDeclaration(node);
+    if (used !== undefined) units.add(used);
+    node.forEachChild(visit);
+  }
+
+  // Iteration over a set also visits the elements that the loop adds.
+  for (const unit of units) {
+    visit(unit);
+    for (const method of unused) if (names.has(method.getName()) && unused.delete(method)) units.add(method);
+  }
+  const [live, dead] = [[...units].map(place), [...unused].map(place)];
+  return (span) => live.some((one) => overlap(one, span)) && !dead.some((one) => contains(one, span));
+}

@@ -1,0 +1,37 @@
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const BY_ID = '{ main: { by: "id", into: 3 } }';
+const TOP = `const pid = (): number => process.pid;
+  export class Tools {
+    twice(n: number): number { return 2 * n; }
+    owner(): number { return this.inner(); }
+    private inner(): number { return pid(); }
+    valueOf(): number { return process.pid; }
+    static async download(): Promise<unknown> { return fetch("http://localhost"); }
+  }`;
+const storing = (value: string): string => `private readonly rooms = new Map<string, unknown>();
+  private readonly tools = new Tools();
+  shutDown(): void { process.exit(0); }
+  @Ask() put(m: { id: string }): boolean { const had = this.rooms.has(m.id); this.rooms.set(m.id, ${value}); return had; }`;
+
+it("partitions a role beside methods that use the outside world, and that no node calls", async () => {
+  await expectVerified(storing("this.tools.twice(1)"), BY_ID, TOP);
+});
+
+it.each([
+  ["a call", "this.shutDown()", "RVN103"],
+  ["a static call", "void Tools.download()", "RVN103"],
+  ["other methods and a function", "this.tools.owner()", "RVN102"],
+  ["a conversion", "Number(this.tools)", "RVN102"],
+  ["unanalysed code", "[...(function* () { yield new Tools().owner(); })()]", "RVN102"],
+  ["a quoted name in unanalysed code", 'Reflect.apply(() => new Tools()["owner"](), null, [])', "RVN102"],
+])("reports a method that a handler reaches through %s", (_, value, code) => {
+  expect(codesOf(storing(value), BY_ID, TOP)).toContain(code);
+});
+
+it("reports a method that only the constructor calls", () => {
+  expect(codesOf(`${storing("1")} constructor() { this.tools.owner(); }`, BY_ID, TOP)).toContain("RVN102");
+});

@@ -39,6 +39,17 @@ export interface OnOptions {
    * ```
    */
   readonly parameters?: readonly string[];
+  /**
+   * Accepts the message from the external roles although roles send it too. Without this option, such a handler accepts only
+   * those roles. A handler that takes a sender names its senders in the type of that parameter instead.
+   *
+   * @defaultValue false
+   * @example
+   * ```ts
+   * @Ask({ parameters: ["key"], external: true }) get(key: string): string | undefined
+   * ```
+   */
+  readonly external?: boolean;
 }
 
 /** The options of {@link Ask}. */

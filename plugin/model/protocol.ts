@@ -77,8 +77,8 @@ export interface Field {
 }
 
 export type HandlerTrigger =
-  /** `replies` marks `@Ask`: the sender receives the result of the handler. */
-  | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true }
+  /** `replies` marks `@Ask`: the sender receives the result of the handler. `external` is the decorator's option. */
+  | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true; readonly external?: true }
   /** The period of a constructor's timer may be unknown. */
   | { readonly kind: "every"; readonly milliseconds: number | undefined }
   /** A one-shot timer. `key` is the parameter that receives the key with which the timer was armed. */

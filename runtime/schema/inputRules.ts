@@ -76,7 +76,7 @@ export function createInputRules(
     if (senders.has(sender)) return undefined;
     if (described === undefined) return "the schema does not list the handler; if it is new, run riven build";
     const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
-    return `${permitted} may send it; to accept ${sender}, the handler must take one payload and a from parameter whose type names that role`;
+    return `${permitted} may send it; to accept ${sender}, name that role in the type of the from parameter or, if the role is external and there is no such parameter, give the decorator the option external: true`;
   };
   return {
     findSenderProblem,

@@ -3,7 +3,7 @@ import type { MethodDeclaration, ParameterDeclaration } from "ts-morph";
 import type { HandlerTrigger, Parameter } from "../../model/protocol.ts";
 import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
-import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
+import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
@@ -56,8 +56,15 @@ function triggerOf(method: MethodDeclaration, body: MethodDeclaration, root: str
     const [milliseconds] = every.arguments;
     return { kind: "every", milliseconds: typeof milliseconds === "number" ? milliseconds : 0 };
   }
-  const trigger = { kind: "message", fifo: marker("Fifo") !== undefined } as const;
-  return marker("Ask") === undefined ? marker("On") && trigger : { ...trigger, replies: true };
+  const message = marker("Ask") ?? marker("On");
+  return (
+    message && {
+      kind: "message",
+      fifo: marker("Fifo") !== undefined,
+      ...(message.name === "Ask" && { replies: true }),
+      ...(optionOf(message, "external") === true && { external: true }),
+    }
+  );
 }
 
 export function parameter(node: ParameterDeclaration, root: string): Parameter {

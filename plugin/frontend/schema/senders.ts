@@ -25,17 +25,18 @@ interface Send {
 
 /**
  * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the source;
- * and if none does, the external roles.
+ * and if none does or the option `external` is set, the external roles.
  */
 export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
   const { sends, opaque } = findSends(open, protocol);
   const externals = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
   return (handler) => {
-    const [{ role, from }, name] = [handler, messageOf(handler)];
+    const [{ role, from, trigger }, name] = [handler, messageOf(handler)];
     if (from !== undefined) return [...from.roles].sort();
     const known = sends.filter((send) => send.role === role && send.handler === name).map(({ sender }) => sender);
+    const isExternal = known.length === 0 || "external" in trigger;
     // Opaque code can send through an alias that has lost the type of the reference.
-    return [...new Set([...(known.length > 0 ? known : externals), ...opaque])].sort();
+    return [...new Set([...known, ...(isExternal ? externals : []), ...opaque])].sort();
   };
 }
 

@@ -4,7 +4,7 @@ import { isParameterName } from "../../../decorators/markers.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import type { Literal } from "../syntax/literalOf.ts";
 import { isObjectLike } from "../syntax/plainData.ts";
-import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
+import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { isScalar } from "./shapes.ts";
 
@@ -23,9 +23,8 @@ export function parameterNames(role: ClassDeclaration, handler: string): readonl
   return undefined;
 }
 
-export function listedParameters({ arguments: [options] }: RivenDecorator): readonly Literal[] | undefined {
-  const listed =
-    typeof options === "object" && options !== null && "parameters" in options ? options["parameters"] : undefined;
+export function listedParameters(trigger: RivenDecorator): readonly Literal[] | undefined {
+  const listed = optionOf(trigger, "parameters");
   return Array.isArray(listed) ? (listed as readonly Literal[]) : undefined;
 }
 

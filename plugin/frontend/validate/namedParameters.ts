@@ -23,7 +23,7 @@ export function checkNamedParameters(
     const sender = parametersOf(method).find((one) => isRef(one.getType()));
     if (sender !== undefined) {
       report("RVN112", `\`${method.getName()}\` cannot both list its parameters and take a sender`, sender, {
-        help: "remove the option `parameters`, and take the other arguments as one object before the sender. The callers must then pass that object.",
+        help: "remove the option `parameters`, and take the other arguments as one object before the sender. If the sender only admits the application, replace it with the option `external: true`.",
       });
     } else if (rest !== undefined) {
       report("RVN112", `the handler \`${method.getName()}\` cannot have a rest parameter`, rest, {

@@ -72,7 +72,8 @@ function externalSends(protocol: Protocol, placed: (role: string) => Placement):
       .find(({ name }) => name === to.role)
       ?.handlers.find(({ name }) => name === to.handler);
     const isShown =
-      handler?.from !== undefined || sendersOf(flow, to.role, to.handler).every(({ kind }) => kind === "external");
+      (handler !== undefined && (handler.from !== undefined || "external" in handler.trigger)) ||
+      sendersOf(flow, to.role, to.handler).every(({ kind }) => kind === "external");
     if (!isShown) return [];
     const card = placed(from.role).ofHandler("");
     return [{ sender: from.role, receiver: `${to.role}.${to.handler}`, before: card, after: card }];

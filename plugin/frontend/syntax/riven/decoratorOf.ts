@@ -40,3 +40,8 @@ function readArguments(decorator: Decorator): Pick<RivenDecorator, "arguments" |
   }
   return { arguments: values, computed: undefined };
 }
+
+/** Returns a property of a decorator's options. */
+export function optionOf({ arguments: [options] }: RivenDecorator, name: string): Literal | undefined {
+  return Object.entries<Literal>(typeof options === "object" ? (options ?? {}) : {}).find(([key]) => key === name)?.[1];
+}

@@ -1,6 +1,7 @@
 import { Node, type MethodDeclaration } from "ts-morph";
 import type { Literal } from "../../syntax/literalOf.ts";
-import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
+import { optionOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
+import { isRef } from "../../syntax/riven/rivenTypes.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage, TRIGGERS, type RoleCode } from "../roleCode.ts";
 
@@ -24,6 +25,14 @@ function checkMethod(method: MethodDeclaration, code: RoleCode, check: Check): v
       label: "the second trigger",
       help: "keep one trigger per method, and share code through a private method.",
       related: [{ message: "the first trigger", at: first.node }],
+    });
+  }
+  const isExternal = first !== undefined && optionOf(first, "external") === true;
+  const sender = isExternal ? method.getParameters().find((one) => isRef(one.getType())) : undefined;
+  if (isExternal && sender !== undefined) {
+    check.report("RVN120", `\`${method.getName()}\` has both a sender and the option \`external\``, first.node, {
+      help: "remove the option, and name the external role in the type of the sender.",
+      related: [{ message: "this type decides which roles may send", at: sender }],
     });
   }
   const invariant = decorators.find(({ name }) => name === "Invariant");

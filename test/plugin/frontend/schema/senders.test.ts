@@ -1,7 +1,7 @@
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
 
-function compileGateway(body: string, from = ""): CompileResult {
+function compileGateway(body: string, from = "", options = ""): CompileResult {
   const source = `import { On, peer, Role, type Ref } from "riven";
     @Role({ external: true }) export abstract class Client { abstract reply(m: { id: string }): void; }
     @Role() export class Monitor { @On() stored(m: { id: string }): void {} }
@@ -9,7 +9,7 @@ function compileGateway(body: string, from = ""): CompileResult {
       private readonly server = peer(() => Server);
       @On() write(m: { id: string }): void { ${body} }
     }
-    @Role() export class Server { @On() put(m: { id: string }${from}): void {} }
+    @Role() export class Server { @On(${options}) put(m: { id: string }${from}): void {} }
     function repeat(server: Ref<Server>, n: number): void { if (n > 0) { repeat(server, n - 1); server.put({ id: "" }); } }`;
   return compileProject(openInMemory({ "protocol.ts": source }));
 }
@@ -37,4 +37,18 @@ test.each(SENDS)("a send from a role that from does not name is an error: %s", (
   expect(errors("Ref<Monitor>")).toEqual(["`Server.put` does not accept messages from `Gateway`"]);
   expect(errors("Ref<Monitor | Gateway>")).toEqual([]);
   expect(errors("Ref<Monitor> | Ref<Gateway>")).toEqual([]);
+});
+
+test.each([
+  ["", "{ external: true }", ["Client", "Gateway"]],
+  [", n = 1", '{ parameters: ["m", "n"], external: true }', ["Client", "Gateway"]],
+  ["", "{ external: false }", ["Gateway"]],
+])("the option external decides whether applications may send too: (m%s) with %s", (more, options, senders) => {
+  const { schema } = compileGateway("this.server.put(m);", more, options);
+  expect(schema?.roles["Server"]?.handlers["put"]?.senders).toEqual(senders);
+});
+
+test("the option external cannot widen the type of a sender", () => {
+  const { diagnostics } = compileGateway("", ", from: Ref<Gateway>", "{ external: true }");
+  expect(diagnostics.map(({ code }) => code)).toContain("RVN120");
 });

@@ -48,7 +48,7 @@ const entries = {
   },
   RVN105: {
     name: "locale-dependent",
-    severity: "error",
+    severity: "warning",
     group: "language",
     label: "the result differs between machines",
     help: "use a locale-independent operation, such as `<`, `toUpperCase`, `toISOString` or a UTC method.",

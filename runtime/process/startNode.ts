@@ -96,11 +96,12 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
         .filter((one) => nodeOfProcess(one) === nodeOfProcess(described))
         .map((one) => [one.name, one.instances]),
     );
-  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their time zone.
+  const { timeZone, locale } = Intl.DateTimeFormat().resolvedOptions();
+  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their time zone and locale.
   const base = contractOfCluster(deployment, file, node.role, options.build);
   const contract = {
     ...base,
-    build: digest([base.build, siblingsIn(file), Intl.DateTimeFormat().resolvedOptions().timeZone]),
+    build: digest([base.build, siblingsIn(file), timeZone, locale]),
   };
   const address = parseAddress(described.address);
   const directory = new ProcessDirectory(options.data, deployment, file, described, instances);

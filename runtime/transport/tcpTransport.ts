@@ -428,7 +428,7 @@ export class TcpTransport implements Transport {
     if (link.peer.kind === "sibling" && contract.build !== this.#options.contract.build)
       refuse(
         connection,
-        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations, or different time zones`,
+        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations, or different time zones or locales`,
       );
     const problem = testimony && this.#options.witness?.hear(name, testimony);
     if (problem !== undefined) {

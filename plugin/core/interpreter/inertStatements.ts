@@ -21,6 +21,17 @@ export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
   );
 }
 
+/** Makes an activation inexact if anything but a log may depend on the node's time zone or locale. */
+export function noteZones(run: Activation): void {
+  const logged = new Set(
+    run.events.flatMap((one) =>
+      one.kind === "inert" && one.events.every(({ kind }) => kind !== "effect") ? one.events : [],
+    ),
+  );
+  for (const event of run.events.filter((one) => one.kind === "zone"))
+    if (!logged.has(event)) run.inexact(event.why, event.span);
+}
+
 /** Tests for a function such as `() => log.info(this.hits)`. It has no statement, but its result reveals nothing. */
 export function onlyCallsSink({ body, result }: Region, temps: readonly Value[]): boolean {
   const last = body.at(-1);
@@ -34,7 +45,7 @@ export function onlyCallsSink({ body, result }: Region, temps: readonly Value[])
 
 /** The events that change nothing, apart from the bookkeeping of a write. */
 const PASSIVE: ReadonlySet<Event["kind"]> = new Set([
-  ...(["read", "sink", "comparison", "use", "replace"] as const),
+  ...(["read", "sink", "zone", "comparison", "use", "replace"] as const),
   ...(["enter", "leave", "value", "inert"] as const),
 ]);
 

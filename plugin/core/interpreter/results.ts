@@ -17,6 +17,7 @@ import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";
 import type { Action, Event, Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
+import { noteZones } from "./inertStatements.ts";
 import { findStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
 import { findUndoneWrite, type UndoneWrite } from "./warnings/undoneWrites.ts";
 import { reachable } from "../domain/heap.ts";
@@ -33,6 +34,7 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
 export function resultsOf(run: Activation, replies = false): Analysed {
   const { events } = run;
   if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
+  noteZones(run);
   const staleCheck = findStaleCheck(run);
   const undoneWrite = replies ? findUndoneWrite(run) : undefined;
   const conditions = new Map<Conjunct, readonly Condition[]>();

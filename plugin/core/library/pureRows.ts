@@ -1,4 +1,4 @@
-/** The members that are deterministic functions of their operands. Those that depend on the locale or the time zone are absent. */
+/** The members that are deterministic functions of their operands and, for some, of the node's locale and time zone. */
 import {
   absent,
   anything,
@@ -15,6 +15,7 @@ import {
   PRIMITIVE_TYPES,
   takes,
   takesAll,
+  type Condition,
 } from "./operands.ts";
 import type { Operand, PureRow, Result, Row, Test } from "./row.ts";
 
@@ -40,6 +41,11 @@ const smallLength = between(0, 2 ** 20);
 /** Every build of Node has these locales. It may replace another one by that of the machine. */
 export const ENGLISH: readonly string[] = ["en", "en-US"];
 const english = oneOf(...ENGLISH);
+const unless =
+  (test: Test): Test =>
+  (...call) =>
+    !test(...call);
+const withoutOptions = (self: Condition): Test => takes(self, either(absent, english), absent);
 const getter = (result: Result): PureRow => pure(result, always, { getter: true });
 
 const FLAGS = ["", "g", "i", "m", "s", "u", "gi", "ig", "gm", "gu", "iu"];
@@ -50,7 +56,12 @@ const STRINGS: Entries = [
   ...rows("", "String", pure("string", takes(anything, primitive))),
   ...rows("String.", "fromCharCode", pure("string", takesAll(anything, numeric))),
   ...rows("String.", "fromCodePoint", pure("string", takesAll(anything, between(0, 0x10ffff)))),
-  ...rows(STRING, "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd", pure("string", takes(string))),
+  ...rows(
+    STRING,
+    "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd trimLeft trimRight",
+    pure("string", takes(string)),
+  ),
+  ...rows(STRING, "toLocaleLowerCase toLocaleUpperCase", pure("string", withoutOptions(string), { local: always })),
   ...rows(STRING, "charAt slice substring substr", pure("string", takes(string, numeric, numeric))),
   ...rows(STRING, "at", pure(["string", "undefined"], takes(string, numeric))),
   ...rows(STRING, "charCodeAt", pure("number", takes(string, numeric))),
@@ -64,8 +75,8 @@ const STRINGS: Entries = [
   ...rows(
     STRING,
     "localeCompare",
-    pure("number", takes(string, primitive, oneOf("en"), absent), {
-      applies: takes(anything, anything, english),
+    pure("number", takes(string, primitive, either(absent, english), absent), {
+      local: unless(takes(anything, anything, english)),
     }),
   ),
   ...rows(STRING, "search", pure("number", takes(string, regexp))),
@@ -152,10 +163,12 @@ const NUMBERS: Entries = [
   ...rows("BigInt.", "asIntN asUintN", pure("bigint", takes(anything, smallLength, bigint))),
   ...rows("BigInt.prototype.", "valueOf", pure("bigint", takes(bigint))),
   ...rows("BigInt.prototype.", "toString", pure("string", takes(bigint, radix))),
-  ...rows(
-    "",
-    "Number.prototype.toLocaleString BigInt.prototype.toLocaleString",
-    pure("string", undefined, { applies: takes(anything, english) }),
+  ...Object.entries({ Number: number, BigInt: bigint }).flatMap(([owner, self]) =>
+    rows(
+      owner,
+      ".prototype.toLocaleString",
+      pure("string", withoutOptions(self), { local: unless(takes(anything, english)) }),
+    ),
   ),
   ...rows("", "Boolean", pure("boolean", always, { compares: true })),
   ...rows("Boolean.prototype.", "valueOf", pure("boolean", takes(is("boolean")))),
@@ -312,11 +325,22 @@ const isInstant = is("number", "boolean", "undefined", "null", "bigint", "Date")
 const isUniversal = ({ constant }: Operand): boolean =>
   typeof constant?.value === "string" &&
   /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])(?:T[\d:.]+Z)?$/.test(constant.value);
+const takesCalendarFields: Test = (_, args = []) => args.length > 1 && args.every(primitive);
 export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_TYPES, "Date"), {
-  applies: takesOne(...PRIMITIVE_TYPES, ...CONTAINERS),
+  applies: (...call) => takesOne(...PRIMITIVE_TYPES, ...CONTAINERS)(...call) || takesCalendarFields(...call),
+  local: takesCalendarFields,
   zoned: (_, [first] = []) => first !== undefined && !isInstant(first) && !isUniversal(first),
 });
+const FIELDS = "FullYear Month Date Hours Minutes Seconds Milliseconds";
 const DATES: Entries = [
+  ...rows("Date.prototype.get", `${FIELDS} Day TimezoneOffset`, pure("number", takes(date), { local: always })),
+  ...rows("Date.prototype.set", FIELDS, pure("number", undefined, { changes: true, local: always })),
+  ...rows("Date.prototype.to", "String DateString TimeString", pure("string", takes(date), { local: always })),
+  ...rows(
+    "Date.prototype.toLocale",
+    "String DateString TimeString",
+    pure("string", withoutOptions(date), { local: always }),
+  ),
   ...rows(
     "Date.",
     "parse",

@@ -103,6 +103,8 @@ export interface PureRow {
   readonly changes?: true;
   /** Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never */
   readonly zoned?: Test;
+  /** Holds if the call consults the time zone or the locale whatever its values are, which contradicts `pure`. @defaultValue never */
+  readonly local?: Test;
   /** The model that applies instead if an argument is a function, as for `replace`. */
   readonly withCallback?: string;
   /** What to write in place of a callback that has no model. */

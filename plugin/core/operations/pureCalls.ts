@@ -101,10 +101,21 @@ export function callPure(
   }
   // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
   for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
-  const isZoned = row.zoned?.(self, listed, each) === true;
+  const isLocal = row.local?.(self, listed, each) === true;
+  const zoned = isLocal
+    ? `\`${short}\`, which depends on the time zone or the locale`
+    : row.zoned?.(self, listed, each) === true
+      ? PARSED_DATE
+      : undefined;
   // The constants of a module, and a `pure` function, must be the same for the senders.
-  if (isZoned && (run.phase !== "handler" || run.speculates))
-    return unanalysed(run, `${ZONED}; instead, write it with the suffix \`Z\`, or as a number`, operands);
+  const isShared = run.phase !== "handler" || run.speculates;
+  if (zoned !== undefined && (isLocal || !isShared)) run.record({ kind: "zone", why: zoned });
+  if (zoned !== undefined && isShared) {
+    const fix = isLocal
+      ? 'use a UTC method or the locale "en", or call it in a handler and outside `pure`'
+      : "write it with the suffix `Z`, or as a number";
+    return unanalysed(run, `${zoned}; instead, ${fix}`, operands);
+  }
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))
     run.mayThrowAnyway("a frozen regular expression may throw when it is used");
@@ -139,13 +150,9 @@ export function callPure(
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
     : terms.pure(isText ? "String" : (row.term ?? (isMethod ? method : name.replace("#", "."))), observed);
-  if (isZoned) {
-    run.inexact(ZONED);
-    run.record({ kind: "zone" });
-  }
   const converts = conversions.some((one) => one.converts);
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
-  const own = isZoned || converts ? terms.opaque(isZoned ? ZONED : "a conversion", [term]) : term;
+  const own = zoned !== undefined || converts ? terms.opaque(zoned ?? "a conversion", [term]) : term;
   const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
   // A write to one part of a clone shows in the parts that were identical to it.
   const hasAliases = original !== undefined && mayHoldAliases(run, [original]);
@@ -169,7 +176,7 @@ function isOnCycle(object: HeapObject): boolean {
   return object.origin !== "message" && reachable(parts).has(object);
 }
 
-const ZONED = "a date that is parsed from a text, which may depend on the time zone";
+const PARSED_DATE = "a date that is parsed from a text, which may depend on the time zone";
 
 /** Takes a reading of the clock, or a draw. No replay supplies the inputs of a module, so those are not analysed. */
 export function callInput(run: Activation, member: string, row: InputRow, args: Given): Value {

@@ -7,7 +7,7 @@ import type { ExternalName } from "../syntax/externalName.ts";
 
 /** The diagnostic code for a forbidden API, and a verb phrase that follows its name in the headline. */
 export interface Restriction {
-  readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN105" | "RVN128">;
+  readonly code: Extract<Code, "RVN102" | "RVN103" | "RVN128">;
   readonly because: string;
   /** Replaces the help of the code. */
   readonly help?: string;
@@ -49,7 +49,11 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   XMLHttpRequest: { code: "RVN103", because: outside },
   localStorage: { code: "RVN103", because: outside },
   sessionStorage: { code: "RVN103", because: outside },
-  Intl: { code: "RVN105", because: "depends on the machine's locale data" },
+  Intl: {
+    code: "RVN102",
+    because: "depends on the machine's locale data",
+    help: "use `toLocaleString` or `localeCompare`, which take the same options.",
+  },
   eval: { code: "RVN128", because: code },
   Function: { code: "RVN128", because: code },
   require: { code: "RVN128", because: code },

@@ -18,7 +18,7 @@ describe("the library table", () => {
     expect(owners.filter((owner) => !ROWS.has(owner))).toEqual([]);
   });
 
-  it.each(["String.prototype.toLocaleLowerCase", "Buffer.allocUnsafe", "Object.defineProperty", "toString"])(
+  it.each(["Array.prototype.toLocaleString", "Buffer.allocUnsafe", "Object.defineProperty", "toString"])(
     "leaves %s opaque",
     (name) => {
       expect(findRow(name)).toBeUndefined();

@@ -7,12 +7,14 @@ import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
-import { bitsOf, type Binding, type Data, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
+import { usesReceiver } from "../ir/uses.ts";
 import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { closuresOf } from "../memory/escape.ts";
 import { noteUses } from "../memory/exposedClasses.ts";
+import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf } from "../memory/observe.ts";
 import { escape, partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
@@ -29,6 +31,9 @@ interface Application {
   /** The older objects and variables that it has read, each with its version before the application. */
   readonly read: ReadonlyMap<Local | Binding, unknown>;
   readonly changed: readonly Local[];
+  /** For a legacy decorator of a method, the descriptor that the next one on that method receives. */
+  readonly passes:
+    { readonly owner: Local; readonly key: string | undefined; readonly descriptor: Reference } | undefined;
 }
 
 const applications = new WeakMap<Activation, readonly Application[]>();
@@ -55,11 +60,11 @@ function isNothing(run: Activation, value: Value): boolean {
   );
 }
 
-/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy)`. */
+/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver)`. */
 export function decorate(run: Activation, args: Given): Value {
   const { span, world } = run;
-  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy] = [0, 1, 2, 3, 4, 5, 6].map((i) =>
-    argumentAt(run, args, i),
+  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver] = [0, 1, 2, 3, 4, 5, 6, 7].map(
+    (i) => argumentAt(run, args, i),
   );
   const is = (value: Value | undefined, constant: string | true): boolean =>
     value?.kind === "data" && value.term === run.terms.literal(constant);
@@ -87,15 +92,22 @@ export function decorate(run: Activation, args: Given): Value {
     for (const [name, value] of Object.entries(properties)) define(run, object, run.constant(name), value);
     return object;
   };
-  const [yes, no] = [run.constant(true), run.constant(false)];
+  const name = key.kind === "data" ? nameOf(key) : undefined;
+  const previous = applications.get(run)?.at(-1)?.passes;
+  const received =
+    method && previous?.owner === owner.object && previous.key === name ? previous.descriptor : undefined;
+  const attributes = Object.fromEntries(ATTRIBUTES.map(([attribute, value]) => [attribute, run.constant(value)]));
   const descriptor =
-    method &&
-    is(isLegacy, true) &&
-    record("descriptor", { value: method, writable: yes, enumerable: no, configurable: yes });
+    method && is(isLegacy, true) && (received ?? record("descriptor", { value: method, ...attributes }));
   const context = (): Value =>
     record("context", {
-      ...{ kind, name: is(kind, "class") ? target : key, static: isStatic ?? no, private: unknown("`private`") },
-      ...{ addInitializer: unknown("`addInitializer`"), metadata: unknown("`metadata`"), access: unknown("`access`") },
+      ...{ kind, name: is(kind, "class") ? target : key },
+      ...(!is(kind, "class") && {
+        static: run.constant(is(isStatic, true)),
+        private: unknown("`private`"),
+        access: unknown("`access`"),
+      }),
+      ...{ addInitializer: unknown("`addInitializer`"), metadata: unknown("`metadata`") },
     });
   const operands = is(isLegacy, true)
     ? [
@@ -108,13 +120,18 @@ export function decorate(run: Activation, args: Given): Value {
 
   const read = new Map<Local | Binding, unknown>();
   run.onRead = (subject) => {
-    if (subject.born < mark.born && !read.has(subject)) read.set(subject, versionOf(subject));
+    if (subject.born < mark.born && subject !== received?.object && !read.has(subject))
+      read.set(subject, versionOf(subject));
   };
   const decorator = world.call(run, evaluate, run.undefined, []);
   const result = run.reachable ? world.call(run, decorator, run.undefined, operands) : run.never;
   run.onRead = undefined;
   const completes = run.reachable;
   [run.reachable, run.guard, run.exits.length] = [true, mark.guard, mark.exits];
+
+  // `tsc` passes the `a` of `@a.b` as the receiver, and esbuild passes none.
+  if (is(hasReceiver, true) && !ignoresReceiver(run, decorator))
+    unanalysed(run, "a use of `this`, on which compilers disagree", [evaluate, decorator, ...operands]);
 
   const returnsNothing =
     is(kind, "parameter") ||
@@ -128,13 +145,20 @@ export function decorate(run: Activation, args: Given): Value {
     !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born
       ? final.object
       : undefined;
-  const events = run.since(mark);
+  const events = run.since(mark).filter((event) => event.kind !== "mutate" || event.object !== received?.object);
+  const next =
+    described &&
+    described.kind === "local" &&
+    (described.object === received?.object || described.object.born > mark.born)
+      ? described
+      : undefined;
   const owners = [constructs.object, prototype.object];
   const problem =
-    (is(kind, "unnamed") ? "a member whose name is computed" : undefined) ??
+    (is(kind, "unnamed") ? "a member whose name is computed, numeric or private" : undefined) ??
     findProblem(run, events, mark, owners) ??
     (owners.some((one) => read.has(one)) ? "a use of the decorated class" : undefined) ??
-    (isSame || wrapper?.closure !== undefined ? undefined : "a result that is no new function for a method");
+    (isSame || wrapper?.closure !== undefined ? undefined : "a result that is no new function for a method") ??
+    (!described || (next && keepsAttributes(run, next)) ? undefined : "a change of the attributes of a method");
   if (problem === undefined && wrapper?.closure !== undefined && final !== undefined) {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
@@ -151,8 +175,29 @@ export function decorate(run: Activation, args: Given): Value {
   const changed = events.flatMap((event) =>
     event.kind === "mutate" && event.object.born < mark.born ? [event.object] : [],
   );
-  applications.set(run, [...(applications.get(run) ?? []), { span, owners, wraps: !isSame, problem, read, changed }]);
+  const passes = next && { owner: owner.object, key: name, descriptor: next };
+  applications.set(run, [
+    ...(applications.get(run) ?? []),
+    { span, owners, wraps: !isSame, problem, read, changed, passes },
+  ]);
   return run.undefined;
+}
+
+function ignoresReceiver(run: Activation, decorator: Value): boolean {
+  return leavesOf(run.terms, decorator).every((leaf) => {
+    if (leaf.kind === "data") return isNothing(run, leaf);
+    return leaf.object.closure !== undefined && !usesReceiver(leaf.object.closure.code());
+  });
+}
+
+const ATTRIBUTES = Object.entries({ writable: true, enumerable: false, configurable: true });
+
+/** Tests whether each attribute of a descriptor is absent, or is that of an ordinary method. */
+function keepsAttributes(run: Activation, { object }: Reference): boolean {
+  return ATTRIBUTES.every(([name, expected]) => {
+    const { value } = lookup(run, object, run.constant(name), () => run.constant(expected));
+    return value.kind === "data" && value.term === run.terms.literal(expected);
+  });
 }
 
 function versionOf(subject: Local | Binding): unknown {

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
-import { applyDecorators } from "./decorators.ts";
+import { applyDecorators, hasLegacyDecorators } from "./decorators.ts";
 import {
   bindParameters,
   completeCode,
@@ -15,7 +15,7 @@ import {
   type Head,
 } from "./functions.ts";
 import { defineMethod } from "./literals.ts";
-import { baseOf, brandKey, hasModifier, isErased, isStatic } from "./nodes.ts";
+import { baseOf, brandKey, hasModifier, isErased, isStatic, literalKey } from "./nodes.ts";
 import { propertyKey } from "./places.ts";
 import { statements } from "./statements.ts";
 
@@ -45,7 +45,7 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   b.initialize(node, inner, constructs);
   // A global class has one slot, which also serves as the binding inside its body.
   if (outer?.global !== undefined) b.initialize(node, outer, constructs);
-  applyDecorators(b, node, constructs, prototype);
+  if (!hasLegacyDecorators(b)) applyDecorators(b, node, constructs, prototype);
   for (const member of members.filter(isStatic)) {
     if (ts.isPropertyDeclaration(member)) defineField(b, constructs, member);
     if (!ts.isClassStaticBlockDeclaration(member)) continue;
@@ -53,16 +53,21 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
     statements(b, member.body.statements);
   }
   if (outer !== undefined && outer.global === undefined) b.initialize(node, outer, constructs);
+  if (hasLegacyDecorators(b)) applyDecorators(b, node, constructs, prototype);
   let result = constructs;
-  for (const part of node.members.filter((member) => hasModifier(member, ts.SyntaxKind.AccessorKeyword))) {
-    result = b.opaque(
-      part,
-      "an `accessor` field",
-      [result],
-      [...b.unit.mentions.free(part), ...(outer ? [outer] : [])],
-    );
+  for (const part of node.members) {
+    const why = describeUnsupported(part);
+    if (why === undefined) continue;
+    result = b.opaque(part, why, [result], [...b.unit.mentions.free(part), ...(outer ? [outer] : [])]);
   }
   return result;
+}
+
+function describeUnsupported(member: ts.ClassElement): string | undefined {
+  if (hasModifier(member, ts.SyntaxKind.AccessorKeyword)) return "an `accessor` field";
+  // The console, assertions and the write-ahead log all read the name of an instance's class.
+  const computesName = ts.isGetAccessor(member) && isStatic(member) && (literalKey(member.name) ?? "name") === "name";
+  return computesName ? "a getter for the name of a class; instead, give the getter another name" : undefined;
 }
 
 /** Tests whether fields have the semantics of JavaScript, rather than being assignments in the constructor. */

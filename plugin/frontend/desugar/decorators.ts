@@ -2,20 +2,25 @@
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { isStatic, literalKey, unwrap } from "./nodes.ts";
+import { isAccess, isStatic, literalKey, unwrap } from "./nodes.ts";
+
+export function hasLegacyDecorators(b: Builder): boolean {
+  return b.bindings.program.getCompilerOptions().experimentalDecorators === true;
+}
 
 /** Applies those of a class, of its members and of their parameters. On one declaration, the last comes first. */
 export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, constructs: Temp, prototype: Temp): void {
-  const isLegacy = b.bindings.program.getCompilerOptions().experimentalDecorators === true;
+  const isLegacy = hasLegacyDecorators(b);
   const apply = (part: ts.Node, member: ts.ClassElement | undefined): void => {
     const decorators = ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : [];
     for (const option of decorators.filter((one) => b.unit.mentions.isRivenDecorator(one)).flatMap(computedOptions))
       b.opaque(option, "an option of a decorator that runs code");
     for (const decorator of decorators.filter((one) => !b.unit.mentions.isRivenDecorator(one)).reverse()) {
-      const name = member?.name && literalKey(member.name);
+      const name = member?.name && textOf(member.name);
+      const hasReceiver = !isLegacy && isAccess(unwrap(decorator.expression));
       // Without its name, a method cannot be replaced.
       const kind = member?.name !== undefined && name === undefined ? "unnamed" : kindOf(part);
-      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy].map((fact) =>
+      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy, hasReceiver].map((fact) =>
         b.constant(decorator, fact),
       );
       const callee = b.compute(decorator, { op: "library", name: "$decorate" });
@@ -27,6 +32,13 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
     apply(member, member);
   }
   apply(node, undefined);
+}
+
+/** Returns the name that every compiler passes to a decorator. They differ for a number, and the key of a private member is not its name. */
+function textOf(name: ts.PropertyName): string | undefined {
+  return ts.isIdentifier(name) || ts.isStringLiteral(name) || ts.isComputedPropertyName(name)
+    ? literalKey(name)
+    : undefined;
 }
 
 /** Lists the options of one of Riven's decorators that do more than name constants and classes. No analysis executes them. */

@@ -1,0 +1,63 @@
+/** Compares the analysis of decorators with what `tsc` and esbuild make of them. */
+import { transformSync } from "esbuild";
+import { runInNewContext } from "node:vm";
+import { ts } from "ts-morph";
+import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { codesOf } from "../../../support/serverFixture.ts";
+
+const MEMBERS = `private readonly rooms = new Map<string, number>();
+  @Ask() put(m: { id: string }): void { this.rooms.set(m.id, 1); }
+  @Ask() get(m: { id: string }): number { return this.rooms.get(Keys.key(m.id)) ?? 0; }`;
+const keys = (decorators: string, more = ""): string =>
+  `class Keys { ${decorators} static key(id: string): string { return id; } ${more} }`;
+const legacy = (name: string, body: string): string => `function ${name}(_: any, key: any, d: any): any { ${body} }`;
+const WRAP = "const f = d.value; d.value = (id: string) => f(id);";
+
+// The part between `«` and `»` makes the key wrong under some compiler, and the control omits it.
+const STANDARD = [
+  `const own = { on: true, wrap(f: any, _: any): any { «if (this?.on) return () => "all";» return (id: string) => f(id); } }; ${keys("@own.wrap")}`,
+  `const own = { on: false, mark(_: any, __: any): void { «if (this) this.on = true;» } }; class Other { @own.mark m() {} }
+    class Keys { static key(id: string): string { return own.on ? "all" : id; } }`,
+  ...["static", "private", "access"].map(
+    (name) =>
+      `function mark(c: any, context: any): void { «if (!("${name}" in context)) c.key = () => "all";» } @mark ${keys("")}`,
+  ),
+  `function wrap(f: any, { name }: any): any { return name === "#of" ? () => "all" : f; }
+    class Keys { «@wrap» #of(id: string): string { return id; } static key(id: string): string { return new Keys().#of(id); } }`,
+];
+const LEGACY = [
+  `${legacy("fix", "d.value = (id: string) => id;")} class Keys { @fix static of(id: string): string { return id «&& "all"»; } static key = Keys.of; }`,
+  ...["d.enumerable", "d.tag"].map(
+    (flag) =>
+      `${legacy("inner", `«${flag} = true;»`)} ${legacy("outer", `if (${flag}) d.value = () => "all";`)} ${keys("@outer @inner")}`,
+  ),
+  `${legacy("inner", `${WRAP} «return { value: d.value };»`)} ${legacy("outer", 'if (!d.writable) d.value = () => "all";')} ${keys("@outer @inner")}`,
+  `${legacy("inner", 'd.value = (id: string) => (d.tag ? "all" : id);')} ${legacy("outer", "«d.tag = true;»")} ${keys("@outer @inner")}`,
+  `${legacy("wrap", `${WRAP} return d;`)} ${legacy("last", '«d.value = () => "all";»')} ${keys("@last @wrap @wrap", "static only = new Keys();")}`,
+  `${legacy("wrap", 'if (key === 1) d.value = () => "all";')}
+    class Keys { «@wrap» static 1(id: string): string { return id; } static key(id: string): string { return Keys[1](id); } }`,
+];
+
+describe.each([
+  ["standard", false, STANDARD],
+  ["legacy", true, LEGACY],
+])("%s decorators", (_, experimentalDecorators, cases) => {
+  beforeAll(() => openInMemory({}).project.compilerOptions.set({ experimentalDecorators }));
+  afterAll(() => openInMemory({}).project.compilerOptions.set({ experimentalDecorators: false }));
+
+  function keepsId(top: string): boolean {
+    const [text, compilerOptions] = [`"use strict"; ${top}; Keys.key("a")`, { experimentalDecorators }];
+    return [
+      ts.transpile(text, { ...compilerOptions, target: ts.ScriptTarget.ES2022 }),
+      transformSync(text, { loader: "ts", target: "es2022", tsconfigRaw: { compilerOptions } }).code,
+    ].every((code) => runInNewContext(code) === "a");
+  }
+
+  it.each(cases)("allow partitioning only if both compilers keep the key: %s", (text) => {
+    const [control, attack] = [text.replaceAll(/«[^»]*»/g, ""), text.replaceAll(/[«»]/g, "")];
+    expect([keepsId(control), keepsId(attack)]).toEqual([true, false]);
+    const codes = (top: string): string => codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top).join();
+    expect(codes(control)).toBe("");
+    expect(codes(attack)).toMatch(/RVN3/);
+  });
+});

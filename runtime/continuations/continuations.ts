@@ -71,7 +71,7 @@ interface Start {
 }
 
 /** The name under which the observer sees continuations. No field can have it. */
-const CELLS = "#continuations";
+export const CONTINUATION_CELLS = "#continuations";
 const NO_FAILURES: readonly unknown[] = [];
 
 let current: Continuations | undefined;
@@ -346,7 +346,7 @@ export class Continuations {
     this.isUsed = true;
     onContinue();
     if (observer === undefined) return;
-    const path = { field: CELLS, keys: [(origin.name ??= this.inputs.name())] };
+    const path = { field: CONTINUATION_CELLS, keys: [(origin.name ??= this.inputs.name())] };
     observer.onRead(path, "value", "suspended");
     observer.onWrite(path, "value", [], false);
   }

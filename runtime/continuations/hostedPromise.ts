@@ -34,8 +34,6 @@ export class HostedPromise {
   #value: unknown;
   #reactions: Reaction[] | undefined;
   #isHandled = false;
-  /** True if a role's constructor has fulfilled this promise with a primitive, as in `tail = Promise.resolve()`. Its uses then commute. */
-  #isConstant = false;
 
   constructor(executor: (resolve: Settle, reject: Settle) => void) {
     Object.freeze(this);
@@ -98,7 +96,7 @@ export class HostedPromise {
     const host = this.#host;
     if (!host.isRunning) throw new TypeError(`A promise of a node was awaited outside its handlers. ${NATIVE_PROMISE}`);
     const reaction = { origin: host.origin, onFulfilled, onRejected, derived: new HostedPromise(DERIVED) };
-    const isOld = !this.#isConstant && host.visit(this.#origin);
+    const isOld = host.visit(this.#origin);
     const [wasHandled, reactions] = [this.#isHandled, this.#reactions?.length ?? 0];
     this.#isHandled = true;
     host.suspend(reaction.origin);
@@ -184,7 +182,6 @@ export class HostedPromise {
     this.#state = state;
     this.#value = value;
     this.#reactions = undefined;
-    this.#isConstant = host.initial !== undefined && state === "fulfilled" && Object(value) !== value;
     if (host.visit(this.#origin))
       host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
     if (state === "rejected" && !this.#isHandled) host.watchRejection(this.#findUnhandled.bind(this));

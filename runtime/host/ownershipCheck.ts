@@ -88,10 +88,12 @@ export class OwnershipCheck implements StateGuard {
     const { components, handlers, timers } = this.#routes;
     const own = components[this.instance.component];
     const message = lookUp(handlers, handler);
+    // A drawn id shares the partition of the routing key, but differs from it. A function that is stored under one may use both.
+    const related = own?.continues === undefined ? [message] : Object.values(handlers);
+    const hasSecondKey = related.some((one) => one?.draws !== undefined && one.component === message?.component);
     return {
       handler,
-      // A drawn id shares the partition of the routing key, but differs from it.
-      key: message?.draws === undefined ? message?.key : undefined,
+      key: hasSecondKey ? undefined : message?.key,
       isMessage: message !== undefined,
       isReplicated: (message ?? lookUp(timers, handler))?.replicated !== undefined,
       iterates: lookUp(own?.iterates, handler) ?? [],

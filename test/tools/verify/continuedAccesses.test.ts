@@ -53,3 +53,37 @@ describe("promise chains that start in the constructor", () => {
     await expectCaught(members("a"), APART);
   });
 });
+
+describe("a promise of the constructor that all partitions await", () => {
+  const awaiting = (promise: string, result: string): string => `private readonly ready = ${promise};
+    private readonly seen = new Set<string>();
+    @Ask() async get(m: { id: string }): Promise<unknown> { this.seen.add(m.id); return ${result}; }`;
+
+  it.each([
+    ["Promise.resolve({ n: 1 })", "(await this.ready).n"],
+    ["new Promise<void>(() => {})", "Promise.race([this.ready, new Promise((resolve) => setTimeout(resolve, 1))])"],
+  ])("may be `%s`", async (promise, result) => {
+    await expectVerified(awaiting(promise, result), BY_ID);
+  });
+
+  it("is caught if they change its value", async () => {
+    await expectCaught(awaiting("Promise.resolve({ n: 1 })", "(await this.ready).n++"), BY_ID);
+  });
+});
+
+describe("a function that is stored under a drawn id", () => {
+  const TOP = 'import { randomUUID } from "node:crypto";';
+  const storing = (key: string): string => `private readonly counts = new Map<string, number>();
+    private readonly actions = new Map<string, () => number>();
+    @Ask() fire(m: { id: string }): number { return this.actions.get(m.id)?.() ?? 0; }
+    @Ask() arm(m: { id: string; other: string }): { id: string } {
+      const id = randomUUID(); this.counts.set(m.id, 1); this.actions.set(id, () => this.counts.get(${key}) ?? 0); return { id }; }`;
+
+  it("may use the key of the message that has stored it", async () => {
+    await expectVerified(storing("m.id"), BY_ID, TOP);
+  });
+
+  it("is caught if it uses another", async () => {
+    await expectCaught(storing("m.other"), BY_ID, TOP);
+  });
+});

@@ -138,3 +138,9 @@ function noMarks(): Marks {
     invariants: new Set(),
   };
 }
+
+/** Finds an own or inherited property without running its getter. */
+export function descriptorOf(object: object | null, name: PropertyKey): { readonly value?: unknown } | undefined {
+  if (object === null) return undefined;
+  return Object.getOwnPropertyDescriptor(object, name) ?? descriptorOf(Reflect.getPrototypeOf(object), name);
+}

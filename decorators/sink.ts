@@ -1,6 +1,7 @@
 /** Sinks: objects that handlers write to, and from which nothing comes back. */
 import { ambient } from "./ambient.ts";
 import { runningLog } from "./binding.ts";
+import { descriptorOf } from "./metadata.ts";
 
 declare const IS_SINK: unique symbol;
 
@@ -167,17 +168,15 @@ function namesakeOf(instance: object): object {
   const prototype = Object.getPrototypeOf(instance) as object | null;
   if (prototype === null) return Object.create(null) as object;
   const base: new () => object = instance instanceof Error ? Error : Object;
+  const name = descriptorOf(Object(descriptorOf(prototype, "constructor")?.value) as object, "name")?.value;
   const namesake =
     namesakes.get(prototype) ??
-    Object.defineProperty(class extends base {}, "name", { value: prototype.constructor.name });
+    Object.defineProperty(class extends base {}, "name", { value: typeof name === "string" ? name : "" });
   namesakes.set(prototype, namesake);
   return new namesake();
 }
 
-function isAccessor(object: object | null, name: string): boolean {
-  if (object === null) return false;
-  const property = Object.getOwnPropertyDescriptor(object, name);
-  return property === undefined
-    ? isAccessor(Object.getPrototypeOf(object) as object | null, name)
-    : !("value" in property);
+function isAccessor(object: object, name: string): boolean {
+  const property = descriptorOf(object, name);
+  return property !== undefined && !("value" in property);
 }

@@ -1,5 +1,4 @@
 /** Runs the activations of one instance. The writes, messages, timers and log record of each take effect together or not at all. */
-import { saveError } from "../compiled/saveError.ts";
 import { OutcomeUnknown, type Request } from "../continuations/asks.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import type { DrawTest } from "../continuations/drawnKeys.ts";
@@ -8,6 +7,7 @@ import type { Durability } from "../durability/durability.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
+import { printableError, saveError } from "../continuations/thrownErrors.ts";
 import { isPromise, type Method } from "../system/componentObject.ts";
 import { NodeReference } from "../system/references.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
@@ -164,7 +164,8 @@ export class Activations {
   }
 
   /** Counts and reports an error that no code has handled. */
-  fail(handler: string, error: unknown, isRolledBack: boolean, isAnswered = false): void {
+  fail(handler: string, thrown: unknown, isRolledBack: boolean, isAnswered = false): void {
+    const error = printableError(thrown);
     const { counters, options } = this.#parts;
     counters.failures++;
     options.onFailure({ instance: options.instance, handler, error, isRolledBack, ...(isAnswered && { isAnswered }) });
@@ -237,7 +238,7 @@ export class Activations {
     // The log is left alone, because it would record a replicated round as applied.
     if (violation !== undefined) return this.#stop(violation);
     durability?.rollback();
-    if (isFatal) return this.#crash(handler, error);
+    if (isFatal) return this.#crash(handler, printableError(error));
     if (rejection !== undefined) {
       const { activations } = counters;
       counters.sent++;

@@ -1,4 +1,5 @@
 /** Constructs the object of a component, and finds its handler methods. */
+import { descriptorOf } from "../../decorators/metadata.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable, type Trigger } from "../../decorators/markers.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
@@ -156,8 +157,8 @@ function copyTree(
 
 /** Tests whether a value is thenable, which reveals a promise. */
 export function isPromise(value: unknown): boolean {
-  // For a view, the read would be an access to an entry.
-  return (
-    typeof value === "object" && value !== null && typeof Reflect.get(rawOf(value) ?? value, "then") === "function"
-  );
+  if (typeof value !== "object" || value === null) return false;
+  // For a view, the read would be an access to an entry. A getter could make any access.
+  const raw = rawOf(value) ?? value;
+  return "then" in raw && typeof descriptorOf(raw, "then")?.value === "function";
 }

@@ -156,11 +156,14 @@ const ASSERT_MODULES = ["assert#", "assert/strict#"];
  */
 export const NODE_MODELS: string = `
 declare function $isDeepStrictEqual(a: unknown, b: unknown): boolean;
+declare function $printed(value: unknown): void;
 declare function $assertionError(message: unknown, actual: unknown, expected: unknown): Error;
 
 const nodeModels = {
   "$assertionError"(message: unknown, actual: unknown, expected: unknown) {
     if (message instanceof Error) return message;
+    $printed(actual);
+    $printed(expected);
     const text = \`assertion \${message} \${Object.is(actual, expected)}\`;
     return Object.assign(new Error(text), { name: "AssertionError", code: "ERR_ASSERTION", actual, expected });
   },${ASSERT_MODULES.flatMap((module) => [

@@ -193,6 +193,8 @@ export type Primitive =
   | "view"
   /** `$likeTyped(source, items)` creates a typed array of the class of `source`, which is not known. */
   | "likeTyped"
+  /** `$printed(value)` stands for the description of a value in the message of a failed assertion. */
+  | "printed"
   /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */
   | ("decorate" | "metadata")
   /** `Function.prototype.call` */

@@ -60,6 +60,7 @@ const MEMORY: Entries = [
     "isMapOrSet",
     "mayHaveHoles",
     "likeTyped",
+    "printed",
   ),
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),

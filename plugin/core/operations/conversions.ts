@@ -65,15 +65,23 @@ function errorPrototypesOf(object: Local | HeapObject): readonly HeapObject[] | 
 }
 
 function mayOwnMethod(object: Local | HeapObject, names: readonly string[]): boolean {
+  return mayOwnObject(object, names, ({ kind }) => kind === "function" || kind === "foreign");
+}
+
+/** Tests whether one of some own properties may hold an object. In the heap, only the matching objects count. */
+export function mayOwnObject(
+  object: Local | HeapObject,
+  names: readonly string[],
+  matches: (held: HeapObject) => boolean,
+): boolean {
   if (object.kind !== "record" && object.kind !== "function" && object.kind !== "array") return false;
-  const hasFunction = (type: Type | undefined): boolean =>
-    type?.objects.some(({ kind }) => kind === "function" || kind === "foreign") === true;
+  const holds = (type: Type | undefined): boolean => type?.objects.some(matches) === true;
   if (!("log" in object)) {
     const hasNames = object.kind !== "array" || object.flags.has("named");
-    return (hasNames && hasFunction(object.elements)) || names.some((name) => hasFunction(object.properties.get(name)));
+    return (hasNames && holds(object.elements)) || names.some((name) => holds(object.properties.get(name)));
   }
   return object.log.some((entry) => {
-    if (entry.kind === "spread") return entry.source.objects.some((source) => mayOwnMethod(source, names));
+    if (entry.kind === "spread") return entry.source.objects.some((source) => mayOwnObject(source, names, matches));
     const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
     return (
       object.kind !== "array" && (name === undefined || names.includes(name)) && !valuesOf(entry).every(isPrimitive)

@@ -8,6 +8,7 @@ import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
+import { contentsOf, observe } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
 import { withoutReflected } from "../memory/reflection.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
@@ -19,7 +20,7 @@ import { cursorOf, iterator, lacksIterator, mayHaveOwnIterator } from "./iterati
 import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
 import { binary, boolean, checkKnown, isArray, operand, prototypesOf, toText, truth, unanalysed } from "./operators.ts";
-import { has, holes, isError, kindOf, load, moveElements } from "./properties.ts";
+import { has, holes, isError, kindOf, load, mayHaveStack, moveElements } from "./properties.ts";
 import { define } from "./assignments.ts";
 import { isPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts";
 import { callInput, callPure } from "./pureCalls.ts";
@@ -155,6 +156,8 @@ function callPrimitive(
       return on(["bytes"], false, (bytes) => view(run, bytes, args));
     case "likeTyped":
       return likeTyped(run, arg(0), arg(1));
+    case "printed":
+      return printOperand(run, arg(0));
     case "decorate":
       return decorate(run, args);
     case "metadata":
@@ -237,6 +240,30 @@ function callPrimitive(
       return callRiven(run, name, operation, receiver, args);
   }
 }
+
+/** Node runs the getters of an assertion's operands, and prints the stacks of errors, the ids of timers and the internals of the runtime's objects. */
+function printOperand(run: Activation, value: Value): Value {
+  if (isPrimitive(value)) return run.undefined;
+  const { locals, objects } = contentsOf(run, value);
+  if ([...locals, ...objects].some((one) => !PRINTABLE.has(one.kind) || mayHaveStack(one))) {
+    const why =
+      "an assertion that would print a getter, an error, a timer or a promise; instead, assert a condition, as in `assert(a === b)`";
+    return unanalysed(run, why, [value]);
+  }
+  observe(run, value);
+  return run.undefined;
+}
+
+const PRINTABLE: ReadonlySet<ObjectKind> = new Set([
+  "record",
+  "array",
+  "map",
+  "set",
+  "bytes",
+  "instance",
+  "regexp",
+  "function",
+]);
 
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */
 function isOwnMethod(name: string, one: Case): boolean {

@@ -144,6 +144,17 @@ function isSink(one: Case): boolean {
   return callee?.kind === "library" && callee.name === SINK;
 }
 
+/** Every member of a sink is another sink, except for `then`. */
+function sinkMember(run: Activation, key: Data): Value {
+  const mayBeThen = (term: Term): boolean =>
+    term.kind === "pure" && term.name === "?:"
+      ? term.args.slice(1).some(mayBeThen)
+      : term.kind !== "literal" || term.value === "then";
+  if (nameOf(key) === "then") return run.undefined;
+  const member = libraryValue(run, SINK);
+  return key.bits & STRING && mayBeThen(key.term) ? run.anyOf([member, run.undefined], [key.term]) : member;
+}
+
 function isRoot(run: Activation, one: Case): boolean {
   return one.kind === "data" && one.objects.some((object) => object === run.instance.root);
 }
@@ -322,7 +333,7 @@ export function find(run: Activation, one: Case, key: Data): Value {
   if (first.handle !== undefined) return handleMember(run, one, first, first.handle, name ?? "") ?? run.undefined;
   if (first.callee?.kind === "library") {
     const own = first.callee.name;
-    if (isSink(one)) return name === "then" ? run.undefined : libraryValue(run, SINK);
+    if (isSink(one)) return sinkMember(run, key);
     // A namespace need not be a function: `Reflect.apply` is a member of its own.
     if (name !== undefined && ["call", "apply", "bind"].includes(name) && first.callee.row.class !== "namespace")
       return inherited(run, one, key) ?? run.undefined;

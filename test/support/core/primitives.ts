@@ -62,6 +62,7 @@ export const PRIMITIVES: Readonly<Record<string, unknown>> = {
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),
+  $printed: () => undefined,
   $mayHaveHoles: (array: unknown[]) => Object.keys(array).length !== array.length,
   $isMapOrSet: (value: unknown) => value instanceof Map || value instanceof Set,
 };

@@ -93,6 +93,7 @@ const HELPERS = {
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),
+  $printed: () => undefined,
   $mayHaveHoles: (array: unknown[]) => Object.keys(array).length !== array.length,
   $onceAdd(this: Set<unknown>, key: unknown) {
     this.add(key);

@@ -22,7 +22,7 @@ function outcomeOf(call: () => unknown): { readonly result?: unknown; readonly e
 describe("the models of assertions", () => {
   const { code } = transformSync(NODE_MODELS, { jsc: { target: "es2022", parser: { syntax: "typescript" } } });
   const create = evaluate(
-    `($isDeepStrictEqual) => { ${code}; const { $assertionError } = nodeModels; return nodeModels; }`,
+    `($isDeepStrictEqual, $printed = () => {}) => { ${code}; const { $assertionError } = nodeModels; return nodeModels; }`,
   );
   const models = (create as Member)(isDeepStrictEqual) as Readonly<Record<string, Member>>;
 

@@ -1,0 +1,49 @@
+/** Prepares the errors of handlers for logs and reports, which read them after their activation has ended. */
+import { isNativeError } from "node:util/types";
+import { isBound } from "../../decorators/binding.ts";
+import { descriptorOf } from "../../decorators/metadata.ts";
+import { rawOf } from "../state/membraneViews.ts";
+
+/** Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with its data. */
+export function printableError(error: unknown): unknown {
+  if (Object(error) !== error) return error;
+  const raw = rawOf(error as object) ?? (error as object);
+  const isPrimitive = (name: string): boolean => {
+    const property = descriptorOf(raw, name) ?? { value: undefined };
+    // Newer engines keep the stack behind an accessor of their own.
+    return "value" in property
+      ? Object(property.value) !== property.value
+      : name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name);
+  };
+  // V8 formats the stack when it is first read, from the name and the message.
+  const names = ["name", "message", "code", ...(isPrimitive("name") && isPrimitive("message") ? ["stack"] : [])];
+  const toText = descriptorOf(raw, "toString")?.value;
+  const isOrdinary = toText === Error.prototype.toString || toText === Object.prototype.toString;
+  if (raw === error && isOrdinary && !(Symbol.toPrimitive in raw) && names.every(isPrimitive)) return error;
+  const copy = Object.assign(new Error(), { stack: undefined });
+  for (const name of names) if (name in raw && isPrimitive(name)) Reflect.set(copy, name, Reflect.get(raw, name));
+  return copy;
+}
+
+/**
+ * Saves the properties of a thrown object before a rollback. Compiled code logs its writes to every object, so the rollback also
+ * undoes `error.code = 1`.
+ *
+ * @returns a function that gives the error as it was thrown: itself, or a copy if the rollback has changed it.
+ */
+export function saveError(thrown: unknown): () => unknown {
+  const error = printableError(thrown);
+  if (typeof error !== "object" || error === null || isBound(error)) return () => error;
+  const saved = Object.getOwnPropertyNames(error).map((name) => {
+    const value: unknown = Reflect.get(error, name);
+    return { name, value, enumerable: Object.prototype.propertyIsEnumerable.call(error, name) };
+  });
+  return () => {
+    if (saved.every(({ name, value }) => Object.is(Reflect.get(error, name), value))) return error;
+    const blank = error instanceof Error ? new Error() : Array.isArray(error) ? [] : {};
+    const copy = Object.setPrototypeOf(blank, Object.getPrototypeOf(error) as object | null) as object;
+    for (const { name, ...property } of saved)
+      Reflect.defineProperty(copy, name, { ...property, writable: true, configurable: true });
+    return copy;
+  };
+}

@@ -1,0 +1,52 @@
+/** Logs, assertions and failure reports print the author's objects, which must neither run their code nor throw unnoticed. */
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectCaught, expectVerified } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const BY_ID = '{ main: { by: "id", into: 3 } }';
+const TOP = `import { sink } from "riven"; import module from "node:assert"; const assert: any = module;
+  export const log: any = sink({ info(_: unknown) {} });`;
+const running = (body: string): string => `readonly rooms = new Map<string, number>(); private hits = 0;
+  @On() run(m: { id: string; level: "then" | "info" }, from: Ref<Client>): void {
+    const { rooms } = this; rooms.set(m.id, 1); from.got({ text: m.id }); ${body} }`;
+
+it.each([
+  [
+    "assert.strictEqual({ size: 1 }, undefined);",
+    "assert.strictEqual({ get size() { return rooms.size; } }, undefined);",
+  ],
+  ['if (this.hits++ > 0) log[m.id ? "warn" : "info"]("a");', 'if (this.hits++ > 0) log[m.level]("a");'],
+  [
+    'if (this.hits++ > 0) console.log(Object.assign(new Error(), { name: "A" }));',
+    "if (this.hits++ > 0) console.log(Object.assign(new Error(), { name: Object.create(null) }));",
+  ],
+])("accepts `%s`, but not `%s`", (safe, unsafe) => {
+  expect(codesOf(running(safe), BY_ID, TOP)).toEqual([]);
+  expect(codesOf(running(unsafe), BY_ID, TOP).join()).toMatch(/^RVN3/);
+});
+
+it("catches a counter that decides whether the missing `then` of a sink is called", async () => {
+  await expectCaught(running('if (this.hits++ > 0) log[m.level]("a");'), BY_ID, TOP);
+});
+
+it("refuses to print an instance whose class computes its name", () => {
+  const printing = (name: string): readonly string[] =>
+    codesOf(
+      running(`class Own { static get ${name}() { return String(rooms.size); } } log.info(new Own());`),
+      BY_ID,
+      TOP,
+    );
+  expect(printing("label")).toEqual([]);
+  expect(printing("name").join()).toMatch(/^RVN3/);
+});
+
+it.each([
+  ["override toString()", "throw new Full(this);"],
+  ["override get name()", "throw new Full(this);"],
+  ["override get name()", "setTimeout(() => { throw new Full(this); }, 1);"],
+  ["get then()", "return new Full(this) as never;"],
+])("does not run `%s` after `%s`", async (member, statement) => {
+  const top = `export class Full extends Error { constructor(readonly of: Server) { super("full"); } ${member} { return String(this.of.rooms.size); } }`;
+  await expectVerified(running(statement), BY_ID, top);
+});

@@ -2,7 +2,7 @@
 import { isProxy } from "node:util/types";
 import { BOUND, runningLog } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
-import { isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
 import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
@@ -14,6 +14,7 @@ import { settle, settleKeys } from "./membraneSettle.ts";
 import {
   isImmutable,
   isPlainRecord,
+  isView,
   LentViews,
   quickViewOf,
   rawOf,
@@ -64,6 +65,12 @@ export interface StateActivity {
 }
 
 const FEW_CHANGES = 16;
+
+const COLLECTION_KINDS = new Map<unknown, ObjectKind>([
+  [Map.prototype, "map"],
+  [Set.prototype, "set"],
+  [Array.prototype, "array"],
+]);
 
 /** Holds the tracker whose undo log compiled code appends to, while a handler of a compiled instance runs. */
 export const compiledActivation = runningLog as { tracker: StateTracker | undefined };
@@ -396,6 +403,9 @@ export class StateTracker implements WatchedState {
   }
 
   private wrap(value: object, holder: object, place?: Place): object {
+    // The tests for the rarer kinds cost more than the view itself.
+    const common = COLLECTION_KINDS.get(Object.getPrototypeOf(value));
+    if (common !== undefined && !isView(value) && !isBound(value)) return this.createView(value, common, place);
     if (ArrayBuffer.isView(value)) return this.lendBytes(value);
     if (value instanceof RegExp && this.patterns?.has(value) !== true)
       (this.patterns ??= new Map()).set(value, Object.assign(new RegExp(value), { lastIndex: value.lastIndex }));
@@ -405,9 +415,13 @@ export class StateTracker implements WatchedState {
     if (isDate(value)) return freezeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
     if (kind === "record") refuseUnanchorable(value);
+    if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;
+    return this.createView(value, kind, place);
+  }
+
+  private createView(value: object, kind: ObjectKind, place: Place | undefined): object {
     // The commit does not settle what lies inside a frozen container or a key.
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
-    else if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;
     switch (kind) {
       case "map":
         return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));

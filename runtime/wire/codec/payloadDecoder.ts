@@ -127,7 +127,7 @@ function makeRecordReader(
     return `position = from.position;
       if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = ${needed.includes(name) ? "read" : "(depth === from.headroom ? pass : read)"}(depth + 1, ${site});`;
+      const ${value} = source[from.position] >> 5 === 3 ? readString() : ${needed.includes(name) ? "read" : "(depth === from.headroom ? pass : read)"}(depth + 1, ${site});`;
   });
   const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};
@@ -138,7 +138,7 @@ function makeRecordReader(
   };
   const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(undefined, allowance)]));
   return compile(
-    { from, read, pass, readOther, freeze: Object.freeze, ...sites },
+    { from, read, readString, pass, readOther, freeze: Object.freeze, ...sites },
     `(depth, site) => {
       const { source } = from;
       let position;
@@ -171,6 +171,11 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
     default:
       return readSimple(first);
   }
+}
+
+/** Reads an item that is known to be text. Unlike {@link read}, this is small enough for V8 to inline it in generated code. */
+function readString(): string {
+  return readText(readLength(readByte()));
 }
 
 /** Leaves an array or a record encoded, if it can. */

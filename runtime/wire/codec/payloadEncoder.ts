@@ -163,11 +163,14 @@ function makeRecordWriter(names: readonly string[], allowance: Allowance): Recor
     const head = heads[index] ?? [];
     const bytes = head.map((byte, offset) => `slab[position + ${String(offset)}] = ${String(byte)};`).join(" ");
     return `reserve(${String(head.length)}); slab = out.slab; position = out.position;
-      ${bytes} out.position = position + ${String(head.length)}; write(${value}, depth + 1, ${site});`;
+      ${bytes} out.position = position + ${String(head.length)};
+      if (typeof ${value} === "string") writeText(${value});
+      else if (typeof ${value} === "number") writeNumber(${value});
+      else write(${value}, depth + 1, ${site});`;
   });
   const sites = Object.fromEntries(properties.map(({ site }) => [site, new EncodingSite(allowance)]));
   return compile(
-    { out, reserve, write, ...sites },
+    { out, reserve, write, writeText, writeNumber, ...sites },
     `(record, names, depth) => {
       if (${isOther}) return false;
       const ${values};

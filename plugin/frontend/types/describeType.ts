@@ -125,7 +125,25 @@ export function createTypeDescriber(
       return unionOf([record, { kind: "array", element: UNKNOWN }]);
     }
     if (type.isIntersection()) return intersectionOf(type);
-    return type.flags & ts.TypeFlags.Object ? translateObject(type) : opaque(type);
+    if (!(type.flags & ts.TypeFlags.Object)) return opaque(type);
+    const passed = passedThrough(type);
+    if (passed.includes(UNKNOWN)) return UNKNOWN;
+    return passed.length === 0 ? translateObject(type) : unionOf([translateObject(type), ...passed]);
+  }
+
+  /** Lists the values besides records of a type such as `Readonly<T>`, which leaves a primitive as it is and maps an array to an array. */
+  function passedThrough(type: ts.Type, seen: readonly ts.Type[] = []): readonly Schema[] {
+    const source = mappedSource(type);
+    if (source === undefined) return [];
+    const constraint = checker.getBaseConstraintOfType(source);
+    // A constraint such as `T extends Json<T>` excludes no primitive.
+    if (constraint === undefined || seen.includes(source)) return [UNKNOWN];
+    return (constraint.isUnion() ? constraint.types : [constraint]).flatMap((one): readonly Schema[] => {
+      if (one.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) return [UNKNOWN];
+      if (checker.isArrayLikeType(one)) return [{ kind: "array", element: UNKNOWN }];
+      const isObject = checker.isTypeAssignableTo(one, checker.getNonPrimitiveType());
+      return isObject ? passedThrough(one, [...seen, source]) : [describe(one)];
+    });
   }
 
   function intersectionOf(type: ts.IntersectionType): Schema {
@@ -380,6 +398,17 @@ function hasGenericKeys(type: ts.Type): boolean {
   type.getProperties();
   const { constraintType } = type as { readonly constraintType?: ts.Type };
   return constraintType === undefined || isGeneric(constraintType);
+}
+
+/** Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. */
+function mappedSource(type: ts.Type): ts.Type | undefined {
+  if (!(type.flags & ts.TypeFlags.Object) || !hasGenericKeys(type)) return undefined;
+  const [declaration] = type.getSymbol()?.declarations ?? [];
+  const written = declaration && ts.isMappedTypeNode(declaration) ? declaration.typeParameter.constraint : undefined;
+  const { constraintType: keys } = type as { readonly constraintType?: ts.Type };
+  return written !== undefined && ts.isTypeOperatorNode(written) && keys?.isIndexType() === true
+    ? keys.type
+    : undefined;
 }
 
 /** Describes a property or parameter. An optional one does not repeat `undefined` in its schema. */

@@ -21,7 +21,10 @@ export function shapeOf(declared: Type, at: Node, depth = 0): Shape {
 
 /** Replaces a type parameter by its constraint, as the schema does against which the runtime validates a value. */
 export function boundOf(type: Type): Type {
-  return type.getConstraint() ?? type;
+  // For a type parameter, ts-morph returns the constraint as it is written, which may be generic itself.
+  const bounds = new Set([type]);
+  for (const one of bounds) bounds.add(one.getConstraint() ?? one);
+  return [...bounds].at(-1) ?? type;
 }
 
 /** Whether null is one of the values of a type. */

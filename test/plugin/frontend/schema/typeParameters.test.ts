@@ -35,6 +35,12 @@ it.each([
   ["<T extends { id: string }>", "Partial<T>", { name: "Ada" }],
   ["<T extends { id: string; at: number }>", 'Omit<T, "at">', ITEM],
   ["<T extends { id: string }>", 'Omit<T, "id"> & { id?: string }', ITEM],
+  ["<T>", "Readonly<T>", 1],
+  ["<T>", "Readonly<Partial<T>>", [ITEM]],
+  ["<T extends {}>", "Readonly<T>", ITEM],
+  ["<T extends { [P in keyof T]: T[P] }>", "T", "a"],
+  ["<T extends string | Tree>", "Readonly<T>", "a"],
+  ["<T extends Tree[]>", "Readonly<T>", [{ ...ITEM, children: [] }]],
   ["<T>", "T & { id: string }", ITEM],
   ["<K extends string>", "Record<K, string>", ITEM],
 ])("a role with `%s` receives all properties of a `%s`", (parameters, type, value) => {
@@ -43,6 +49,8 @@ it.each([
 
 it("still checks the properties of the constraint", () => {
   expect(received("<T extends { id: string }>", "T", { id: 1 })).toBeUndefined();
+  expect(received("<T extends { id: string }>", "Partial<T>", 1)).toBeUndefined();
+  expect(received("<T extends string | Tree>", "Readonly<T>", 1)).toBeUndefined();
 });
 
 it("keeps a type closed where it is not a constraint", () => {
@@ -106,4 +114,10 @@ it.each([
     constructor(private readonly table: Table<${given}>) {}
     @Ask() put(m: { id: string }): number { this.ids.add(m.id); return this.table.hasNumber() ? this.n++ : 0; }`;
   expect(codesOf(members, '{ main: { by: "id", into: 3 } }', top)).toEqual(codes);
+});
+
+it("routes by a key whose constraint is generic itself", () => {
+  const members = `private readonly rooms = new Map<string, number>();
+    @Ask({ parameters: ["key"] }) put<P extends Record<string, number>, K extends Extract<keyof P, string>>(key: K): void { this.rooms.set(key, 1); }`;
+  expect(codesOf(members, '{ main: { by: "key", into: 3 } }')).toEqual([]);
 });

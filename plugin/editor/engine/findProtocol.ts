@@ -14,7 +14,7 @@ export type UnsavedTexts = ReadonlyMap<string, string>;
 
 /**
  * Finds the folder of the protocol that contains a file: the nearest ancestor with a plan, or else the topmost ancestor
- * that directly contains a role. The search stops at the nearest tsconfig.json.
+ * that directly contains a role or, above a role, a system. The search stops at the nearest tsconfig.json.
  *
  * @param file An absolute path. Generated files, tests, declarations and `run.ts` belong to no protocol.
  */
@@ -25,7 +25,7 @@ export function findProtocol(file: string, unsaved: UnsavedTexts): string | unde
     const path = relative(folder, file).split(sep).join("/");
     if (!(isPlan ? isProtocolFolder(path.split("/").slice(0, -1)) : isProtocolFile(path))) return topmost;
     if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(plan) || existsSync(plan)) !== undefined) return folder;
-    if (hasRole(folder, unsaved)) topmost = folder;
+    if (hasRole(folder, unsaved) || (topmost !== undefined && hasSystem(folder))) topmost = folder;
     if (existsSync(join(folder, "tsconfig.json")) || dirname(folder) === folder) return topmost;
   }
 }
@@ -40,6 +40,10 @@ function hasRole(folder: string, unsaved: UnsavedTexts): boolean {
   return [...new Set([...open, ...onDisk])].some(
     (file) => isProtocolFile(basename(file)) && seemsToDeclareRole(unsaved.get(file) ?? textOrNone(file)),
   );
+}
+
+function hasSystem(folder: string): boolean {
+  return /["']riven\/runtime["']/.test(textOrNone(findModule(folder, "run.ts") ?? ""));
 }
 
 function seemsToDeclareRole(text: string): boolean {

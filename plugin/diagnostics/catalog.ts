@@ -968,7 +968,7 @@ const entries = {
     severity: "error",
     group: "plan",
     label: "no role found",
-    help: 'import `Role` from "riven", and put `@Role()` before each class of the protocol.',
+    help: 'import `Role` from "riven", and put `@Role()` before each class of the protocol. A subfolder with its own plan or `tsconfig.json` is a separate protocol; to include it, move that file up.',
   },
   RVN404: {
     name: "ambiguous-module",

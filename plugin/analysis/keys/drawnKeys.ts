@@ -24,6 +24,8 @@ export interface DrawBlocker {
   readonly reason:
     /** The key is not built from one draw that has enough bits. */
     | "weak"
+    /** The key contains a second draw, or a reading of the clock. */
+    | "other-input"
     /** The entry's partition is decided by another key, or by a function that may lose the draw's randomness. */
     | "not-the-key"
     /** The handler would need its draws to satisfy two different conditions. */
@@ -66,7 +68,9 @@ export function placeDraws(problem: KeyProblem, policies: readonly (readonly Key
     const { field, keys } = access.cell;
     const position = firstVariable(keys);
     const found = withId(keys[position] ?? ID);
-    if (found === undefined) return "weak";
+    const inputs = leavesOf(keys[position] ?? ID).flatMap((leaf) => (leaf.kind === "opaque" ? (leaf.input ?? []) : []));
+    if (found === undefined)
+      return inputs.length > 1 && inputs.some(({ bits }) => bits >= MIN_BITS) ? "other-input" : "weak";
     const [policy, ...more] = policies.flat().filter((one) => lookUp(one.positions, field) !== undefined);
     const isFree = policy === undefined && !others.some(({ cell }) => cell.field === field);
     if (isFree && !positions.has(field)) positions.set(field, position);

@@ -352,6 +352,8 @@ export function codeWithin({ locals, objects }: Contents): string | undefined {
   const runsCode = (object: Local | HeapObject): boolean =>
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
+  if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("borrowed"))
+    return "a value that may be a function, because the result type of a `pure` function is generic, `any` or `unknown`; instead, declare that result with concrete types";
   return found && (describeBuiltInMethod(found) ?? DESCRIPTIONS[found.kind] ?? "an instance of a class");
 }
 

@@ -53,6 +53,7 @@ function functionObject(run: Activation, key: string, callee: Callee): Data {
 /** Maps common members that the library table lacks to the replacement that a diagnostic suggests. */
 const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["Error.stack", "pass the error or its stack to the log as an argument of its own"],
+  ["window", "omit `window.`, which Node does not have"],
   ["Symbol", "use a string as a marker, and a method that returns an array as an iterator"],
   ["AbortController", "cancel through an object of your own, with a flag and an arrow function to call"],
   ["WeakMap", "keep the value in a property of the object"],
@@ -67,7 +68,11 @@ export function libraryValue(run: Activation, given: string): Data {
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
   if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
-  const own = name.slice(name.lastIndexOf("#") + 1).replace(".prototype.", ".") || name.slice(0, -1);
+  // A namespace or a default export goes by the name of its package.
+  const own = name
+    .replace(/#(?:default)?$/, "")
+    .replace(/^.*#/, "")
+    .replace(".prototype.", ".");
   const instead = ALTERNATIVES.get(own);
   const why = name.includes("#")
     ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``

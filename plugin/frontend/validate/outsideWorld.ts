@@ -121,6 +121,11 @@ function ofModule(module: string, member: string | undefined): Restriction | und
     const help = "call the listeners directly. If they only log or count, wrap the emitter in `sink`.";
     return { code: "RVN103", because: "runs listeners that are outside the protocol", help };
   }
+  if (module === "fs" || module === "fs/promises") {
+    const help =
+      "keep data that must survive a restart in a `@Durable()` field, and move other I/O to an external role.";
+    return { code: "RVN103", because: outside, help };
+  }
   if (module === "async_hooks") {
     const help = "pass the context as a parameter, or keep this code outside the role.";
     return { code: "RVN102", because: "depends on Node's own promises and timers", help };

@@ -6,6 +6,7 @@ import {
   type Decorator,
   type Identifier,
   type MethodDeclaration,
+  type PropertyDeclaration,
 } from "ts-morph";
 import { isEvaluated, symbolOf } from "../syntax/declarationOf.ts";
 import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
@@ -35,6 +36,10 @@ export interface Entry {
 }
 
 export const TRIGGERS: ReadonlySet<string> = new Set(["On", "Ask", "Every", "After", "OnStart", "OnRecover"]);
+
+export function hasTrigger(field: PropertyDeclaration): boolean {
+  return rivenDecorators(field).some(({ name }) => TRIGGERS.has(name));
+}
 
 /** Tests whether a trigger, given by the name of its decorator, is a message. */
 export function isMessage(trigger: string | undefined): boolean {

@@ -518,3 +518,22 @@ it("says where a timer belongs that a durable field holds, and accepts it there"
   expect(errors.map(({ help }) => help)).toContainEqual(expect.stringContaining("`@OnRecover`"));
   expect(codesOf(members(""), BY_ID)).toEqual([]);
 });
+
+it.each([
+  [
+    "@Ask() add(): void { this.rooms.set(`${Date.now()}-${randomUUID()}`, 1); }",
+    'import { randomUUID } from "node:crypto";',
+    "use the random id alone",
+  ],
+  ["@Ask() has = (m: { id: string }) => this.rooms.has(m.id);", "", "a handler must be a method"],
+  [
+    "@Ask() put(m: { id: string }): void { this.rooms.set(m.id, first([1]) > 0 ? 1 : 0); }",
+    "declare const head: <T>(all: T[]) => T; export const first = pure(head);",
+    "declare that result with concrete types",
+  ],
+])("says what to change in `%s`", (member, top, help) => {
+  const members = `private readonly rooms = new Map<string, number>(); ${member}
+    @Ask() get(m: { id: string }): number { return this.rooms.get(m.id) ?? 0; }`;
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }", top));
+  expect(errors[0]?.help).toContain(help);
+});

@@ -14,7 +14,7 @@ import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import { hasTrigger, type RoleCode } from "../roleCode.ts";
 import { isAssigned } from "../../syntax/references.ts";
 
 /** Reports static state, `#` members and public fields (RVN106, RVN109, RVN111). */
@@ -26,7 +26,7 @@ export const validateMembers: Validator = (check) => {
       for (const member of node.getMembers()) {
         if (!Node.isPropertyDeclaration(member) || member.isStatic() || member.isReadonly() || isHashNamed(member))
           continue;
-        if (member.getScope() === Scope.Public) reportPublicField(member, node, code, check);
+        if (member.getScope() === Scope.Public && !hasTrigger(member)) reportPublicField(member, node, code, check);
       }
       for (const parameter of node.getConstructors().flatMap((constructor) => constructor.getParameters())) {
         if (parameter.hasScopeKeyword() && parameter.getScope() === Scope.Public && !parameter.isReadonly()) {

@@ -6,6 +6,7 @@ import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Validator } from "../check.ts";
+import { hasTrigger } from "../roleCode.ts";
 import { describeTypeError } from "../../reporter.ts";
 
 /** Further errors usually follow from the first few. */
@@ -25,6 +26,7 @@ export const validateTypes: Validator = ({ open, report }) => {
       scenario,
       ...more,
       ...helpForResult(source.getDescendantAtPos(error.start)),
+      ...helpForArrow(source.getDescendantAtPos(error.start)),
       ...helpForConstructor(source.getDescendantAtPos(error.start)),
     });
   }
@@ -39,6 +41,14 @@ function helpForResult(name: Node | undefined): { readonly help?: string } {
   const handler = callee.getName();
   return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, handler)) === true
     ? { help: `make \`${handler}\` an \`async\` method, so that its call has the type \`Promise<void>\`.` }
+    : {};
+}
+
+/** Explains an error at a trigger that marks a field, as in `@Ask() get = (m) => …`. */
+function helpForArrow(token: Node | undefined): { readonly help?: string } {
+  const field = token?.getFirstAncestor(Node.isDecorator)?.getParent();
+  return Node.isPropertyDeclaration(field) && hasTrigger(field)
+    ? { help: `a handler must be a method, so write \`${field.getName()}(…) { … }\`.` }
     : {};
 }
 

@@ -210,7 +210,7 @@ function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAcces
     ...refusal,
     span,
     label: `\`${field}\` may have objects as keys, or may be something other than one kind of collection`,
-    help: `declare \`${field}\` as a collection whose keys are strings or numbers, rather than \`any\` or \`unknown\`.`,
+    help: `declare \`${field}\` as a collection whose keys are strings or numbers, and give the same type to the source of each key: a parameter, or the result of a \`pure\` function.`,
   };
 }
 
@@ -220,6 +220,10 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
     weak: {
       label: `this key is not one random id of at least ${String(MIN_BITS)} bits`,
       help: 'draw the id with `randomUUID()`, or with `randomBytes(16).toString("hex")`.',
+    },
+    "other-input": {
+      label: "this key has a second input beside its random id, such as the time",
+      help: "use the random id alone, or with a constant prefix, and store the other part in the entry.",
     },
     "not-the-key": {
       label: `the partition of this entry is not decided by the id alone`,

@@ -46,7 +46,7 @@ export { ComponentHost, type DeadLetter, type HostCounters } from "./host/compon
 export { createCounters, type Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./continuations/asks.ts";
-export { CONTINUATION_CELLS, resetAmbient, type TimerClock } from "./continuations/continuations.ts";
+export { INITIAL_PROMISES, resetAmbient, type TimerClock } from "./continuations/continuations.ts";
 export type { InputKind, InputSource, InputValues } from "./continuations/inputs.ts";
 export { OwnershipError } from "./host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";

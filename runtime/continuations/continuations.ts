@@ -71,7 +71,9 @@ interface Start {
 }
 
 /** The name under which the observer sees continuations. No field can have it. */
-export const CONTINUATION_CELLS = "#continuations";
+const CELLS = "#continuations";
+/** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
+export const INITIAL_PROMISES = "#constructor";
 const NO_FAILURES: readonly unknown[] = [];
 
 let current: Continuations | undefined;
@@ -346,7 +348,10 @@ export class Continuations {
     this.isUsed = true;
     onContinue();
     if (observer === undefined) return;
-    const path = { field: CONTINUATION_CELLS, keys: [(origin.name ??= this.inputs.name())] };
+    const path = {
+      field: origin.name === origin.handler ? INITIAL_PROMISES : CELLS,
+      keys: [(origin.name ??= this.inputs.name())],
+    };
     observer.onRead(path, "value", "suspended");
     observer.onWrite(path, "value", [], false);
   }

@@ -56,10 +56,11 @@ describe("promise chains that start in the constructor", () => {
 
 describe("a promise of the constructor that all partitions await", () => {
   const awaiting = (promise: string, result: string): string => `private readonly ready = ${promise};
-    private readonly seen = new Set<string>();
+    @Durable() private readonly seen = new Set<string>();
     @Ask() async get(m: { id: string }): Promise<unknown> { this.seen.add(m.id); return ${result}; }`;
 
   it.each([
+    ["Promise.resolve()", "await this.ready"],
     ["Promise.resolve({ n: 1 })", "(await this.ready).n"],
     ["new Promise<void>(() => {})", "Promise.race([this.ready, new Promise((resolve) => setTimeout(resolve, 1))])"],
   ])("may be `%s`", async (promise, result) => {

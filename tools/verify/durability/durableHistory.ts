@@ -21,7 +21,13 @@
  * 3. The journals are equal at the end. Every activation appended the same records as in the original, unless a crash
  *    interrupted it before it logged anything. In that case the same crash loses the original's record.
  */
-import { decodePayload, type DeployedNode, type Deployment, printPayload } from "../../../runtime/index.ts";
+import {
+  decodePayload,
+  type DeployedNode,
+  type Deployment,
+  INITIAL_PROMISES,
+  printPayload,
+} from "../../../runtime/index.ts";
 import {
   changesOf,
   nameOfTimer,
@@ -149,11 +155,12 @@ export class DurableHistory {
     return undefined;
   }
 
-  /** Omits a keyed activation's accesses to the containers that each partition creates for itself. */
+  /** Omits a keyed activation's accesses to the containers and the promises that each partition creates for itself. */
   #withoutLocalContainers(activation: Activation, step: Step): Step {
     if (replicationOf(this.#rewritten, activation) !== undefined) return step;
     const accesses = step.accesses.filter(
       (access) =>
+        access.cell.field !== INITIAL_PROMISES &&
         !activation.fragments.some(({ instance }) => isAboveRoutingKey(this.#rewritten, { ...access, instance })),
     );
     return { ...step, accesses };

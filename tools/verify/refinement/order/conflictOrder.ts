@@ -7,7 +7,7 @@
  * replay checks the values of durable cells. An iteration order that is read only in a later incarnation still counts
  * as read from the beginning.
  */
-import { CONTINUATION_CELLS, type DeployedInstance } from "../../../../runtime/index.ts";
+import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
 import { isAboveRoutingKey, isPartitionedState, replicationOf, logsForwards } from "../../replication.ts";
@@ -26,8 +26,8 @@ export function addConflictOrder(
   const orders = ordersRead(run);
   const isLocalView = (touch: ActivationAccess): boolean =>
     touch.access.mayBeLogged === true ||
-    // One cell stands for all promises of the constructor, of which each instance has its own. The replay finds a shared one.
-    touch.access.cell.field === CONTINUATION_CELLS ||
+    // The replay finds a promise that two instances should have shared.
+    touch.access.cell.field === INITIAL_PROMISES ||
     isAboveRoutingKey(run.deployment, touch.access) ||
     (isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined);
   for (const byCell of touchesByCell(run)) {

@@ -159,7 +159,10 @@ export function createTypeDescriber(
     }
     if (form.kind !== "array") {
       // A member with methods decides, because no message can have its type.
-      const members = type.types.filter(({ flags }) => flags & ts.TypeFlags.Object).map(describe);
+      const members = type.types
+        .filter(({ flags }) => flags & ts.TypeFlags.Object)
+        .filter((one) => mappedSource(one) === undefined)
+        .map(describe);
       return members.find(({ kind }) => kind !== "object" && kind !== "reference") ?? objectOf(type);
     }
     // `T[] & { 0: T }` is an array that is not empty, and `T[] & { length: 2 }` is a pair.
@@ -400,11 +403,13 @@ function hasGenericKeys(type: ts.Type): boolean {
   return constraintType === undefined || isGeneric(constraintType);
 }
 
-/** Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. */
+/** Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. A patch such as `Partial<T>` counts as a record. */
 function mappedSource(type: ts.Type): ts.Type | undefined {
   if (!(type.flags & ts.TypeFlags.Object) || !hasGenericKeys(type)) return undefined;
   const [declaration] = type.getSymbol()?.declarations ?? [];
-  const written = declaration && ts.isMappedTypeNode(declaration) ? declaration.typeParameter.constraint : undefined;
+  const isWhole =
+    declaration && ts.isMappedTypeNode(declaration) && declaration.questionToken?.kind !== ts.SyntaxKind.QuestionToken;
+  const written = isWhole === true ? declaration.typeParameter.constraint : undefined;
   const { constraintType: keys } = type as { readonly constraintType?: ts.Type };
   return written !== undefined && ts.isTypeOperatorNode(written) && keys?.isIndexType() === true
     ? keys.type

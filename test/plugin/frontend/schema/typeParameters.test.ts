@@ -49,6 +49,7 @@ it.each([
 
 it("still checks the properties of the constraint", () => {
   expect(received("<T extends { id: string }>", "T", { id: 1 })).toBeUndefined();
+  expect(received("<T>", "Readonly<T> & { id: string }", { id: 1 })).toBeUndefined();
   expect(received("<T extends { id: string }>", "Partial<T>", 1)).toBeUndefined();
   expect(received("<T extends string | Tree>", "Readonly<T>", 1)).toBeUndefined();
 });

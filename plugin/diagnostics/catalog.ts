@@ -1080,7 +1080,7 @@ const entries = {
     severity: "error",
     group: "plan",
     label: "this plan routes by an unstable key",
-    help: "compute the key from the message and literals, not from the clock or a random source.",
+    help: "compute the key from the message and literals, not from the clock, the time zone or a random source.",
   },
   RVN434: {
     name: "unbounded-activation",

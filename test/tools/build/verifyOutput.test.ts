@@ -209,6 +209,22 @@ itLong("refuses a key that an installed package salts when it loads", async () =
   expect((await riven(["build"], { cwd: root })).out).toMatch(/^error RVN433/);
 });
 
+it("refuses a key that an installed package takes from the time zone", async () => {
+  const root = writeTemporaryProject({
+    "protocol.ts": `${PROTOCOL} export { keyOf };`,
+    "key.ts": 'export { encode } from "zoned";',
+    "riven.plan.ts": `import { plan } from "riven"; import { keyOf, Pages } from "./protocol.ts";
+      export default plan(Pages, { main: { by: (m) => keyOf(m.page), into: 2 } });`,
+    ...packageOf(
+      "zoned",
+      "export const encode = (page) => page + new Date(0).getHours();",
+      "export declare const encode: (page: string) => string;",
+    ),
+  });
+  roots.push(root);
+  expect((await riven(["build"], { cwd: root })).out).toMatch(/^error RVN433/);
+});
+
 function packageOf(name: string, code: string, types: string): { readonly [path: string]: string } {
   return {
     [`node_modules/${name}/package.json`]: JSON.stringify({ name, type: "module", main: "index.js" }),

@@ -10,19 +10,21 @@ export interface UnstableRoute {
 
 /** Comparing more messages of one handler would slow the runs down and show nothing new. */
 const SAMPLES = 300;
+/** Changing the time zone empties the caches of V8, so fewer messages are compared in other zones. */
+const ZONED_SAMPLES = 30;
 
-/** Offsets of the clock in milliseconds, which differ in every unit from years down, and fixed results of `Math.random`. */
+/** Offsets of the clock in milliseconds, which differ in every unit from years down, fixed results of `Math.random`, and time zones. */
 const ENVIRONMENTS = [
-  { offset: 35_000_000_123, random: 0 },
-  { offset: -75_123_456_789, random: 0.999_999 },
+  { offset: 35_000_000_123, random: 0, zone: "Pacific/Pago_Pago" },
+  { offset: -75_123_456_789, random: 0.999_999, zone: "Asia/Kathmandu" },
 ] as const;
 
-/** Calls `load` once in each of several environments, with another clock, random sequence and process id. */
+/** Calls `load` once in each of several environments, with another clock, time zone, random sequence and process id. */
 export async function loadInOtherEnvironments<T>(load: (copy: number) => Promise<T>): Promise<readonly T[]> {
-  const real = { Date, random: Math.random, pid: process.pid };
+  const real = { Date, random: Math.random, pid: process.pid, zone: process.env["TZ"] };
   const loaded: T[] = [];
   try {
-    for (const [copy, { offset, random }] of ENVIRONMENTS.entries()) {
+    for (const [copy, { offset, random, zone }] of ENVIRONMENTS.entries()) {
       const now = (): number => real.Date.now() + offset;
       globalThis.Date = new Proxy(real.Date, {
         get: (target, name): unknown => (name === "now" ? now : Reflect.get(target, name)),
@@ -32,14 +34,31 @@ export async function loadInOtherEnvironments<T>(load: (copy: number) => Promise
       let isFirst = true;
       Math.random = () => (isFirst ? ((isFirst = false), random) : real.random());
       Reflect.set(process, "pid", real.pid + copy + 1);
+      setZone(zone);
       loaded.push(await load(copy));
     }
   } finally {
     globalThis.Date = real.Date;
     Math.random = real.random;
     Reflect.set(process, "pid", real.pid);
+    setZone(real.zone);
   }
   return loaded;
+}
+
+function setZone(zone: string | undefined): void {
+  if (zone === undefined) delete process.env["TZ"];
+  else process.env["TZ"] = zone;
+}
+
+function inZoneOf<T>(copy: number, compute: () => T): T {
+  const real = process.env["TZ"];
+  setZone(ENVIRONMENTS[copy]?.zone);
+  try {
+    return compute();
+  } finally {
+    setZone(real);
+  }
 }
 
 /**
@@ -58,7 +77,10 @@ export function withKeyComparison(
     const comparing: KeyFunction = (payload, from) => {
       const value = key(payload, from);
       if (compared++ >= SAMPLES) return value;
-      const keys = new Set([value, ...otherKeys.map((otherKey) => otherKey(payload, from))].map(printPayload));
+      const values = otherKeys.map((otherKey, copy) =>
+        compared <= ZONED_SAMPLES ? inZoneOf(copy, () => otherKey(payload, from)) : otherKey(payload, from),
+      );
+      const keys = new Set([value, ...values].map(printPayload));
       if (keys.size > 1) {
         const [first = "", second = ""] = keys;
         const summary = `${handler}(${printPayload(payload)}) has the key ${first} in one process and ${second} in another.`;
